@@ -17,6 +17,7 @@ import pytest
 from adversarial.test_a20_wrong_shares_in_a_tally import policy_with_substitute, wrong_value
 from cli.conftest import run
 from evote.board import Kind
+from evote.board.ceremony_folder import ceremony_folder
 from evote.board.record_folder import RecordFolder
 from evote.board.trustee_inbox import inbox_folder
 from evote.crypto.password_encryption import TOY_COST
@@ -25,7 +26,6 @@ from evote.encoding import canonical_json, decode_base64url
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import CountingPlan, Unit
-from evote.office.ceremony.dealing import ceremony_folder
 from evote.proofs import decryption, selection
 from evote.protocol.sums import sum_context
 from evote.record import layout

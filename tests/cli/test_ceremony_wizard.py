@@ -8,11 +8,12 @@ from pathlib import Path
 import pytest
 
 from evote.board import Phase
+from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.board.draft_file import read_draft
 from evote.box.phase import log_phase
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.templates import bureau_policy
-from evote.office.ceremony.dealing import is_drilled, is_key_dealt, read_keys
+from evote.office.ceremony.dealing import is_drilled
 from evote.office.setup.folder import create_election_folder
 from evote.record.keys import DrillShares
 from support.honest_server import ROLL

@@ -11,11 +11,11 @@ from types import SimpleNamespace
 import pytest
 import time_machine
 
+from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import read_draft
 from evote.board.trustee_inbox import inbox_folder
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.invitation import Invitation
-from evote.office.ceremony.dealing import read_keys
 from evote.office.ceremony.share_handover import not_handed_over, note_common_folder
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.office import Office

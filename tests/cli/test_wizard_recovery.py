@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
+from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import read_draft
-from evote.office.ceremony.dealing import read_keys
 from support.terminal import BaseTerminal
 from terminal_faults.shell_terminal import Window
 

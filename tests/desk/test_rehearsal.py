@@ -9,8 +9,8 @@ import re
 import time_machine
 
 from desk import general_meeting
+from evote.board.ceremony_folder import is_key_dealt
 from evote.manifest.question_templates import KINDS
-from evote.office.ceremony.dealing import is_key_dealt
 from evote.wizard.runner import Leave
 from support.desk_client import NOW, Laptop, laptop
 from support.django_in_process import configured, site_application

@@ -10,10 +10,10 @@ import pytest
 
 from desk import general_meeting
 from evote import Office
+from evote.board.ceremony_folder import is_key_dealt
 from evote.errors import StateError
 from evote.manifest.question_templates import KINDS
 from evote.manifest.templates import small
-from evote.office.ceremony.dealing import is_key_dealt
 from support.desk_client import NOW, Laptop, laptop
 from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, text_of_pdf
 from support.desk_disk_checks import achieved, verify_nothing_in_clear

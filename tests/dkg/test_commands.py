@@ -12,13 +12,14 @@ import pytest
 
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import code_of, office_of
+from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.cli.terminal.wizard_ui import Terminal
 from evote.errors import StateError
 from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING
 from evote.keys.dkg.participant import Seat
 from evote.manifest import Draft
-from evote.office.ceremony.dealing import is_key_dealt, keep_deal, read_circle, read_keys
+from evote.office.ceremony.dealing import keep_deal, read_circle
 from evote.office.ceremony.dkg_relay import Relay, serving
 from evote.office.ceremony.dkg_runner import Refused
 from evote.office.ceremony.dkg_transport import Carrier, RelayClient, Stick, name_of

@@ -13,12 +13,12 @@ import pytest
 
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import Room
+from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.errors import ProtocolError, StateError, WrongFile
 from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import read_body
 from evote.keys.dkg.participant import Seat
 from evote.office.ceremony import dkg_runner
-from evote.office.ceremony.dealing import is_key_dealt, read_keys
 from evote.office.ceremony.dkg_relay import Relay, serving
 from evote.office.ceremony.dkg_runner import Meeting, Refused
 from evote.office.ceremony.dkg_transport import Away, Carrier, RelayClient, Stick, name_of

@@ -9,8 +9,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from evote import Office
+from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.encoding import decode_base64url
-from evote.office.ceremony.dealing import is_key_dealt, read_keys
 from evote.office.count.remarks import Remarks
 from support.desk_data import HOLDERS, OBSERVATION, WRONG_CODE
 

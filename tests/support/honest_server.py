@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
+from evote.board.ceremony_folder import ceremony_folder
 from evote.board.draft_file import read_draft
 from evote.box import BallotBox
 from evote.box.context import Premises
@@ -18,7 +19,6 @@ from evote.box.stores.connect import save_places
 from evote.box.stores.sealed_ballots import Urn
 from evote.manifest import Draft
 from evote.office.amendments import apply_amendment, propose_change
-from evote.office.ceremony.dealing import ceremony_folder
 from evote.office.setup import folder as setup
 from evote.office.setup import sealing, validation
 from evote.office.setup.sealing import seal_election

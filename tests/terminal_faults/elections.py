@@ -20,9 +20,9 @@ from pathlib import Path
 from openpyxl import Workbook
 
 from evote import BallotBox, Choice, RecordFolder, encrypt_ballot, verify_record
+from evote.board.ceremony_folder import read_keys
 from evote.manifest import Timetable
 from evote.manifest.templates import small
-from evote.office.ceremony.dealing import read_keys
 from evote.office.setup.folder import create_election_folder
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from support.real_mode_drafts import renamed

@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from evote.board import write_durably
+from evote.board.ceremony_folder import ceremony_folder
 from evote.box import BallotBox
 from evote.box.context import Premises
 from evote.keys.dealer import Deal
-from evote.office.ceremony.dealing import ceremony_folder
 from evote.office.setup import folder
 from evote.office.setup.sealing import seal_election
 from evote.record.keys import Drill

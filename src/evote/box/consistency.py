@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from evote.board import LogWriter
+from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.box import locks
 from evote.box.ballot_scan import logged_ballots
@@ -24,7 +25,6 @@ from evote.errors import StateError
 from evote.manifest import Draft, Manifest
 from evote.manifest.counting_plan import keeps_plan
 from evote.manifest.draft_completion import complete_draft
-from evote.office.ceremony.dealing import is_dealt_anew
 from evote.phrases import Phrase, printable
 from evote.plurals import ballots_in_words, marks_in_words
 from evote.record.election import PublicElection

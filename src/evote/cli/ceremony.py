@@ -9,6 +9,7 @@ from pathlib import Path
 
 import click
 
+from evote.board.ceremony_folder import is_dealt_anew, read_keys
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, waiting
@@ -31,13 +32,7 @@ from evote.keys.activation_codes import random_code
 from evote.keys.share_encryption import read_share_file
 from evote.manifest import Draft
 from evote.notices import notice
-from evote.office.ceremony.dealing import (
-    dealing,
-    is_dealt_anew,
-    read_keys,
-    read_verified_keys,
-    verify_code_of,
-)
+from evote.office.ceremony.dealing import dealing, read_verified_keys, verify_code_of
 from evote.office.ceremony.drill_progress import read_drill_progress
 from evote.office.ceremony.share_handover import write_share
 from evote.office.office import Office

@@ -17,6 +17,7 @@ from typing import LiteralString
 
 import click
 
+from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import DRAFT_FILE
 from evote.box import BallotBox
 from evote.cli.demo_summary import winner_lines
@@ -36,7 +37,6 @@ from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.june_2024_figures import COLLEGES, College
 from evote.manifest.question_templates import KINDS, works_council
 from evote.manifest.templates import bureau_policy, demonstration, replay_2024
-from evote.office.ceremony.dealing import read_keys
 from evote.office.count.pipeline import Outcome
 from evote.office.office import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES

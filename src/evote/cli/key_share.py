@@ -8,6 +8,7 @@ from pathlib import Path
 
 import click
 
+from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import moment, say, say_digest, say_json
 from evote.cli.terminal.new_code_prompt import ask_new_code
@@ -27,7 +28,6 @@ from evote.cli.terminal.share_unlock import check_share, open_holder
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.activation_codes import verify_new_code
 from evote.keys.share_encryption import read_share_file
-from evote.office.ceremony.dealing import is_dealt_anew
 from evote.office.ceremony.share_files import (
     destroy_share_file,
     finish_destruction,

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import click
 
+from evote.board.ceremony_folder import is_key_dealt
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, say_digest, say_json
 from evote.cli.terminal.options import A_FILE, Commands, actor_option, folder_argument, json_option
 from evote.manifest import roll_digest
 from evote.manifest.anonymity import ballots_to_cast
-from evote.office.ceremony.dealing import is_key_dealt
 from evote.office.office import Office
 from evote.office.setup.folder import roll_commitments
 from evote.phrases import Phrase

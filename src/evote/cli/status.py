@@ -10,6 +10,7 @@ from typing import Any
 
 import click
 
+from evote.board.ceremony_folder import is_dealt_anew, is_key_dealt
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.log_state import STATE_FILE
 from evote.board.log_writer import open_log
@@ -27,7 +28,6 @@ from evote.office.agenda import (
     Agenda,
     is_without_service,
 )
-from evote.office.ceremony.dealing import is_dealt_anew, is_key_dealt
 from evote.office.ceremony.share_handover import not_handed_over
 from evote.office.office import Office
 from evote.office.setup.folder import count_roll

@@ -6,10 +6,11 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final, Protocol
 
+from evote.board.ceremony_folder import read_keys
 from evote.demo.synthetic_voters import FIRST_VOTER, Plan
 from evote.manifest import Contest, Draft, Question
 from evote.manifest.contests import AnyContest
-from evote.office.ceremony.dealing import deal_with_random_codes, dealing, read_keys
+from evote.office.ceremony.dealing import deal_with_random_codes, dealing
 from evote.office.ceremony.share_handover import hand_out_together, verify_free
 from evote.office.count.pipeline import Outcome
 from evote.office.office import Office

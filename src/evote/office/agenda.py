@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Final, Literal, get_args
 
 from evote.board import Kind
+from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.board.draft_file import read_draft
 from evote.board.log_state import STATE_FILE
 from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
@@ -27,7 +28,7 @@ from evote.manifest.lots import DrawingSubject
 from evote.manifest.model import Draft
 from evote.manifest.validation import undrawn
 from evote.office.act_withdrawal import office_command
-from evote.office.ceremony.dealing import is_drilled, is_key_dealt, read_keys, read_verified_keys
+from evote.office.ceremony.dealing import is_drilled, read_verified_keys
 from evote.office.ceremony.drill_progress import read_drill_progress
 from evote.office.ceremony.trustee_check import changed_holders
 from evote.office.count.remarks import Remarks

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
+from evote.board.ceremony_folder import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
 from evote.board.damage_check import damaged
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import SERVICE
@@ -24,15 +25,7 @@ from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.notices import notice
-from evote.office.ceremony.dealing import (
-    CEREMONY_FILES,
-    CIRCLE_FILES,
-    ceremony_folder,
-    dealing,
-    keep_deal,
-    read_circle,
-    superseded_keys,
-)
+from evote.office.ceremony.dealing import dealing, keep_deal, read_circle, superseded_keys
 from evote.office.ceremony.share_handover import share_files
 from evote.office.lots.files import FOLDER as DRAWS
 from evote.office.trustee_file_checks import DEALT_KEYS, PostedFiles

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Literal, Self
 
+from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.board.draft_file import read_draft
 from evote.board.pending_acts import MINUTES, SEAL, ActsFolder, act_name
 from evote.board.record_folder import ElectionFolder
@@ -19,7 +20,7 @@ from evote.keys.share_encryption import open_key_share, read_share_file
 from evote.languages import Language, say_in
 from evote.office.act_signing import sign_act, verify_waiting
 from evote.office.agenda import has_posted, position_of, published_sums
-from evote.office.ceremony.dealing import is_key_dealt, read_keys, read_verified_keys, take_part_in_drill
+from evote.office.ceremony.dealing import read_verified_keys, take_part_in_drill
 from evote.office.ceremony.drill_progress import read_drill_progress
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction
 from evote.office.ceremony.share_statements import state_destruction, state_share_opens, verify_not_needed

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
+from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import DRAFT_FILE, odd_hours
 from evote.documents.act_text import describe_doubts
 from evote.errors import FaultyTrustee, ProtocolError, StateError
@@ -19,11 +20,7 @@ from evote.manifest.candidate_checks import verify_candidates
 from evote.manifest.draft_completion import complete_draft
 from evote.manifest.validation import undrawn
 from evote.office.agenda import Agenda, position_of
-from evote.office.ceremony.dealing import (
-    forget_drill_shares,
-    read_keys,
-    read_verified_keys,
-)
+from evote.office.ceremony.dealing import forget_drill_shares, read_verified_keys
 from evote.office.ceremony.share_handover import common_folders, not_handed_over
 from evote.office.ceremony.trustee_check import changed_holders
 from evote.office.office import Office

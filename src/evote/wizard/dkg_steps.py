@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
+from evote.board.ceremony_folder import SENT_FILE, ceremony_folder, is_key_dealt
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost
@@ -19,14 +20,7 @@ from evote.keys.dkg.offline_trustee import ExpectedFile, expect_share, fetch_sha
 from evote.keys.dkg.participant import Finished, Onlooker, Seat, Sent
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft
-from evote.office.ceremony.dealing import (
-    SENT_FILE,
-    ceremony_folder,
-    is_key_dealt,
-    keep_deal,
-    read_circle,
-    read_verified_keys,
-)
+from evote.office.ceremony.dealing import keep_deal, read_circle, read_verified_keys
 from evote.office.ceremony.dkg_relay import Relay, serving
 from evote.office.ceremony.dkg_runner import Meeting, Refused, Wait
 from evote.office.ceremony.dkg_transport import Away, Carrier, Stick, name_of

@@ -10,12 +10,12 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
+from evote.board.ceremony_folder import SENT_FILE, ceremony_folder, is_key_dealt, read_keys
 from evote.board.draft_file import read_draft
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.errors import StateError
 from evote.keys.share_encryption import read_share_file
-from evote.office.ceremony.dealing import SENT_FILE, ceremony_folder, is_key_dealt, read_keys
 from evote.office.ceremony.share_handover import share_files
 from evote.office.count.decryption_shares import posted_trustees
 from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_share, read_verified_closing

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
+from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import read_draft, write_draft
 from evote.errors import StateError, VerificationError
 from evote.manifest import Contest
-from evote.office.ceremony.dealing import read_keys
 from evote.office.setup import folder as setup
 from evote.office.setup.checklist import check_set_up
 from evote.office.setup.from_rehearsal import create_from_rehearsal

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from evote.board.ceremony_folder import ceremony_folder
 from evote.board.draft_file import read_draft, write_draft
 from evote.box import Phase
 from evote.box.service_keys import create_service_keys, load_service_keys
@@ -16,7 +17,6 @@ from evote.box.stores.interfaces import PublishedBallot
 from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, VerificationError
 from evote.manifest import Draft, Manifest, Profession
-from evote.office.ceremony.dealing import ceremony_folder
 from evote.office.setup import folder, resealing
 from evote.office.setup.sealing import seal_election
 from evote.software import software_digest

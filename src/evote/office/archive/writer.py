@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from evote.board.ceremony_folder import CEREMONY_FILES
 from evote.board.draft_file import DRAFT_FILE
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
@@ -36,7 +37,6 @@ from evote.errors import (
     WrongFile,
     storage_error,
 )
-from evote.office.ceremony.dealing import CEREMONY_FILES
 from evote.office.trustee_file_checks import PostedFiles
 from evote.phrases import printable
 from evote.record import layout

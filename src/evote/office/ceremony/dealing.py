@@ -12,6 +12,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from evote.board.ceremony_folder import (
+    CIRCLE_FILES,
+    DRILL_FILE,
+    KEYS_FILE,
+    SUPERSEDED,
+    ceremony_folder,
+    is_key_dealt,
+    read_keys,
+)
 from evote.board.operations_journal import SERVICE, Journal
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder, post
@@ -50,39 +59,7 @@ from evote.storage.files import (
     write_durably,
 )
 
-KEYS_FILE: Final = "keys.json"
-DRILL_FILE: Final = "drill.json"
-SUPERSEDED: Final = "superseded"
-SENT_FILE: Final = "sent.json"
-CIRCLE_FILES: Final = (layout.CIRCLE, SENT_FILE)
-CEREMONY_FILES: Final = (KEYS_FILE, *CIRCLE_FILES, DRILL_FILE, SUPERSEDED)
-"""The files of `ceremony/`. Anything else found there, such as a share file, is never copied."""
 _MAX_SUPERSEDED: Final = 1 << 20
-
-
-def ceremony_folder(directory: Path | str) -> Path:
-    """Return where the ceremony leaves `keys.json` and `drill.json` until they are sealed."""
-    return Path(directory, "ceremony")
-
-
-def read_keys(directory: Path) -> KeyRecord:
-    """Read the ceremony's key record; raise `StateError` if no key was dealt (KEY-8)."""
-    path = ceremony_folder(directory) / KEYS_FILE
-    if not is_file(path):
-        raise StateError(
-            "No key has been dealt yet; run: evote ceremony {folder}", folder=directory, check="KEY-8"
-        )
-    return read_document(path, KeyRecord)
-
-
-def is_key_dealt(directory: Path) -> bool:
-    """Tell whether the folder holds a key record."""
-    return is_file(ceremony_folder(directory) / KEYS_FILE)
-
-
-def is_dealt_anew(directory: Path, sealed: KeyRecord) -> bool:
-    """Tell whether the folder's key record differs from the sealed one."""
-    return is_key_dealt(directory) and read_keys(directory) != sealed
 
 
 def read_verified_keys(directory: Path, draft: Draft) -> KeyRecord:

@@ -9,11 +9,12 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
+from evote.board.ceremony_folder import ceremony_folder, is_key_dealt, read_keys
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
 from evote.manifest import Draft
 from evote.notices import notice
-from evote.office.ceremony.dealing import SealedDeal, ceremony_folder, is_key_dealt, keep_deal, read_keys
+from evote.office.ceremony.dealing import SealedDeal, keep_deal
 from evote.office.ceremony.share_files import destroy_share_file
 from evote.phrases import printable
 from evote.record.keys import KeyShareFile

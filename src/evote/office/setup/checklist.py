@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
+from evote.board.ceremony_folder import DRILL_FILE, KEYS_FILE
 from evote.board.draft_file import odd_hours, read_draft
 from evote.box import locks
 from evote.box.context import Premises
@@ -28,7 +29,7 @@ from evote.manifest.candidate_checks import (
 )
 from evote.manifest.draft_completion import complete_draft
 from evote.manifest.key_policy_validation import waived_rules
-from evote.office.ceremony.dealing import DRILL_FILE, KEYS_FILE, read_circle
+from evote.office.ceremony.dealing import read_circle
 from evote.office.ceremony.trustee_check import verify_same_holders
 from evote.office.setup.first_round_winners import already_elected, verify_none_barred
 from evote.office.setup.validation import (

@@ -10,6 +10,7 @@ import hashlib
 from collections import Counter
 
 from evote.board import read_bounded
+from evote.board.ceremony_folder import ceremony_folder
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box.context import Premises
@@ -19,7 +20,6 @@ from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_man
 from evote.manifest.candidate_checks import verify_candidates
 from evote.manifest.counting_plan import join_small_rolls
 from evote.manifest.draft_completion import complete_draft, format_version
-from evote.office.ceremony.dealing import ceremony_folder
 from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.record import layout

@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading `ceremony/`, where an election folder keeps its public key record until the seal.
+
+Spec: KEY-8
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final, overload
+
+from evote.errors import StateError
+from evote.record import layout
+from evote.record.keys import KeyRecord
+from evote.storage.files import is_file, read_document
+from evote.storage.location import Location, LocationLike, as_location
+
+KEYS_FILE: Final = "keys.json"
+DRILL_FILE: Final = "drill.json"
+SUPERSEDED: Final = "superseded"
+SENT_FILE: Final = "sent.json"
+CIRCLE_FILES: Final = (layout.CIRCLE, SENT_FILE)
+CEREMONY_FILES: Final = (KEYS_FILE, *CIRCLE_FILES, DRILL_FILE, SUPERSEDED)
+"""The files of `ceremony/`. Anything else found there, such as a share file, is never copied."""
+
+
+@overload
+def ceremony_folder(directory: Path | str) -> Path: ...
+@overload
+def ceremony_folder(directory: LocationLike) -> Location: ...
+def ceremony_folder(directory: LocationLike) -> Location:
+    """Return the folder in which the key ceremony leaves `keys.json` and `drill.json` until they are sealed."""
+    return as_location(directory) / "ceremony"
+
+
+def read_keys(directory: Location) -> KeyRecord:
+    """Read the ceremony's key record, unverified; raise `StateError` if no key was dealt (KEY-8)."""
+    path = ceremony_folder(directory) / KEYS_FILE
+    if not is_file(path):
+        raise StateError(
+            "No key has been dealt yet; run: evote ceremony {folder}", folder=directory, check="KEY-8"
+        )
+    return read_document(path, KeyRecord)
+
+
+def is_key_dealt(directory: Location) -> bool:
+    """Tell whether an election folder holds a key record."""
+    return is_file(ceremony_folder(directory) / KEYS_FILE)
+
+
+def is_dealt_anew(directory: Location, sealed: KeyRecord) -> bool:
+    """Tell whether an election folder's dealt key differs from the sealed one."""
+    return is_key_dealt(directory) and read_keys(directory) != sealed
