@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import nullcontext
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Final
 
 from evote.board.ceremony_folder import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
@@ -48,7 +47,11 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.location import name_below
+from evote.storage.location import (
+    Location,
+    is_within,
+    name_below,
+)
 
 _MIRRORED: Final = ("record", "acts")
 _ADDED: Final = ("ceremony", DRAWS, INBOX)
@@ -82,7 +85,12 @@ class Exported:
 
 
 def collect_posts(
-    directory: Path, folder: Path, *, new_key: bool = False, actor: str = SERVICE, clock: Clock = system_clock
+    directory: Location,
+    folder: Location,
+    *,
+    new_key: bool = False,
+    actor: str = SERVICE,
+    clock: Clock = system_clock,
 ) -> Collected:
     """Import trustees' posted files, and any dealt key, from a medium.
 
@@ -110,7 +118,7 @@ def collect_posts(
     return found
 
 
-def export_election(directory: Path, folder: Path) -> Exported:
+def export_election(directory: Location, folder: Location) -> Exported:
     """Copy the files that trustees need to `folder`, skipping unchanged ones. Nothing in `private/` is read.
 
     Raises:
@@ -142,16 +150,16 @@ def export_election(directory: Path, folder: Path) -> Exported:
     return Exported(len(names), written)
 
 
-def _names_below(folder: Path, top: str) -> list[str]:
+def _names_below(folder: Location, top: str) -> list[str]:
     return [name_below(folder, entry.path) for entry in walk_files(folder / top)]
 
 
-def _verify_is_election(directory: Path) -> None:
+def _verify_is_election(directory: Location) -> None:
     if not is_file(directory / DRAFT_FILE) and not ElectionFolder(directory).is_sealed:
         read_draft(directory)  # raises: this is not an election folder
 
 
-def _exported_names(directory: Path) -> Iterator[str]:
+def _exported_names(directory: Location) -> Iterator[str]:
     _verify_is_election(directory)
     if is_file(directory / DRAFT_FILE):
         yield DRAFT_FILE
@@ -163,15 +171,14 @@ def _exported_names(directory: Path) -> Iterator[str]:
     yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
     for trustee in files.trustees:
         for name in _names_below(directory, f"{INBOX}/{trustee}"):
-            kind = files.kind(Path(name).name)
+            kind = files.kind(name.rpartition("/")[2])
             if kind not in (None, DecryptionShare):
                 yield name
 
 
-def _verify_target(directory: Path, folder: Path) -> None:
+def _verify_target(directory: Location, folder: Location) -> None:
     """Refuse a folder where an export would destroy data or follow a symbolic link."""
-    where, home = folder.resolve(), directory.resolve()
-    if where == home or home in where.parents or exists(ElectionFolder(folder).private):
+    if is_within(folder, directory) or exists(ElectionFolder(folder).private):
         raise StateError(
             "{folder} is an office's own folder; choose a folder on the removable medium.",
             folder=printable(folder),
@@ -205,7 +212,7 @@ def _verify_target(directory: Path, folder: Path) -> None:
         )
 
 
-def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
+def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -> None:
     """Refuse to copy a damaged record over what may be its last good copy.
 
     Spec: ANS-4
@@ -224,7 +231,7 @@ def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
     record.log(record.election()).verify_log()
 
 
-def _is_of(directory: Path, folder: Path) -> bool:
+def _is_of(directory: Location, folder: Location) -> bool:
     """Tell whether a medium holds this election, or one that it superseded."""
     try:
         there = ElectionFolder(folder).record.read(layout.SEAL, Seal).digest()
@@ -235,7 +242,7 @@ def _is_of(directory: Path, folder: Path) -> bool:
     return here or is_folder(directory / f"record-{there.hex()[:8]}")
 
 
-def _copy(source: Path, target: Path) -> bool:
+def _copy(source: Location, target: Location) -> bool:
     """Copy a file durably unless the target is identical; return whether it was written."""
     data = read_bounded(source, MAX_FILE_BYTES)
     if holds(target, data):
@@ -244,7 +251,7 @@ def _copy(source: Path, target: Path) -> bool:
     return True
 
 
-def _verify_holds_something(folder: Path) -> None:
+def _verify_holds_something(folder: Location) -> None:
     if not is_folder(folder / INBOX) and not is_file(folder / DEALT_KEYS):
         raise WrongFile(
             "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
@@ -253,7 +260,9 @@ def _verify_holds_something(folder: Path) -> None:
         )
 
 
-def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: bool) -> KeyRecord | None:
+def _look_for_key(
+    directory: Location, folder: Location, found: Collected, *, new_key: bool
+) -> KeyRecord | None:
     """Return the key to import, if any; record a refused key in `found`."""
     source, here = folder / DEALT_KEYS, directory / DEALT_KEYS
     if not is_file(source) and not is_link(source):
@@ -279,7 +288,7 @@ def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: b
     return keys
 
 
-def _circle_files(folder: Path, keys: KeyRecord) -> dict[str, bytes]:
+def _circle_files(folder: Location, keys: KeyRecord) -> dict[str, bytes]:
     """Return what comes with a circle's key. Absent holders check for themselves what was sent to them."""
     paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
     if any(map(is_link, paths)):
@@ -288,7 +297,7 @@ def _circle_files(folder: Path, keys: KeyRecord) -> dict[str, bytes]:
     return {one.name: read_bounded(one, MAX_FILE_BYTES) for one in paths if is_file(one)}
 
 
-def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Path, Document]]:
+def _look(directory: Location, folder: Location, found: Collected) -> Iterator[tuple[Location, Document]]:
     """Yield the destination and content of each file to import; record every file's outcome in `found`."""
     files = PostedFiles.of(directory)
     contributions: dict[str, DrillContribution] = {}
@@ -323,7 +332,7 @@ def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Pat
         yield path, new
 
 
-def _posts(files: PostedFiles, folder: Path, found: Collected) -> list[tuple[str, str]]:
+def _posts(files: PostedFiles, folder: Location, found: Collected) -> list[tuple[str, str]]:
     """Return (trustee, name) for each regular file posted on a medium, drill contributions first.
 
     Dot files, left by operating systems and interrupted writes, are ignored.
@@ -343,7 +352,7 @@ def _posts(files: PostedFiles, folder: Path, found: Collected) -> list[tuple[str
     return sorted(posts, key=lambda one: (one[1] != DRILL_CONTRIBUTION, one))
 
 
-def _entries(folder: Path) -> list[FolderEntry[Path]]:
+def _entries(folder: Location) -> list[FolderEntry[Location]]:
     """List a folder on the medium, up to a limit on the number of entries."""
     found = [] if is_link(folder) else entries_of(folder, most=_MOST_NAMES)
     return [one for one in found if not one.name.startswith(".")]

@@ -234,9 +234,17 @@ class Office(Generic[LocationT_co]):
         apply_drawing(self.folder, drawing)
         return drawing
 
+    @overload
     def deal_keys(
         self, codes: Codes | Callable[[], Codes], out: Path | str, *, again: bool = False
-    ) -> dict[str, Path]:
+    ) -> dict[str, Path]: ...
+    @overload
+    def deal_keys(
+        self, codes: Codes | Callable[[], Codes], out: LocationLike, *, again: bool = False
+    ) -> Mapping[str, Location]: ...
+    def deal_keys(
+        self, codes: Codes | Callable[[], Codes], out: LocationLike, *, again: bool = False
+    ) -> Mapping[str, Location]:
         """Make the key, split it, and forget it. Return each trustee's share file, by trustee id.
 
         Args:
@@ -244,7 +252,7 @@ class Office(Generic[LocationT_co]):
             out: Folder for the share files, which their holders then take away.
             again: Give up a key that was dealt before.
         """
-        draft, out = self.draft, Path(out)
+        draft, out = self.draft, as_location(out)
         with dealing(self.folder, again=again):
             verify_free(draft, out)
             chosen = codes() if callable(codes) else codes
@@ -258,7 +266,7 @@ class Office(Generic[LocationT_co]):
             hand_out_together(self.folder, dealt, out, self.actor, clock=self.clock)
         return {trustee: out / f"{trustee}.share" for trustee in dealt.files}
 
-    def drill(self, present: Iterable[Trustee] = (), *, progress: Progress = silent) -> None:
+    def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = silent) -> None:
         """Show that every required quorum can open the key; absent trustees have called `Trustee.drill`."""
         trustees, done = list(present), 0
         for trustee in trustees * 2:  # the drill has two rounds
@@ -347,7 +355,7 @@ class Office(Generic[LocationT_co]):
         with trusting_means(self.workers) as means:
             return start_tally(self.folder, progress, means, actor=self.actor, clock=self.clock)
 
-    def count(self, *, remarks: str | None = None, progress: Progress = silent) -> Outcome:
+    def count(self, *, remarks: str | None = None, progress: Progress = silent) -> Outcome[LocationT_co]:
         """Open the sums that a quorum has decrypted, allocate the seats, adopt the minutes and end the log.
 
         Where the bureau signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes before
@@ -360,7 +368,7 @@ class Office(Generic[LocationT_co]):
         mend_acts(self.folder)
         remarks = Remarks(self.folder).changed_to(remarks)
         with trusting_means(self.workers) as means:
-            return finish_tally(
+            outcome = finish_tally(
                 self.folder,
                 progress,
                 means,
@@ -369,6 +377,7 @@ class Office(Generic[LocationT_co]):
                 remarks=remarks,
                 clock=self.clock,
             )
+        return cast("Outcome[LocationT_co]", outcome)
 
     def verify(self, *, until: Stage = "end", progress: Progress = silent) -> Report:
         """Audit the record from its files alone, as anybody can; `until` is as in `audit_record`."""

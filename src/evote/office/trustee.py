@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Literal, Self
+from typing import Generic, Literal, Self, cast, overload
 
 from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.board.draft_file import read_draft
@@ -35,6 +35,7 @@ from evote.record.key_share import KeyShare
 from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.record.signatures import SignedAct
 from evote.storage.files import is_folder
+from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import VerifiedClosing, verify_closing
 from evote.verify.local_workers import trusting_means
 from evote.verify.log import Progress
@@ -60,7 +61,7 @@ class Proposal:
     @classmethod
     def read(
         cls,
-        folder: Path | str,
+        folder: LocationLike,
         name: str,
         *,
         workers: int | None = 1,
@@ -68,8 +69,8 @@ class Proposal:
         clock: Clock = system_clock,
     ) -> Self:
         """Read and verify one act, and check its date against `clock`; this needs no share."""
-        _verify_is_election(Path(folder))
-        acts = ActsFolder(Path(folder))
+        acts = ActsFolder(as_location(folder))
+        _verify_is_election(acts.directory)
         with trusting_means(workers) as means:
             act, election = verify_waiting(acts, name, clock(), means=means, progress=progress)
         circle = acts.proposed_circle() if name == SEAL else None
@@ -98,7 +99,7 @@ class Duty:
 
 
 @dataclass(frozen=True, slots=True)
-class Trustee:
+class Trustee(Generic[LocationT_co]):
     """A trustee whose share is open. They post to the folder's inbox; `Office.collect` brings that in from a copy.
 
     Attributes:
@@ -108,13 +109,14 @@ class Trustee:
         clock: Returns the time in POSIX seconds; it dates statements, and tells whether the vote has closed.
     """
 
-    folder: Path
-    file: Path
+    folder: LocationT_co
+    file: LocationT_co
     _keys: KeyRecord = field(repr=False)
     _share: KeyShare = field(repr=False)
-    out: Path | None = None
+    out: LocationT_co | None = None
     clock: Clock = field(default=system_clock, repr=False)
 
+    @overload
     @classmethod
     def open(
         cls,
@@ -125,16 +127,41 @@ class Trustee:
         keys: KeyRecord | None = None,
         out: Path | str | None = None,
         clock: Clock = system_clock,
-    ) -> Self:
+    ) -> Trustee[Path]: ...
+    @overload
+    @classmethod
+    def open(
+        cls,
+        folder: LocationLike,
+        file: Location | str,
+        code: str,
+        *,
+        keys: KeyRecord | None = None,
+        out: LocationLike | None = None,
+        clock: Clock = system_clock,
+    ) -> Trustee[Location]: ...
+    @classmethod
+    def open(
+        cls,
+        folder: LocationLike,
+        file: Location | str,
+        code: str,
+        *,
+        keys: KeyRecord | None = None,
+        out: LocationLike | None = None,
+        clock: Clock = system_clock,
+    ) -> Trustee[Location]:
         """Open a share file with its activation code, and check it against `keys`: by default those in the folder.
 
         Raises:
             StateError: The code is wrong (KEY-9), or the share belongs to another key (KEY-8).
         """
-        found = read_share_file(Path(file))
-        keys = keys or keys_of_share(Path(folder), found)
+        folder, file = as_location(folder), as_location(file)
+        found = read_share_file(file)
+        keys = keys or keys_of_share(folder, found)
         share = open_key_share(keys, found, code)
-        return cls(Path(folder), Path(file), keys, share, Path(out) if out else None, clock)
+        kind = cast("type[Trustee[Location]]", cls)
+        return kind(folder, file, keys, share, as_location(out) if out else None, clock)
 
     @property
     def person(self) -> TrusteeRecord:
@@ -164,17 +191,19 @@ class Trustee:
             for name in names
         ]
 
-    def sign(self, proposal: Proposal) -> Path:
+    def sign(self, proposal: Proposal) -> LocationT_co:
         """Sign an act unless it has changed since it was read (ACT-8). Return the file posted."""
         Remarks(self.folder).verify_none_waits()
         ActsFolder(self.folder).verify_still_waits(proposal.name, proposal.act)
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
-        return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
+        return cast(
+            "LocationT_co", ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
+        )
 
-    def check(self) -> Path:
+    def check(self) -> LocationT_co:
         """State, at any time after the sealing, that the share still opens (KEY-10). Return the file posted."""
         statement = state_share_opens(ElectionFolder(self.folder).election(), self._share, self.clock())
-        return post(self.out or self.folder, self.person.id, CHECKED, statement)
+        return cast("LocationT_co", post(self.out or self.folder, self.person.id, CHECKED, statement))
 
     def decrypt(
         self,
@@ -204,7 +233,9 @@ class Trustee:
         )
         return len(made)
 
-    def destroy(self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = silent) -> Path:
+    def destroy(
+        self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = silent
+    ) -> LocationT_co:
         """Overwrite the share file and post a signed statement; refused while it may be needed (KEY-12).
 
         With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
@@ -216,18 +247,18 @@ class Trustee:
             election, self._share, self.clock(), "by-hand" if by_hand else "overwritten"
         )
         if by_hand:
-            return post(target, self.person.id, DESTROYED, statement)
+            return cast("LocationT_co", post(target, self.person.id, DESTROYED, statement))
         begin_destruction(self.file, statement, target)
-        return finish_destruction(self.file, target)
+        return cast("LocationT_co", finish_destruction(self.file, target))
 
 
-def read_verified_closing(directory: Path, workers: int | None, progress: Progress) -> VerifiedClosing:
+def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
     """Verify a folder's record up to its closing, and add up its ballots; this needs no share."""
     with trusting_means(workers) as means:
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
 
 
-def duties_of(directory: Path, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
+def duties_of(directory: Location, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
     """Yield what is due from a trustee; this needs no share."""
     record, acts = ElectionFolder(directory).record, ActsFolder(directory)
 
@@ -250,14 +281,14 @@ def duties_of(directory: Path, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
         yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
 
 
-def _verify_is_election(directory: Path) -> None:
+def _verify_is_election(directory: Location) -> None:
     """Raise `StateError` for a mistyped folder, so that neither the share nor the bureau is blamed (BOX-12)."""
     has_election = ElectionFolder(directory).is_sealed or ActsFolder(directory).has(SEAL)
     if not has_election and not is_key_dealt(directory):
         read_draft(directory)
 
 
-def keys_of_share(directory: Path, file: KeyShareFile) -> KeyRecord:
+def keys_of_share(directory: Location, file: KeyShareFile) -> KeyRecord:
     """Return the key record that a share file belongs to: the sealed, the proposed or the dealt one.
 
     Raises:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Final
 
 from evote.board.pending_acts import SEAL, ActsFolder, act_of_signature
@@ -33,6 +32,7 @@ from evote.record.share_statements import ShareCheck, ShareDestruction, verify_s
 from evote.record.signatures import ActSignature
 from evote.record.tally import DecryptionShare, Sum
 from evote.storage.files import is_file, read_bounded, read_document
+from evote.storage.location import Location
 from evote.verify.claims.share_availability import Availability, share_availability
 
 DEALT_KEYS: Final = "ceremony/keys.json"
@@ -60,7 +60,7 @@ class PostedFiles:
     acts: ActsFolder
 
     @classmethod
-    def of(cls, directory: Path) -> PostedFiles:
+    def of(cls, directory: Location) -> PostedFiles:
         """Read the current state of an election folder."""
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
@@ -116,7 +116,7 @@ class PostedFiles:
         act = act_of_signature(name)
         return bool(act) and not self.acts.has(act)
 
-    def posted(self, directory: Path, trustee: str, name: str) -> Document | None:
+    def posted(self, directory: Location, trustee: str, name: str) -> Document | None:
         """Return a trustee's posted document, or None if it is missing or invalid."""
         kind, path = self.kind(name), inbox_folder(directory, trustee) / name
         if kind is None or not is_file(path):
@@ -184,7 +184,7 @@ class PostedFiles:
         return False
 
 
-def read_statements(directory: Path) -> tuple[PublicElection, Availability]:
+def read_statements(directory: Location) -> tuple[PublicElection, Availability]:
     """Return the election and the availability of its shares, according to the trustees' valid statements.
 
     Raises:

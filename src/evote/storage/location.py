@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import Final, overload
@@ -96,6 +97,19 @@ def name_below(folder: Location, file: Location) -> str:
 def suffix_of(path: Location) -> str:
     """Return a file's extension with its dot, or "" if it has none."""
     return PurePosixPath(path.name).suffix
+
+
+def is_within(inner: Location, outer: Location) -> bool:
+    """Tell whether a location is an existing folder or lies under it, whatever links or mounts lead there."""
+    if isinstance(inner, Path) and isinstance(outer, Path):
+        resolved = inner.resolve()
+        for folder in (resolved, *resolved.parents):
+            with suppress(FileNotFoundError, NotADirectoryError):
+                if folder.samefile(outer):
+                    return True
+    elif isinstance(inner, StoragePath) and isinstance(outer, StoragePath):
+        return inner.storage is outer.storage and inner.key.is_relative_to(outer.key)
+    return False
 
 
 def local_path(where: LocationLike) -> Path:

@@ -18,6 +18,7 @@ from evote.office.ceremony.share_files import (
     verify_can_destroy,
 )
 from evote.record.keys import KeyShareFile
+from evote.storage import folder as folder_storage
 from support.simulator import dealt
 
 OLD, NEW = "the old code", "the new code"
@@ -125,7 +126,7 @@ def test_key_share_file_is_overwritten_before_removal(path, monkeypatch) -> None
     assert "moreau" not in seen[0][0]
 
 
-@pytest.mark.parametrize("place", range(6))
+@pytest.mark.parametrize("place", range(7))
 def test_interrupted_key_share_destruction_completes_on_retry(path, monkeypatch, place: int) -> None:
     """Killed at any rename, write or removal: there is a share, or what the next run removes."""
     secret, count = path.read_bytes(), iter(range(100))
@@ -143,6 +144,7 @@ def test_interrupted_key_share_destruction_completes_on_retry(path, monkeypatch,
 
     with monkeypatch.context() as patch:
         patch.setattr(Path, "replace", dying(Path.replace))
+        patch.setattr(folder_storage, "sync_folder", dying(folder_storage.sync_folder))
         patch.setattr(share_files, "_overwrite", dying(share_files._overwrite))
         patch.setattr(share_files, "remove_file", dying(share_files.remove_file))
         patch.setattr(share_files, "sync_folder", dying(share_files.sync_folder))

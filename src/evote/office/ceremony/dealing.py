@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Final
 
 from evote.board.ceremony_folder import (
@@ -58,11 +57,12 @@ from evote.storage.files import (
     try_lock,
     write_durably,
 )
+from evote.storage.location import Location
 
 _MAX_SUPERSEDED: Final = 1 << 20
 
 
-def read_verified_keys(directory: Path, draft: Draft) -> KeyRecord:
+def read_verified_keys(directory: Location, draft: Draft) -> KeyRecord:
     """Read the dealt key record (KEY-8) and verify it against the draft (KEY, MOD), with its circle (DKG-9)."""
     keys = read_keys(directory)
     verify_same_holders(directory, keys, draft)
@@ -71,7 +71,7 @@ def read_verified_keys(directory: Path, draft: Draft) -> KeyRecord:
     return keys
 
 
-def read_circle(directory: Path, keys: KeyRecord) -> CircleRecord | None:
+def read_circle(directory: Location, keys: KeyRecord) -> CircleRecord | None:
     """Read and verify who vouches for a key; a dealer's has nobody.
 
     Spec: DKG-9
@@ -118,7 +118,7 @@ def _names_of(draft: Draft) -> Iterator[str]:
         yield from (member.id, member.name)
 
 
-def verify_dealable(directory: Path, *, again: bool) -> None:
+def verify_dealable(directory: Location, *, again: bool) -> None:
     """Raise `StateError` if the vote was opened, or if a key exists and `again` is not set.
 
     Spec: KEY-8
@@ -130,7 +130,7 @@ def verify_dealable(directory: Path, *, again: bool) -> None:
 
 
 @contextmanager
-def dealing(directory: Path, *, again: bool) -> Iterator[None]:
+def dealing(directory: Location, *, again: bool) -> Iterator[None]:
     """Lock the folder for a deal; raise `StateError` if one is under way or none is allowed (KEY-8)."""
     verify_dealable(directory, again=again)  # before anything is written
     make_folder(ceremony_folder(directory))
@@ -186,7 +186,7 @@ def _sealed(dealt: Deal, codes: Mapping[str, str], cost: SealingCost) -> SealedD
 
 
 def keep_deal(
-    directory: Path,
+    directory: Location,
     record: KeyRecord,
     *,
     actor: str = SERVICE,
@@ -216,18 +216,18 @@ def keep_deal(
     remove_tree(directory / INBOX)  # its files belong to the earlier key
 
 
-def superseded_keys(directory: Path) -> frozenset[str]:
+def superseded_keys(directory: Location) -> frozenset[str]:
     """Return the hexadecimal digests of this folder's replaced keys."""
     path = ceremony_folder(directory) / SUPERSEDED
     return frozenset(read_bounded(path, _MAX_SUPERSEDED).decode().split()) if is_file(path) else frozenset()
 
 
 def take_part_in_drill(
-    directory: Path,
+    directory: Location,
     keys: KeyRecord,
     share: KeyShare,
     progress: DrillProgress,
-    out: Path | None = None,
+    out: Location | None = None,
 ) -> tuple[bool, bool]:
     """Post a trustee's drill contribution, then their shares once everyone has contributed.
 
@@ -257,7 +257,7 @@ def take_part_in_drill(
 
 
 def hold_drill(
-    directory: Path, keys: KeyRecord, *, actor: str = SERVICE, clock: Clock = system_clock
+    directory: Location, keys: KeyRecord, *, actor: str = SERVICE, clock: Clock = system_clock
 ) -> Drill:
     """Open the drill's values with every required quorum of a verified key, and save the transcript.
 
@@ -288,7 +288,7 @@ def hold_drill(
     return transcript
 
 
-def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str, now: float) -> None:
+def _note(directory: Location, operation: Operation, keys: KeyRecord, actor: str, now: float) -> None:
     """Record a key operation once in the office's journal; do nothing in a copy of the folder.
 
     Spec: EVT-2
@@ -299,7 +299,7 @@ def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str, no
         Journal(private).record(operation, actor=actor, now=now, detail=detail, once=True)
 
 
-def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None:
+def forget_drill_shares(directory: Location, keys: KeyRecord, position: str) -> None:
     """Remove the drill shares of a position ("group.member") so that its trustee posts them again.
 
     Spec: DRL-P2
@@ -310,7 +310,7 @@ def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None
             remove_file(inbox_folder(directory, trustee.id) / DRILL_SHARES)
 
 
-def is_drilled(directory: Path, keys: KeyRecord) -> bool:
+def is_drilled(directory: Location, keys: KeyRecord) -> bool:
     """Tell whether the folder holds a valid drill transcript for this key."""
     path = ceremony_folder(directory) / DRILL_FILE
     if not is_file(path):

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import product
-from pathlib import Path
 from typing import TypeVar
 
 from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, inbox_folder
@@ -17,6 +16,7 @@ from evote.errors import REFUSALS, EncodingError, WrongFile
 from evote.protocol.drill import drill_contexts, drill_seed, verify_drill_shares
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
 from evote.storage.files import is_file, read_document
+from evote.storage.location import Location
 
 Place = tuple[int, int]
 Posted = TypeVar("Posted", DrillContribution, DrillShares)
@@ -49,7 +49,7 @@ class DrillProgress:
         return tuple(self.contributions[place] for place in sorted(self.contributions))
 
 
-def read_drill_progress(directory: Path, keys: KeyRecord, out: Path | None = None) -> DrillProgress:
+def read_drill_progress(directory: Location, keys: KeyRecord, out: Location | None = None) -> DrillProgress:
     """Read the drill files posted for a verified key, including those in `out` if the copy is read-only.
 
     Spec: DRL-P1, DRL-P2
@@ -82,7 +82,7 @@ def is_right(keys: KeyRecord, shares: DrillShares) -> bool:
 
 
 def _posted(
-    folders: Sequence[Path], keys: KeyRecord, name: str, kind: type[Posted]
+    folders: Sequence[Location], keys: KeyRecord, name: str, kind: type[Posted]
 ) -> dict[Place, list[Posted]]:
     """Return the posted documents by position, in the order of `folders`."""
     found: dict[Place, list[Posted]] = {}

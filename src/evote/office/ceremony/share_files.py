@@ -12,7 +12,7 @@ import os
 import secrets
 from collections.abc import Sequence
 from glob import escape
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import Final
 
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
@@ -22,15 +22,35 @@ from evote.notices import notice
 from evote.phrases import printable
 from evote.record.keys import KeyShareFile, SealedSecret
 from evote.record.share_statements import ShareDestruction
-from evote.storage.files import exists, is_file, is_link, paths_in, read_document, remove_file, write_durably
+from evote.storage.files import (
+    exists,
+    is_file,
+    is_link,
+    move,
+    overwrite,
+    paths_in,
+    read_bounded,
+    read_document,
+    remove_file,
+    write_durably,
+)
 from evote.storage.folder import create_file, sync_folder
+from evote.storage.location import Location
 
 _DESTROYED: Final = ".destroyed"
 _TEMPORARY: Final = ".tmp"
 _OVERWRITES: Final = 2
 
 
-def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> None:
+def create_share_file(path: Location, file: KeyShareFile) -> None:
+    """Write a new share file that only its owner can read; raises a plain `OSError`."""
+    if isinstance(path, Path):  # on a disk: never replace a file, and leave no temporary copy of a share
+        create_file(path, file.to_bytes(), mode=0o600)
+    else:
+        write_durably(path, file.to_bytes(), mode=0o600)
+
+
+def recode_share_file(path: Location, file: KeyShareFile, old: str, new: str) -> None:
     """Reseal a share file under a new secret code, keeping the old file until the new one has been opened.
 
     Raises:
@@ -45,19 +65,20 @@ def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> Non
     fresh = path.with_name(f".{path.name}.{secrets.token_hex(8)}{_TEMPORARY}")
     try:
         try:
-            create_file(fresh, file.replace(sealed=sealed).to_bytes(), mode=0o600)
+            create_share_file(fresh, file.replace(sealed=sealed))
             written = read_document(fresh, KeyShareFile)
             unseal(written.sealed.box, new, header)
-            fresh.replace(path)
+            move(fresh, path)
         finally:
-            fresh.unlink(missing_ok=True)
-        sync_folder(path.parent)
+            remove_file(fresh)
     except OSError as error:
         raise _cannot_write(path, error) from None
 
 
-def verify_can_destroy(path: Path) -> None:
+def verify_can_destroy(path: Location) -> None:
     """Raise `StorageError` unless the file can be overwritten in place (KEY-12)."""
+    if not isinstance(path, Path):  # only a disk has permissions and read-only mounts
+        return
     try:
         with path.open("r+b"):
             pass
@@ -79,7 +100,7 @@ def _is_writable(path: Path) -> bool:
     return os.access(path, os.W_OK) and os.access(path.parent, os.W_OK)
 
 
-def destroy_share_file(path: Path) -> int:
+def destroy_share_file(path: Location) -> int:
     """Overwrite and remove a share file and its companion files; return how many were destroyed.
 
     Each file is first renamed, so that a crash leaves nothing that looks like a share and the next run can finish.
@@ -92,22 +113,22 @@ def destroy_share_file(path: Path) -> int:
             doomed = one
             if not one.name.endswith(_DESTROYED):
                 doomed = one.with_name(f".{path.name}.{secrets.token_hex(8)}{_DESTROYED}")
-                one.replace(doomed)
-                sync_folder(path.parent)
+                move(one, doomed)
             if one in (path, doomed) and is_file(_pending(path)):
-                _pending(path).replace(kept_statement(path))
+                move(_pending(path), kept_statement(path))
             _overwrite(doomed)
             nameless = _nameless(path)
-            doomed.replace(nameless)
+            move(doomed, nameless)
             remove_file(nameless)
-            sync_folder(path.parent)
+            if isinstance(path, Path):  # the drive may be unplugged next, so the removal must reach it
+                sync_folder(path.parent)
             destroyed += 1
     except OSError as error:
         raise _cannot_write(path, error) from None
     return destroyed
 
 
-def begin_destruction(path: Path, statement: ShareDestruction, directory: Path) -> None:
+def begin_destruction(path: Location, statement: ShareDestruction, directory: Location) -> None:
     """Save the signed statement next to the share file, ready for `finish_destruction`.
 
     Raises:
@@ -124,12 +145,12 @@ def begin_destruction(path: Path, statement: ShareDestruction, directory: Path) 
     write_durably(_pending(path), statement.to_bytes())
 
 
-def _pending(path: Path) -> Path:
+def _pending(path: Location) -> Location:
     """Return the statement's path while the share is still intact."""
     return path.with_name(f".{path.name}.pending")
 
 
-def finish_destruction(path: Path, directory: Path) -> Path:
+def finish_destruction(path: Location, directory: Location) -> Location:
     """Destroy a share file, and only then post its saved statement; return the posted path.
 
     Raises:
@@ -149,13 +170,13 @@ def finish_destruction(path: Path, directory: Path) -> Path:
             error=error,
             check="KEY-12",
         ) from None
-    for copy in paths_in(path.parent, f"{escape(path.stem)}[ (]*", leftovers=True):
+    for copy in paths_in(path.parent, f"{escape(PurePosixPath(path.name).stem)}[ (]*", leftovers=True):
         notice("{path} may be a copy of this share; it was left alone.", path=printable(copy))
     remove_file(kept_statement(path))
     return posted
 
 
-def _gone(path: Path) -> CouldNotCheck:
+def _gone(path: Location) -> CouldNotCheck:
     return CouldNotCheck(
         "The medium holding {path} is gone, so no statement was made; reinsert it and run the command again.",
         path=printable(path),
@@ -163,11 +184,11 @@ def _gone(path: Path) -> CouldNotCheck:
     )
 
 
-def _nameless(path: Path) -> Path:
+def _nameless(path: Location) -> Location:
     return path.with_name(f".{hashlib.sha256(os.fsencode(path.name)).hexdigest()[:16]}{_DESTROYED}")
 
 
-def _copies_of(path: Path) -> Sequence[Path]:
+def _copies_of(path: Location) -> Sequence[Location]:
     """Return the share file, its usage history, and any leftovers of interrupted commands."""
     beside = paths_in(path.parent, leftovers=True)
     return [
@@ -183,19 +204,22 @@ def _copies_of(path: Path) -> Sequence[Path]:
     ]
 
 
-def kept_statement(path: Path) -> Path:
+def kept_statement(path: Location) -> Location:
     """Return the statement's path on the share's medium while destruction is under way."""
     return path.with_name(f".{path.name}.statement")
 
 
-def is_half_destroyed(path: Path) -> bool:
+def is_half_destroyed(path: Location) -> bool:
     """Tell whether a destruction of this file was interrupted after it had begun."""
     if exists(path):
         return False
     return is_file(kept_statement(path)) or any(one.name.endswith(_DESTROYED) for one in _copies_of(path))
 
 
-def _overwrite(path: Path) -> None:
+def _overwrite(path: Location) -> None:
+    if not isinstance(path, Path):  # other storages erase in their own way
+        overwrite(path, secrets.token_bytes(len(read_bounded(path, KeyShareFile.max_bytes))), sync=True)
+        return
     size = path.stat().st_size
     with path.open("r+b", buffering=0) as file:
         for _ in range(_OVERWRITES):
@@ -206,7 +230,7 @@ def _overwrite(path: Path) -> None:
         os.fsync(file.fileno())
 
 
-def _cannot_write(path: Path, error: OSError) -> StorageError:
+def _cannot_write(path: Location, error: OSError) -> StorageError:
     return storage_error(
         error,
         "{path} cannot be written ({reason}); insert a writable medium and run the command again.",

@@ -7,7 +7,7 @@ import os
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
-from typing import Final
+from typing import Final, cast
 
 from evote.board.ceremony_folder import ceremony_folder, is_key_dealt, read_keys
 from evote.clock import Clock, system_clock
@@ -15,14 +15,14 @@ from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, Wr
 from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.ceremony.dealing import SealedDeal, keep_deal
-from evote.office.ceremony.share_files import destroy_share_file
+from evote.office.ceremony.share_files import create_share_file, destroy_share_file
 from evote.phrases import printable
 from evote.record.keys import KeyShareFile
 from evote.storage.files import (
+    AnyLocation,
     exists,
     holds,
     is_file,
-    is_folder,
     make_folder,
     paths_in,
     read_bounded,
@@ -30,33 +30,35 @@ from evote.storage.files import (
     remove_file,
     write_durably,
 )
-from evote.storage.folder import create_file
+from evote.storage.location import Location, is_within
 
 _NOTE: Final = "shares-folders"
 _MOST_BYTES: Final = 1 << 20
 
 
-def note_common_folder(directory: Path, folder: Path) -> None:
+def note_common_folder(directory: Location, folder: Location) -> None:
     """Remember a folder into which all share files are about to be written."""
+    if not isinstance(folder, Path):  # only a path can be found again by a later process
+        return
     folders = {*common_folders(directory), folder.absolute()}
     write_durably(ceremony_folder(directory) / _NOTE, b"\0".join(sorted(map(os.fsencode, folders))))
 
 
-def common_folders(directory: Path) -> list[Path]:
+def common_folders(directory: Location) -> list[Path]:
     """Return the folders into which all share files of some deal were written."""
     path = ceremony_folder(directory) / _NOTE
     names = read_bounded(path, _MOST_BYTES).split(b"\0") if is_file(path) else []
     return [Path(os.fsdecode(name)) for name in names if name]
 
 
-def share_files(folder: Path) -> Iterator[tuple[Path, KeyShareFile]]:
+def share_files(folder: AnyLocation) -> Iterator[tuple[AnyLocation, KeyShareFile]]:
     """Read the share files in a folder, skipping other files."""
     for path in paths_in(folder, "*.share", leftovers=True):
         with suppress(*REFUSALS):
             yield path, read_document(path, KeyShareFile)
 
 
-def not_handed_over(directory: Path) -> dict[Path, KeyShareFile]:
+def not_handed_over(directory: Location) -> dict[Path, KeyShareFile]:
     """Return the current key's share files that are still in a common folder this user can read."""
     found: dict[Path, KeyShareFile] = {}
     for folder in common_folders(directory) if is_key_dealt(directory) else ():
@@ -68,7 +70,7 @@ def not_handed_over(directory: Path) -> dict[Path, KeyShareFile]:
     return found
 
 
-def write_share(file: KeyShareFile, folder: Path) -> Path:
+def write_share(file: KeyShareFile, folder: AnyLocation) -> AnyLocation:
     """Write a share file and read it back (KEY-9), without overwriting one from another deal."""
     data, path = file.to_bytes(), folder / f"{file.header.trustee}.share"
     if exists(path) and not holds(path, data):
@@ -78,16 +80,18 @@ def write_share(file: KeyShareFile, folder: Path) -> Path:
         raise CouldNotCheck(
             "{path} did not read back correctly; use another stick.", path=printable(path), check="KEY-9"
         )
-    return path
+    return cast("AnyLocation", path)
 
 
-def hand_over(source: Path, file: KeyShareFile, folder: Path, take: Callable[[Path], object] = str) -> Path:
+def hand_over(
+    source: Location, file: KeyShareFile, folder: AnyLocation, take: Callable[[AnyLocation], object] = str
+) -> AnyLocation:
     """Move a share file to its trustee's folder; once `take` has returned, overwrite the one that is left behind.
 
     Raises:
         ParameterError: The destination is the source folder or is inside it (KEY-9).
     """
-    if any(is_folder(one) and one.samefile(source.parent) for one in (folder, *folder.resolve().parents)):
+    if is_within(folder, source.parent):
         raise ParameterError(
             "This is the common folder; choose one on the trustee's own stick.", check="KEY-9"
         )
@@ -98,7 +102,7 @@ def hand_over(source: Path, file: KeyShareFile, folder: Path, take: Callable[[Pa
 
 
 def hand_out_together(
-    directory: Path, dealt: SealedDeal, shares: Path, actor: str, *, clock: Clock = system_clock
+    directory: Location, dealt: SealedDeal, shares: Location, actor: str, *, clock: Clock = system_clock
 ) -> None:
     """Write all share files, then save the deal. If it is not saved, the files are removed."""
     make_folder(shares)
@@ -106,7 +110,7 @@ def hand_out_together(
     written = []
     try:
         for trustee, file in dealt.files.items():
-            create_file(shares / f"{trustee}.share", file.to_bytes(), mode=0o600)
+            create_share_file(shares / f"{trustee}.share", file)
             written.append(shares / f"{trustee}.share")
         keep_deal(directory, dealt.record, actor=actor, clock=clock)
     except BaseException:
@@ -116,7 +120,7 @@ def hand_out_together(
         raise
 
 
-def verify_free(draft: Draft, shares: Path) -> None:
+def verify_free(draft: Draft, shares: Location) -> None:
     """Refuse a folder that holds share files: those of another key would be lost."""
     for _, member in draft.policy.members:
         if exists(path := shares / f"{member.id}.share"):

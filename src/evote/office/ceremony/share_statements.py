@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from pathlib import Path
 from typing import Literal
 
 from evote.board.pending_acts import MINUTES, ActsFolder
@@ -20,6 +19,7 @@ from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
 from evote.record.signatures import verify_trustee_signature
+from evote.storage.location import Location
 from evote.verify.audit import audit_record
 from evote.verify.log import Progress
 from evote.verify.options import Means
@@ -36,7 +36,7 @@ def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> 
 
 
 def verify_not_needed(
-    directory: Path,
+    directory: Location,
     election: PublicElection,
     share: KeyShare,
     progress: Progress,

@@ -6,13 +6,12 @@ Spec: KEY-8
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from evote.errors import VerificationError
 from evote.manifest import Election
 from evote.phrases import Phrase
 from evote.protocol.keys import verify_made_for
 from evote.record.keys import KeyRecord
+from evote.storage.location import Location
 
 
 def changed_holders(keys: KeyRecord, plan: Election) -> Phrase | None:
@@ -35,7 +34,7 @@ def changed_holders(keys: KeyRecord, plan: Election) -> Phrase | None:
     return None
 
 
-def verify_same_holders(directory: Path, keys: KeyRecord, plan: Election) -> None:
+def verify_same_holders(directory: Location, keys: KeyRecord, plan: Election) -> None:
     """Raise `VerificationError` if a key of this mode was dealt for other trustees (KEY-8)."""
     if keys.mode == plan.mode and (change := changed_holders(keys, plan)):
         raise VerificationError(

@@ -7,7 +7,6 @@ Spec: SHR-1 to SHR-4
 from __future__ import annotations
 
 from contextlib import suppress
-from pathlib import Path
 
 from evote.board.damage_check import damaged
 from evote.board.record_folder import ElectionFolder
@@ -18,10 +17,11 @@ from evote.protocol.sums import find_invalid_shares, needs_opening
 from evote.record import layout
 from evote.record.tally import DecryptionShare
 from evote.storage.files import exists, is_file, read_document
+from evote.storage.location import Location
 from evote.verify.audit import VerifiedClosing
 
 
-def posted_trustees(directory: Path, closing: VerifiedClosing) -> list[str]:
+def posted_trustees(directory: Location, closing: VerifiedClosing) -> list[str]:
     """Return which trustees have posted a share of every sum."""
     wanted = [unit for unit, total in closing.sums.items() if needs_opening(total)]
     return [
@@ -32,7 +32,7 @@ def posted_trustees(directory: Path, closing: VerifiedClosing) -> list[str]:
 
 
 def trustees_with_right_shares(
-    directory: Path, closing: VerifiedClosing
+    directory: Location, closing: VerifiedClosing
 ) -> tuple[tuple[str, ...], list[Phrase]]:
     """Return the trustees who posted a valid share of every sum, and a message for each invalid file.
 
@@ -48,7 +48,7 @@ def trustees_with_right_shares(
 
 
 def read_posted_shares(
-    directory: Path, closing: VerifiedClosing
+    directory: Location, closing: VerifiedClosing
 ) -> tuple[list[DecryptionShare], list[Phrase]]:
     """Return the valid posted shares, and a message for each invalid one."""
     shares: dict[tuple[str, str], DecryptionShare] = {}
@@ -76,7 +76,9 @@ def _refusal(name: str, unit: str, error: EvoteError) -> Phrase:
     return Phrase("{name}, {unit}: {error} ({rule})", name=name, unit=unit, error=error, rule=error.check)
 
 
-def logged_shares(directory: Path, closing: VerifiedClosing, digests: set[bytes]) -> list[DecryptionShare]:
+def logged_shares(
+    directory: Location, closing: VerifiedClosing, digests: set[bytes]
+) -> list[DecryptionShare]:
     """Return the logged shares from the record, falling back on the inbox; raise `StateError` if one is lost.
 
     Spec: ANS-4

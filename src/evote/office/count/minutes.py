@@ -6,19 +6,23 @@ Spec: MIN-2, ACT-8
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.errors import StateError
 from evote.office.count.remarks import Remarks
 from evote.record import layout
 from evote.record.acts import MinutesAct
+from evote.storage.location import Location
 from evote.verify.audit import VerifiedClosing
 from evote.verify.tally_files import expected_minutes, verify_minutes_act
 
 
 def adopt_minutes(
-    directory: Path, closing: VerifiedClosing, now: float, *, signed: bool = False, remarks: str | None = None
+    directory: Location,
+    closing: VerifiedClosing,
+    now: float,
+    *,
+    signed: bool = False,
+    remarks: str | None = None,
 ) -> MinutesAct:
     """Return the act adopting the published minutes, once a lawful quorum has signed it.
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from pathlib import Path
+from typing import Generic
 
 from evote.board import Entry, Kind, write_durably
 from evote.board.damage_check import write_again
@@ -42,6 +42,7 @@ from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
 from evote.storage.files import checkpoint_lock, remove_tree
+from evote.storage.location import Location, LocationT_co
 from evote.storage.permissions import protect
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums, machine_in_use
@@ -52,7 +53,7 @@ from evote.verify.tally_files import committed_files
 
 
 @dataclass(slots=True)
-class Outcome:
+class Outcome(Generic[LocationT_co]):
     """The result of a count; true only once it has `ended`.
 
     Attributes:
@@ -65,7 +66,7 @@ class Outcome:
         folder: Where the results are.
     """
 
-    folder: Path
+    folder: LocationT_co
     ended: bool
     unsigned: StateError | None = None
     results: dict[str, Result] = field(default_factory=dict)
@@ -80,7 +81,7 @@ class Outcome:
 class _Stages:
     """The log after its closing, stage by stage."""
 
-    def __init__(self, directory: Path, closing: VerifiedClosing, clock: Clock) -> None:
+    def __init__(self, directory: Location, closing: VerifiedClosing, clock: Clock) -> None:
         self._clock = clock
         self.record = ElectionFolder(directory).record
         self._private = ElectionFolder(directory).private
@@ -116,7 +117,7 @@ class _Stages:
             publish_events(self.record, journal, log)
 
 
-def _settle(directory: Path) -> EvoteError | None:
+def _settle(directory: Location) -> EvoteError | None:
     """Complete or discard a log write left by an interrupted run.
 
     Returns:
@@ -158,7 +159,7 @@ def _publish_sums(stages: _Stages, closing: VerifiedClosing, actor: str) -> None
 
 
 def start_tally(
-    directory: Path,
+    directory: Location,
     progress: Progress,
     means: Means | None = None,
     *,
@@ -187,14 +188,14 @@ def start_tally(
 
 
 def post_decryption_shares(
-    directory: Path,
+    directory: Location,
     closing: VerifiedClosing,
     share: KeyShare,
     memory: ServedElections,
     now: float,
     *,
     common: bool = False,
-    out: Path | None = None,
+    out: Location | None = None,
 ) -> tuple[DecryptionShare, ...]:
     """Compute a trustee's decryption shares and post them; see `decrypt_sums` and `machine_in_use` for errors.
 
@@ -227,7 +228,7 @@ def _verify_quorum(
 
 
 def finish_tally(
-    directory: Path,
+    directory: Location,
     progress: Progress,
     means: Means | None = None,
     *,
@@ -235,7 +236,7 @@ def finish_tally(
     signed: bool = False,
     remarks: str | None = None,
     clock: Clock = system_clock,
-) -> Outcome:
+) -> Outcome[Location]:
     """Check the shares in the inbox, open the sums, write the outcome; once the minutes are adopted, end the log.
 
     In REAL mode, or with `signed`, the results are published but the log ends only on a later run, after a lawful
@@ -286,7 +287,12 @@ def finish_tally(
 
 
 def _end_log(
-    directory: Path, stages: _Stages, closing: VerifiedClosing, act: Document, actor: str, outcome: Outcome
+    directory: Location,
+    stages: _Stages,
+    closing: VerifiedClosing,
+    act: Document,
+    actor: str,
+    outcome: Outcome[Location],
 ) -> None:
     """Publish the adopted minutes, the statements of destruction and the last entry."""
     stages.record.write(layout.MINUTES, act)
@@ -307,7 +313,7 @@ def _end_log(
     outcome.ended = True
 
 
-def _mend_count(directory: Path, stages: _Stages, closing: VerifiedClosing) -> None:
+def _mend_count(directory: Location, stages: _Stages, closing: VerifiedClosing) -> None:
     """Rewrite any damaged sums, shares and results of an ended record.
 
     Spec: ANS-4
@@ -321,7 +327,7 @@ def _mend_count(directory: Path, stages: _Stages, closing: VerifiedClosing) -> N
             stages.publish(Kind.RESULT, {layout.result_path(unit): result})
 
 
-def _verify_closing(directory: Path, progress: Progress, means: Means | None) -> VerifiedClosing:
+def _verify_closing(directory: Location, progress: Progress, means: Means | None) -> VerifiedClosing:
     try:
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
     except VerificationError as error:
@@ -331,10 +337,10 @@ def _verify_closing(directory: Path, progress: Progress, means: Means | None) ->
 
 
 def _derive(
-    directory: Path,
+    directory: Location,
     closing: VerifiedClosing,
     shares: Sequence[DecryptionShare],
-    outcome: Outcome,
+    outcome: Outcome[Location],
 ) -> dict[str, Document]:
     """Open every sum, fill the outcome, and return drawings of lots, seats and minutes by file name."""
     election = closing.election
@@ -354,7 +360,7 @@ def _derive(
     return documents
 
 
-def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome:
+def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome[Location]:
     return Outcome(
         record.path,
         ended=True,
@@ -366,7 +372,9 @@ def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome:
     )
 
 
-def _open_without_log(directory: Path, closing: VerifiedClosing, unlogged: EvoteError) -> Outcome:
+def _open_without_log(
+    directory: Location, closing: VerifiedClosing, unlogged: EvoteError
+) -> Outcome[Location]:
     """Open the box into `opened/`, unless the log has ended.
 
     Spec: RES-5

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from pathlib import Path
 from typing import Final
 
 from evote.board.pending_acts import MINUTES, ActsFolder
@@ -28,6 +27,7 @@ from evote.storage.files import (
     try_lock,
     write_durably,
 )
+from evote.storage.location import Location
 
 MOST_CHARACTERS: Final = 100_000
 _MOST_BYTES: Final = 16 << 20
@@ -67,7 +67,7 @@ class Remarks:
         late: Remarks written after the minutes became final.
     """
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Location) -> None:
         self._acts, self._folder = ActsFolder(directory), ElectionFolder(directory).private / "remarks"
         self.file = self._folder / "observations.txt"
         self.late = self._folder / "annex.txt"
@@ -158,11 +158,11 @@ class Remarks:
         remove_file(self._known)
 
 
-def _read(path: Path) -> str:
+def _read(path: Location) -> str:
     return text_of(read_bounded(path, _MOST_BYTES), printable(path), "MIN-2") if is_file(path) else ""
 
 
-def _write(path: Path, text: str) -> None:
+def _write(path: Location, text: str) -> None:
     if not holds(path, text.encode()):
         make_folder(path.parent, mode=0o700)
         write_durably(path, text.encode(), mode=0o600)

@@ -6,18 +6,17 @@ Spec: KEY-12
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.errors import REFUSALS, StateError
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.share_statements import ShareDestruction, verify_statement
 from evote.storage.files import is_file, read_document
+from evote.storage.location import Location
 
 
 def read_destructions(
-    directory: Path, election: PublicElection
+    directory: Location, election: PublicElection
 ) -> tuple[list[ShareDestruction], list[Phrase]]:
     """Return the valid statements in the untrusted inbox, and a message for each invalid one.
 

@@ -13,7 +13,8 @@ from typing import Literal
 
 from evote.encoding import Digest, Document
 from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
-from evote.storage.files import exists, hold_lock, read_document, write_durably
+from evote.storage.files import exists, hold_lock, make_folder, read_document, write_durably
+from evote.storage.location import Location
 from evote.verify.parallel.cache import state_folder
 
 
@@ -30,14 +31,16 @@ class Served(Document):
 class ServedElections:
     """A share's usage history, kept in several files. All are checked, and one successful write is enough."""
 
-    def __init__(self, places: Sequence[Path]) -> None:
+    def __init__(self, places: Sequence[Location]) -> None:
         self._places = tuple(places)
 
     @classmethod
-    def of_share_file(cls, share_file: Path, trustee: str, keys_digest: bytes) -> ServedElections:
+    def of_share_file(cls, share_file: Location, trustee: str, keys_digest: bytes) -> ServedElections:
         """Return a share's history, kept in the user's state folder and next to the share file."""
         key = keys_digest.hex()[:16]
         beside = share_file.with_name(f"{share_file.name}.{key}.served")
+        if not isinstance(share_file, Path):  # a share in another storage leaves nothing on this machine
+            return cls((beside,))
         return cls((state_folder() / "served" / f"{key}-{trustee}.json", beside))
 
     def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
@@ -53,7 +56,7 @@ class ServedElections:
         with ExitStack() as locks:
             for place in self._places:  # two runs at once must not serve two boxes
                 with suppress(OSError):  # one of the places may be read-only
-                    place.parent.mkdir(parents=True, exist_ok=True)
+                    make_folder(place.parent)
                     locks.enter_context(hold_lock(place.with_name(f"{place.name}.lock")))
             self._bind(wanted)
 
@@ -87,7 +90,7 @@ class ServedElections:
             )
 
 
-def _recall(place: Path) -> Served | None:
+def _recall(place: Location) -> Served | None:
     """Read a history file; return None if it is missing or damaged."""
     try:
         return read_document(place, Served)
@@ -95,7 +98,7 @@ def _recall(place: Path) -> Served | None:
         return None
 
 
-def _remember(place: Path, data: bytes) -> bool:
+def _remember(place: Location, data: bytes) -> bool:
     try:
         write_durably(place, data)
     except OSError:  # the other place may be writable

@@ -7,7 +7,6 @@ Spec: SEA-6, SEA-12
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import Path
 
 from evote.errors import StateError
 from evote.manifest import Drawing, DrawingSubject
@@ -18,10 +17,11 @@ from evote.protocol.counts import ContestCount
 from evote.protocol.outcome import counting_order, derive_outcome, find_ties
 from evote.record.election import PublicElection
 from evote.record.tally import AnyOutcome
+from evote.storage.location import Location
 
 
 def decide_contests(
-    directory: Path, election: PublicElection, counts: Sequence[ContestCount]
+    directory: Location, election: PublicElection, counts: Sequence[ContestCount]
 ) -> tuple[dict[str, AnyOutcome], dict[str, Drawing]]:
     """Return each contest's outcome and each tied question's drawing, and record which ties still need one.
 
@@ -53,7 +53,7 @@ def decide_contests(
     return {one.contest.id: outcomes[one.contest.id] for one in counts}, found
 
 
-def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, ...]:
+def open_ties(directory: Location, election: PublicElection) -> tuple[DrawingTable, ...]:
     """Return the unfinished drawings that block the count.
 
     Spec: SEA-12, BOX-18
@@ -62,7 +62,7 @@ def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, 
     return tuple(table for table in tables if table.drawn() is None)
 
 
-def ties_called(directory: Path, election: PublicElection) -> dict[str, DrawingSubject]:
+def ties_called(directory: Location, election: PublicElection) -> dict[str, DrawingSubject]:
     """Return the subjects of the tie-break drawings, by the name of their question.
 
     Spec: SEA-12
@@ -71,7 +71,7 @@ def ties_called(directory: Path, election: PublicElection) -> dict[str, DrawingS
     return {contest: one for contest, one in subjects.items() if one and one.election == election.id}
 
 
-def _waiting(directory: Path, ties: Sequence[DrawingTable]) -> StateError:
+def _waiting(directory: Location, ties: Sequence[DrawingTable]) -> StateError:
     needs = [
         Phrase("{lists} in {contest}", lists=", ".join(one.subject.items), contest=one.subject.contest)
         for one in ties
