@@ -33,7 +33,11 @@ TEMPLATES = [
         "OPTIONS": {
             "builtins": [
                 "django.templatetags.i18n",
-                *(f"voting_site.{one}" for one in ("asking", "assets", "hours", "figures", "titles")),
+                "voting_site.question_text",
+                "voting_site.asset_tags",
+                "voting_site.time_formatting",
+                "voting_site.number_tags",
+                "voting_site.title_tags",
             ],
             "libraries": {"desk": "voting_site.desk.view_support"},
         },
