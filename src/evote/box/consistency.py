@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Set as AbstractSet
 from contextlib import ExitStack
 from dataclasses import dataclass
-from pathlib import Path
 
 from evote.board import LogWriter
 from evote.board.ceremony_folder import is_dealt_anew
@@ -31,6 +30,7 @@ from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
 from evote.software import software
 from evote.storage.files import is_file
+from evote.storage.location import Location
 
 
 @dataclass(frozen=True, slots=True)
@@ -157,7 +157,7 @@ def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
     return all(getattr(draft, name) == getattr(manifest, name) for name in names)
 
 
-def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
+def verify_as_sealed(directory: Location, sealed: PublicElection) -> None:
     """Raise `StateError` if draft, key or software changed after sealing, to avoid opening the wrong election.
 
     Spec: ACT-2

@@ -32,7 +32,7 @@ from evote.box.rollback_detection import RestoreWatch
 from evote.box.service_keys import REFERENCE_KEY, load_service_key
 from evote.box.stores.high_water_mark import HighWater, restored
 from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
-from evote.box.stores.locations import Places, owner_mark, private_folder
+from evote.box.stores.locations import Places, private_folder
 from evote.box.stores.roll import RegisteredVoter, Roll
 from evote.box.stores.sealed_ballots import Urn
 from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
@@ -55,6 +55,7 @@ from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.reference import current_reference_key
+from evote.storage.location import Location
 
 _SECONDS_AT_START = 2.0
 _SECONDS_BETWEEN_QUESTIONS = 60.0
@@ -76,7 +77,7 @@ class Premises:
         cosigned: The witnesses' latest answers to this process.
     """
 
-    directory: Path
+    directory: Location
     register: RegisterStore
     urn: Urn
     clock: Clock = system_clock
@@ -93,14 +94,14 @@ class Premises:
     @classmethod
     def enter(
         cls,
-        directory: Path,
+        directory: Location,
         places: Places | None = None,
         clock: Clock = system_clock,
         proofs: Executor | None = None,
         alert: Callable[[Alert], object] = log_alert,
     ) -> Premises:
         """Open the two stores (BOX-2); `read_places` checks `places` and fills in the defaults."""
-        from evote.box.stores.connect import open_box, open_register, read_places  # loads SQLAlchemy
+        from evote.box.stores.connect import open_stores, read_places  # loads SQLAlchemy
 
         private = private_folder(directory)
         mend_acts(directory)
@@ -108,12 +109,7 @@ class Premises:
         create = log_phase(private) == LogPhase.EMPTY
         if known.spare and create:
             mark_spare(Path(known.spare))
-        with ExitStack() as opened:
-            owner = owner_mark(private, create=create)
-            register = open_register(known.register, owner, create=create)
-            opened.callback(register.close)
-            box = open_box(known.box, owner, create=create)
-            opened.pop_all()
+        register, box = open_stores(private, known, create=create)
         keys = SlotKeyFiles(private, Path(known.spare) if known.spare else None)
         urn = Urn(box, keys, partial(locks.let_pass, private))
         return cls(directory, register, urn, clock, lasting(proofs), alert)
@@ -131,7 +127,7 @@ class Premises:
         self.urn.store.close()
 
     @property
-    def private(self) -> Path:
+    def private(self) -> Location:
         """The private folder."""
         return ElectionFolder(self.directory).private
 

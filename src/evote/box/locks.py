@@ -12,10 +12,10 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
-from pathlib import Path
 from typing import Final
 
 from evote.storage.files import hold_lock, lock_file
+from evote.storage.location import Location
 
 _GATE: Final = "gate.lock"
 _SEQUENCER: Final = "sequencer.lock"
@@ -26,7 +26,7 @@ _SOON: Final = 2.0  # seconds
 _LOOK: Final = 0.002  # seconds
 
 
-def sequencing(private: Path) -> AbstractContextManager[None]:
+def sequencing(private: Location) -> AbstractContextManager[None]:
     """Lock the log for writing while casts continue. Take it before `alone`, never inside it.
 
     Spec: BRD-17
@@ -35,38 +35,38 @@ def sequencing(private: Path) -> AbstractContextManager[None]:
 
 
 @contextmanager
-def sequencing_soon(private: Path) -> Iterator[bool]:
+def sequencing_soon(private: Location) -> Iterator[bool]:
     """Try for two seconds to take `sequencing`; yield whether that succeeded."""
     with lock_file(private / _SEQUENCER) as take:
         yield _lock_within(take, _SOON)
 
 
-def beside_others(private: Path) -> AbstractContextManager[None]:
+def beside_others(private: Location) -> AbstractContextManager[None]:
     """Take the box lock in shared mode."""
     return _holding(private, shared=True)
 
 
-def alone(private: Path) -> AbstractContextManager[None]:
+def alone(private: Location) -> AbstractContextManager[None]:
     """Take the box lock exclusively among this machine's threads and processes, waiting if necessary."""
     return _holding(private, shared=False)
 
 
 @contextmanager
-def exclusive(private: Path) -> Iterator[None]:
+def exclusive(private: Location) -> Iterator[None]:
     """Take `sequencing` and `alone`, in the right order."""
     with sequencing(private), alone(private):
         yield
 
 
 @contextmanager
-def passing(private: Path) -> Iterator[None]:
+def passing(private: Location) -> Iterator[None]:
     """Signal to `let_pass` that a cast is running; this blocks nobody."""
     with lock_file(private / _PASSING) as take:
         take(shared=True)
         yield
 
 
-def let_pass(private: Path, seconds: float) -> None:
+def let_pass(private: Location, seconds: float) -> None:
     """Pause, then wait for running casts, but only a few times as long: they may never stop arriving."""
     time.sleep(seconds)
     with lock_file(private / _PASSING) as take:
@@ -83,7 +83,7 @@ def _lock_within(take: Callable[..., bool], seconds: float) -> bool:
 
 
 @contextmanager
-def _holding(private: Path, *, shared: bool) -> Iterator[None]:
+def _holding(private: Location, *, shared: bool) -> Iterator[None]:
     with lock_file(private / _BOX) as take:
         with hold_lock(private / _GATE):
             take(shared=shared)

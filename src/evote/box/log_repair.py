@@ -9,7 +9,6 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from pathlib import Path
 
 from evote.board import Entry, Kind, LogWriter
 from evote.board.act_repair import mend_acts
@@ -43,6 +42,7 @@ from evote.record.log_tiles import (
     unpack_entries,
 )
 from evote.storage.files import checkpoint_lock, exists, read_bounded, read_document, remove_file
+from evote.storage.location import Location
 
 
 def mend_end(log: LogWriter, urn: Urn) -> None:
@@ -64,7 +64,7 @@ def mend_all(log: LogWriter, urn: Urn) -> None:
                 write_again(log.folder, layout.event_path(event.number), data)
 
 
-def mend_tree(record: Path, signer: NoteSigner) -> None:
+def mend_tree(record: Location, signer: NoteSigner) -> None:
     """Repair tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
     private = ElectionFolder(record.parent).private
     with suppress(*REFUSALS):  # there is nothing reliable to repair from
@@ -87,7 +87,7 @@ def mend_tree(record: Path, signer: NoteSigner) -> None:
                 write_again(record, CHECKPOINT, Checkpoint(signer.name, state.size, state.root).sign(signer))
 
 
-def _rebuild_tiles(record: Path, size: int) -> tuple[bytes, dict[str, bytes]]:
+def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]]:
     """Hash the log's entries again; return the root, and each tile by its path."""
     edge, tiles = TileEdge.load(0, lambda _: b""), list[Tile]()
     for number, width in tile_widths(size):
@@ -140,7 +140,7 @@ def _possible_entries(record: RecordFolder, urn: Urn) -> Iterator[Entry]:
             yield from (Entry(kind, digest) for kind in Kind)
 
 
-def _ballot(urn: Urn, digest: bytes, bundle: Path) -> bytes:
+def _ballot(urn: Urn, digest: bytes, bundle: Location) -> bytes:
     stored = urn.get(digest)
     if stored is None or hashlib.sha256(stored.body).digest() != digest:
         raise damaged(bundle)

@@ -8,13 +8,11 @@ Spec: BOX-3
 
 from __future__ import annotations
 
-import os
 from bisect import bisect_left
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import accumulate
-from pathlib import Path
-from typing import Final, Self
+from typing import BinaryIO, Final, Self
 
 from evote.crypto.merkle import (
     HASH_BYTES,
@@ -24,10 +22,10 @@ from evote.crypto.merkle import (
     tree_root,
     verify_inclusion,
 )
-from evote.errors import BoardInconsistency, StorageError, storage_error
-from evote.phrases import printable
+from evote.errors import BoardInconsistency, WrongFile
 from evote.record.log_tiles import split_hashes
-from evote.storage.files import entries_of, make_folder, remove_file, write_durably
+from evote.storage.files import entries_of, make_folder, open_plain, remove_file, storing, write_durably
+from evote.storage.location import Location
 
 TREES: Final = "trees"
 
@@ -35,27 +33,23 @@ TREES: Final = "trees"
 class KeptTree:
     """A tree in an open file: its entries of 32 bytes, then every level of complete subtrees above them."""
 
-    def __init__(self, path: Path, descriptor: int, root: bytes, size: int) -> None:
-        self._path, self._descriptor = path, descriptor
+    def __init__(self, path: Location, file: BinaryIO, root: bytes, size: int) -> None:
+        self._path, self._file = path, file
         self._root, self._size = root, size
         self._starts = list(accumulate((size >> height for height in range(size.bit_length())), initial=0))
 
     @classmethod
     @contextmanager
-    def open(cls, private: Path, root: bytes, size: int) -> Iterator[Self | None]:
+    def open(cls, private: Location, root: bytes, size: int) -> Iterator[Self | None]:
         """Open the tree whose root and size the seal or closing gives; yield None if it is not cached."""
         path = _path(private, root)
         try:
-            descriptor = os.open(path, os.O_RDONLY)
-        except FileNotFoundError:
+            file = open_plain(path)
+        except WrongFile:
             yield None
             return
-        except OSError as error:
-            raise _trouble(path, error) from None
-        try:
-            yield cls(path, descriptor, root, size)
-        finally:
-            os.close(descriptor)
+        with file:
+            yield cls(path, file, root, size)
 
     def find(self, entry: bytes) -> int:
         """Bisect a sorted tree for an entry; raise `BoardInconsistency` if the file is truncated (BRD-2)."""
@@ -93,23 +87,20 @@ class KeptTree:
         return data
 
     def _read(self, count: int, index: int) -> bytes:
-        try:
-            return os.pread(self._descriptor, count * HASH_BYTES, index * HASH_BYTES)
-        except OSError as error:
-            raise _trouble(self._path, error) from None
+        with storing(self._path):
+            self._file.seek(index * HASH_BYTES)
+            return self._file.read(count * HASH_BYTES)
 
 
-def keep_tree(private: Path, root: bytes, entries: Sequence[bytes]) -> None:
+def keep_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None:
     """Write a tree of 32-byte entries, readable only by its owner."""
     path = _path(private, root)
-    try:
+    with storing(path):
         make_folder(path.parent, mode=0o700)
-    except OSError as error:
-        raise _trouble(path, error) from None
     write_durably(path, _pack(entries), mode=0o600)
 
 
-def keep_only(private: Path, roots: Collection[bytes]) -> set[bytes]:
+def keep_only(private: Location, roots: Collection[bytes]) -> set[bytes]:
     """Remove all cached files except the trees of these roots; return the roots that have no tree yet."""
     folder = private / TREES
     names = {one.name for one in entries_of(folder, leftovers=True) if one.kind == "file"}
@@ -118,7 +109,7 @@ def keep_only(private: Path, roots: Collection[bytes]) -> set[bytes]:
     return {root for root in roots if root.hex() not in names}
 
 
-def _path(private: Path, root: bytes) -> Path:
+def _path(private: Location, root: bytes) -> Location:
     return private / TREES / root.hex()
 
 
@@ -132,8 +123,3 @@ def _pack(entries: Sequence[bytes]) -> bytes:
 
 def _missing() -> BoardInconsistency:
     return BoardInconsistency("This entry is not in the tree.", check="BRD-2")
-
-
-def _trouble(path: Path, error: OSError) -> StorageError:
-    name = printable(path)
-    return storage_error(error, "{path}: {reason}.", path=name, subject=name)

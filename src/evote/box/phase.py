@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 from enum import StrEnum
-from pathlib import Path
 from typing import Final
 
 from evote.board.log_state import STATE_FILE, LogState
@@ -13,6 +12,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.record import layout
 from evote.record.log_entry import LogPhase
 from evote.storage.files import exists, read_document
+from evote.storage.location import Location
 
 
 class Phase(StrEnum):
@@ -39,7 +39,7 @@ _OF_THE_LOG: Final = {
 }
 
 
-def log_phase(private: Path) -> LogPhase:
+def log_phase(private: Location) -> LogPhase:
     """Return the phase of the log; EMPTY if there is no log yet."""
     path = private / STATE_FILE
     if not exists(path):
@@ -47,7 +47,7 @@ def log_phase(private: Path) -> LogPhase:
     return LogPhase(read_document(path, LogState).phase)
 
 
-def phase_of(directory: Path) -> Phase:
+def phase_of(directory: Location) -> Phase:
     """Return the phase by the office's log; without a clock, GRACE reads as OPEN."""
     folder = ElectionFolder(directory)
     phase = log_phase(folder.private)

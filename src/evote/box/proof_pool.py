@@ -12,6 +12,7 @@ from collections.abc import Callable
 from concurrent.futures import BrokenExecutor, Executor, ProcessPoolExecutor
 from dataclasses import dataclass, field
 from functools import lru_cache, partial
+from pathlib import Path
 from typing import Final
 
 from evote.board.record_folder import RecordFolder
@@ -26,11 +27,16 @@ from evote.errors import (
 )
 from evote.phrases import Phrase
 from evote.proofs.selection import verify_selections
+from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
+from evote.storage.location import as_location
 from evote.verify.parallel.ballots import square_digest
 from evote.verify.parallel.process_pool import Processes
 
+_Source = (
+    str | tuple[tuple[str, bytes], ...]
+)  # a record's path, or the names and contents of its sealed files
 _PATIENCE: Final = 30.0  # seconds; a proof takes some milliseconds
 _START_UP: Final = 180.0  # seconds; loading the library and the election is slow on a busy machine
 _KILLED: Final = "A process that verifies ballots was killed, and replaced. Is memory short?"
@@ -136,8 +142,11 @@ def verify_proof(
     """
     if processes is None:
         return _verify(election, data)
+    source: _Source = str(record.path)
+    if not isinstance(record.path, Path):  # another process can open only a folder
+        source = tuple((name, record.bytes_of(name)) for name in (layout.SEAL, layout.MANIFEST, layout.KEYS))
     try:
-        found = _ask(processes, partial(_verify_elsewhere, str(record.path), election.id, data))
+        found = _ask(processes, partial(_verify_elsewhere, source, election.id, data))
     except (BrokenExecutor, OSError, RuntimeError):
         raise CouldNotCheck(
             "No process could verify the ballot; cast the same one again, or restart the service."
@@ -165,18 +174,18 @@ def _verify(election: PublicElection, data: bytes) -> bytes:
 
 
 @lru_cache(maxsize=2)
-def _election(path: str, identifier: bytes) -> PublicElection:
+def _election(source: _Source, identifier: bytes) -> PublicElection:
     """Read an election once per process."""
-    found = RecordFolder(path).election()
+    found = RecordFolder(as_location(source if isinstance(source, str) else dict(source))).election()
     if found.id != identifier:
         raise CouldNotCheck("The record is from another election.", check="BAL-2")
     return found
 
 
-def _verify_elsewhere(path: str, identifier: bytes, data: bytes) -> _Verdict:
+def _verify_elsewhere(source: _Source, identifier: bytes, data: bytes) -> _Verdict:
     """Verify in a worker process. A failure of the process is never blamed on the ballot."""
     try:
-        election = _election(path, identifier)
+        election = _election(source, identifier)
     except Exception as error:  # noqa: BLE001 - whatever it is, the ballot was not looked at
         return _Verdict(reason=Phrase("{kind}", kind=type(error).__name__))
     try:

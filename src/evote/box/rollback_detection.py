@@ -9,7 +9,6 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from pathlib import Path
 from threading import Thread
 from typing import Final, Protocol, runtime_checkable
 
@@ -19,6 +18,7 @@ from evote.box.stores.high_water_mark import HighWater
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.errors import StateError
 from evote.record.log_entry import LogPhase
+from evote.storage.location import Location
 
 _SECONDS: Final = 10.0
 _SECONDS_BETWEEN_ALERTS: Final = 60.0
@@ -41,7 +41,7 @@ class RestoreWatch:
     """
 
     def __init__(
-        self, private: Path, register: RegisterStore, box: BoxStore, alert: Callable[[Alert], object]
+        self, private: Location, register: RegisterStore, box: BoxStore, alert: Callable[[Alert], object]
     ) -> None:
         self._private, self._high_water = private, HighWater(private)
         self._register, self._box = register, box

@@ -37,6 +37,7 @@ from evote.record.attendance_note import AttendanceNote
 from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt, Reference
+from evote.storage.location import LocationLike, as_location
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -70,7 +71,7 @@ class BallotBox:
     @classmethod
     def open(
         cls,
-        folder: Path | str,
+        folder: LocationLike,
         *,
         register: str | Engine | RegisterStore = "",
         box: str | Engine | BoxStore = "",
@@ -82,10 +83,10 @@ class BallotBox:
         """Open an election folder; casts that a crash interrupted are finished or undone.
 
         Args:
-            folder: The folder with `record/` and `private/`.
+            folder: The folder or storage with `record/` and `private/`.
             register: Database URL (`sqlite:///path`, `postgresql+psycopg://role@host/database`), SQLAlchemy engine
                 for this database alone, or adapter; by default as in `private/stores.json`, else
-                `private/register.db`.
+                `private/register.db`. A `MemoryStorage` has databases in memory; any other storage has no default.
             box: The same for the ballots; by default `private/box.db`.
             spare: Folder on another disk for a second copy of the slot key.
             proofs: Executor of processes that verify proofs; by default the thread that casts.
@@ -95,10 +96,12 @@ class BallotBox:
 
         Raises:
             StateError: This is not an election folder (BOX-12).
-            ParameterError: A database URL is not supported (BOX-2).
+            ParameterError: A database URL is not supported, or is needed and missing (BOX-2).
             StorageError: A file cannot be opened.
         """
-        premises = Premises.enter(Path(folder), Places(register, box, str(spare)), clock, proofs, on_alert)
+        premises = Premises.enter(
+            as_location(folder), Places(register, box, str(spare)), clock, proofs, on_alert
+        )
         try:
             premises.verify_newest()
             verify_at_start(premises)

@@ -7,13 +7,13 @@ Spec: BOX-5
 from __future__ import annotations
 
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Final
 
 from evote.board.log_state import LOG_KEY
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
-from evote.storage.files import exists, make_folder, remove_file, storing
+from evote.storage.files import exists, make_folder, move, remove_file, storing
+from evote.storage.location import Location
 
 REFERENCE_KEY: Final = "reference.key"
 REGISTER_KEY: Final = "register.key"
@@ -35,7 +35,7 @@ class ServiceKeys:
     register: NoteSigner
 
 
-def create_service_keys(private: Path, origin: str) -> ServiceKeys:
+def create_service_keys(private: Location, origin: str) -> ServiceKeys:
     """Create the private folder and any missing keys; rename existing keys to match the origin.
 
     Spec: BOX-5
@@ -51,16 +51,16 @@ def create_service_keys(private: Path, origin: str) -> ServiceKeys:
     return load_service_keys(private, origin)
 
 
-def _rename_key(path: Path, signer: NoteSigner) -> None:
+def _rename_key(path: Location, signer: NoteSigner) -> None:
     """Write a key under another name: the origin was edited before anything was signed."""
     fresh = path.with_name(path.name + ".new")
     remove_file(fresh)
     signer.save(fresh)
     with storing(path):
-        fresh.replace(path)
+        move(fresh, path)
 
 
-def load_service_keys(private: Path, origin: str) -> ServiceKeys:
+def load_service_keys(private: Location, origin: str) -> ServiceKeys:
     """Read all three keys with `load_service_key`.
 
     Spec: BOX-5
@@ -68,7 +68,7 @@ def load_service_keys(private: Path, origin: str) -> ServiceKeys:
     return ServiceKeys(*(load_service_key(private, file, origin) for file in KEY_FILES))
 
 
-def load_service_key(private: Path, file: str, origin: str) -> NoteSigner:
+def load_service_key(private: Location, file: str, origin: str) -> NoteSigner:
     """Read just one of `KEY_FILES`, so that a lost key stops only the work that needs it.
 
     Raises:

@@ -7,7 +7,6 @@ Spec: WEB
 from __future__ import annotations
 
 from importlib.metadata import version
-from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from fastapi import FastAPI
@@ -18,6 +17,7 @@ from evote.ballot.qr import verify_host
 from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.record.ballot import Ballot
+from evote.storage.location import LocationLike, as_location
 from evote.web import file_routes, public_routes, voter_routes
 from evote.web.errors import answer_error, answer_http, answer_invalid
 from evote.web.middleware import BodyLimits, Guard
@@ -47,7 +47,7 @@ def create_app(
     authenticate: Hook,
     host: str,
     bureau: Hook | None = None,
-    record: Path | str | None = None,
+    record: LocationLike | None = None,
     sequencer: bool = False,
     threads: int = 8,
     body_seconds: float = 10.0,
@@ -61,7 +61,7 @@ def create_app(
         host: The host name, and port if any, of the page that checks references; it appears in QR codes.
         bureau: Given the request, returns the bureau member's id, or raises `BureauOnly`. Without it, nobody can read
             the bureau's data until the vote is closed.
-        record: The record folder to serve; by default it is not served.
+        record: The record to serve, in any storage; by default it is not served.
         sequencer: Publish in the background. This uses the application's lifespan, which does not run when it is
             mounted; in that case use `publishing` in the parent's lifespan.
         threads: The maximum number of concurrent casts.
@@ -86,7 +86,7 @@ def create_app(
         generate_unique_id_function=lambda route: route.name,
         telemetry=SILENT,
     )
-    folder = None if record is None else Path(record)
+    folder = None if record is None else as_location(record)
     app.state.service = Service(box, authenticate, bureau, host, folder, threads)
     for part in (voter_routes, public_routes, file_routes):
         app.include_router(part.router, prefix=_PREFIX)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import hashlib
 import io
-import os
 from functools import partial
 from typing import Annotated, Any, BinaryIO, Final
 
@@ -121,7 +120,9 @@ def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
         if not data:
             raise NotFound from None
         return io.BytesIO(data), len(data)
-    return file, os.fstat(file.fileno()).st_size
+    size = file.seek(0, io.SEEK_END)
+    file.seek(0)
+    return file, size
 
 
 def _earlier_tile(record: RecordFolder, name: str) -> bytes:

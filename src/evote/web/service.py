@@ -11,7 +11,6 @@ import logging
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from functools import partial
-from pathlib import Path
 from typing import Annotated, Any, Final, TypeVar
 from urllib.parse import unquote
 
@@ -25,6 +24,7 @@ from evote.box import BallotBox, Phase
 from evote.box.stores.operator_log import tell_operator
 from evote.errors import EncodingError, EvoteError, StateError, StorageError, VerificationError
 from evote.record.election import PublicElection
+from evote.storage.location import Location
 from evote.web.errors import (
     VOTING_ERRORS,
     AnotherVoter,
@@ -53,7 +53,7 @@ class Service:
     authenticate: Hook
     bureau: Hook | None
     host: str
-    record: Path | None
+    record: Location | None
     threads: int
     _voters: CapacityLimiter = field(init=False, repr=False)
     _lookups: CapacityLimiter = field(init=False, repr=False)

@@ -16,7 +16,7 @@ import pytest
 from sqlalchemy import create_engine
 
 from evote.box import BallotBox
-from evote.box.stores.connect import open_register, read_places, save_places
+from evote.box.stores.connect import open_stores, read_places, save_places
 from evote.box.stores.engines import connect, read_url, sqlite_url
 from evote.box.stores.locations import Places
 from evote.box.stores.sql_box import SqlBox
@@ -166,7 +166,7 @@ def test_databases_of_another_election_are_rejected(tmp_path: Path) -> None:
 def test_database_engine_with_sql_echo_is_rejected(tmp_path: Path) -> None:
     engine = create_engine(f"sqlite:///{tmp_path}/x.db", echo=True)
     with pytest.raises(ParameterError) as caught:
-        open_register(engine, "", create=True)
+        open_stores(tmp_path, Places(engine), create=True)
     assert caught.value.check == "BOX-2"
 
 

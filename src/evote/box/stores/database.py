@@ -63,13 +63,16 @@ class Database:
     _tables: ClassVar[MetaData]
     _counted: ClassVar[Executable]  # selects the number of marks or ballots, which never falls
 
-    def __init__(self, engine: Engine, owner: str = "", *, create: bool = True) -> None:
+    def __init__(
+        self, engine: Engine, owner: str = "", *, create: bool = True, in_memory: bool = False
+    ) -> None:
         """Open the database, and create its tables if they are missing.
 
         Args:
             engine: Used for this database only; its new connections are configured here.
             owner: Identifies the election folder. It is stored with the tables, and must match from then on.
             create: Whether an empty database is acceptable.
+            in_memory: The engine comes from `memory_database`: it has no file, and only this object writes to it.
 
         Raises:
             StorageError: It cannot be opened, is another kind of store, or is empty when it must not be (BOX-2).
@@ -78,15 +81,16 @@ class Database:
         self._owner = owner
         self._counted_in = ""  # the server and database that the guard last counted
         self._is_postgresql = engine.dialect.name == _POSTGRESQL
-        self._path = None if self._is_postgresql else Path(engine.url.database or "")
+        self._in_memory = in_memory
+        self._path = None if self._is_postgresql or in_memory else Path(engine.url.database or "")
         self.name = printable(self._path or engine.url.database or self._kind)
         self._readers = (
             engine.execution_options(isolation_level="AUTOCOMMIT") if self._is_postgresql else engine
         )
         self._guard: Callable[[Callable[[], int]], None] | None = None
-        if self._path is None:
+        if self._is_postgresql:
             postgresql.watch_connections(engine)
-        else:
+        elif self._path is not None:
             sqlite_file.follow_file(engine, self._path)
             self._mark = sqlite_file.FileMark(self._path, self._lock)
         event.listen(engine, "connect", self._configure)
@@ -190,7 +194,8 @@ class Database:
 
     def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
         """Call `verify` before the next change whenever others may have written to the database."""
-        self._guard = verify
+        if not self._in_memory:  # no backup can be restored there, and `verify` would keep the storage alive
+            self._guard = verify
 
     def role(self) -> str:
         """Return the database user and server, or "" for a file."""
@@ -326,9 +331,10 @@ class Database:
                     postgresql.rewrite(connection, table)
             return
         with self._trouble(), self._write_lock(), self.engine.connect() as connection:
-            connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk else 'MEMORY'}")
+            connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk and self._path else 'MEMORY'}")
             connection.exec_driver_sql("VACUUM")
 
     def close(self) -> None:
-        """Close all connections."""
-        self.engine.dispose()
+        """Close all connections. A database in memory stays open for its other users."""
+        if not self._in_memory:
+            self.engine.dispose()

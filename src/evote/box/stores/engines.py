@@ -42,10 +42,22 @@ def read_url(url: str) -> URL:
         found, backend, name = URL.create("none"), "", ""
     driver = f"{backend}+{_DRIVERS.get(backend, '')}"
     if backend not in _DRIVERS or name not in (backend, driver) or not found.database:
-        raise ParameterError(
-            "Specify a database as sqlite:///path or postgresql+psycopg://role@host/database.", check="BOX-2"
-        )
-    return found.set(drivername=driver)
+        raise _unsupported()
+    return verify_durable(found.set(drivername=driver))
+
+
+def verify_durable(url: URL) -> URL:
+    """Return the URL, unless it names an SQLite database in memory, which would lose ballots at a restart (BOX-2)."""
+    in_memory = ":memory:" in (url.database or ":memory:") or {"memory", "memdb"} & set(url.query.values())
+    if url.get_backend_name() == _SQLITE and in_memory:
+        raise _unsupported()
+    return url
+
+
+def _unsupported() -> ParameterError:
+    return ParameterError(
+        "Specify a database as sqlite:///path or postgresql+psycopg://role@host/database.", check="BOX-2"
+    )
 
 
 def sqlite_url(path: Path) -> URL:

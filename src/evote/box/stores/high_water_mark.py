@@ -9,17 +9,14 @@ Spec: BOX-4
 
 from __future__ import annotations
 
-import fcntl
-import os
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
-from pathlib import Path
+from collections.abc import Callable
 from typing import Final
 
-from evote.errors import StateError, StorageError, WrongFile, storage_error
+from evote.errors import StateError, WrongFile
 from evote.phrases import Phrase
 from evote.plurals import ballots_in_words
-from evote.storage.ownership import open_owned
+from evote.storage.files import exists, hold_lock, open_plain, overwrite, storing
+from evote.storage.location import Location
 
 _FILE: Final = "ballots.most"
 _DIGITS: Final = 20
@@ -28,13 +25,15 @@ _DIGITS: Final = 20
 class HighWater:
     """The greatest number of ballots that the box was seen to hold."""
 
-    def __init__(self, private: Path) -> None:
+    def __init__(self, private: Location) -> None:
         self._path = private / _FILE
 
     def read(self) -> int:
         """Return the count, initially 0; raise `StorageError` if the file is damaged (BOX-4)."""
-        with self._held(writing=False) as file:
-            return self._number(file)
+        if not exists(self._path):
+            return 0
+        with hold_lock(self._path):
+            return self._number()
 
     def add(self) -> None:
         """Count a ballot that has just been stored."""
@@ -54,39 +53,19 @@ class HighWater:
         verify_not_fewer(most, count())
 
     def _change(self, change: Callable[[int], int]) -> None:
-        with self._held(writing=True) as file:
-            if file is None:
-                raise WrongFile("{path}: the folder is missing.", path=self._path, subject=_FILE)
-            os.pwrite(file, f"{change(self._number(file)):0{_DIGITS}}".encode(), 0)
+        # The counter is its own lock file, so that a full disk needs no room for another.
+        with hold_lock(self._path):
+            overwrite(self._path, f"{change(self._number()):0{_DIGITS}}".encode(), sync=False)
 
-    def _number(self, file: int | None) -> int:
-        text = b"" if file is None else os.pread(file, _DIGITS + 1, 0)
+    def _number(self) -> int:
+        """Parse the counter; the caller holds its lock, which may have just created it empty."""
+        if not exists(self._path):
+            return 0
+        with open_plain(self._path) as file, storing(self._path):
+            text = file.read(_DIGITS + 1)
         if text and (not text.isdigit() or len(text) > _DIGITS):
             raise WrongFile("{path} is damaged; remove it.", path=self._path, check="BOX-4", subject=_FILE)
         return int(text or b"0")
-
-    @contextmanager
-    def _held(self, *, writing: bool) -> Iterator[int | None]:
-        """Open and lock the file; yield None if it is missing."""
-        try:
-            file = open_owned(self._path) if writing else os.open(self._path, os.O_RDONLY)
-        except FileNotFoundError:
-            yield None
-            return
-        except OSError as error:
-            raise self._failed(error) from None
-        try:
-            fcntl.flock(file, fcntl.LOCK_EX)
-            yield file
-        except StorageError:
-            raise
-        except OSError as error:
-            raise self._failed(error) from None
-        finally:
-            os.close(file)
-
-    def _failed(self, error: OSError) -> StorageError:
-        return storage_error(error, "{path}: {reason}.", path=self._path, subject=_FILE)
 
 
 def verify_not_fewer(most: int, now: int) -> None:

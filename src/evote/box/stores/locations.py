@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 import secrets
 from dataclasses import dataclass
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from evote.board.damage_check import damaged
@@ -20,6 +19,7 @@ from evote.encoding import Document, Field
 from evote.errors import StateError
 from evote.phrases import printable
 from evote.storage.files import exists, is_file, is_folder, read_bounded, write_durably
+from evote.storage.location import Location
 from evote.storage.permissions import protect
 
 if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
@@ -55,12 +55,12 @@ class Places:
     spare: str = ""
 
 
-def places_configured(private: Path) -> bool:
+def places_configured(private: Location) -> bool:
     """Tell whether the election has a `stores.json`."""
     return is_file(private / PLACES_FILE)
 
 
-def private_folder(directory: Path) -> Path:
+def private_folder(directory: Location) -> Location:
     """Return the office's private folder, restricted to its owner.
 
     Raises `StateError` if there is none, as for a record, a trustee's copy or a mistyped path (BOX-12).
@@ -79,7 +79,7 @@ def private_folder(directory: Path) -> Path:
     return private
 
 
-def owner_mark(private: Path, *, create: bool) -> str:
+def owner_mark(private: Location, *, create: bool) -> str:
     """Return the identifier that ties the databases to this election; it is created with them."""
     path = private / _PLACE_FILE
     if not exists(path):

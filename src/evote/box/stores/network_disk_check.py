@@ -15,6 +15,7 @@ from typing import Final
 
 from evote.notices import notice
 from evote.phrases import printable
+from evote.storage.location import Location
 
 MOUNTS: Final = Path("/proc/self/mounts")
 _REMOTE: Final = re.compile(
@@ -22,9 +23,14 @@ _REMOTE: Final = re.compile(
 )
 
 
-@lru_cache(64)
-def warn_if_remote(folder: Path) -> None:
+def warn_if_remote(folder: Location) -> None:
     """Warn once if a folder is on a network file system (Linux only)."""
+    if isinstance(folder, Path):  # only a file system has mounts
+        _warn_once(folder)
+
+
+@lru_cache(64)
+def _warn_once(folder: Path) -> None:
     kind = ""
     with suppress(OSError):  # no mount table on this system
         place, depth = folder.resolve(), 0

@@ -12,19 +12,27 @@ from __future__ import annotations
 
 import hashlib
 import hmac
-import os
 import secrets
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Final, Self
 
 from evote.box.stores.interfaces import SealedBallot, SealedHead
 from evote.crypto.password_encryption import open_under, seal_under
-from evote.errors import CouldNotCheck, StateError, WrongFile, storage_error
+from evote.errors import CouldNotCheck, StateError, WrongFile
 from evote.phrases import printable
-from evote.storage.files import exists, is_file, is_folder, paths_in, read_bounded, remove_file, write_durably
+from evote.storage.files import (
+    exists,
+    is_file,
+    is_folder,
+    overwrite,
+    paths_in,
+    read_bounded,
+    remove_file,
+    write_durably,
+)
+from evote.storage.location import Location
 
 FILE: Final = "slot.key"
 _NEXT: Final = "slot.key.next"
@@ -91,12 +99,12 @@ class SlotKeyFiles:
     Spec: BOX-15
     """
 
-    def __init__(self, private: Path, spare: Path | None = None) -> None:
+    def __init__(self, private: Location, spare: Location | None = None) -> None:
         self._private = private
         self._spare = spare
 
     @property
-    def _folders(self) -> tuple[Path, ...]:
+    def _folders(self) -> tuple[Location, ...]:
         with suppress(CouldNotCheck):  # vote on without the spare; the integrity check reports it
             if self._spare is not None and not self.spare_is_away:
                 return self._private, self._spare
@@ -151,18 +159,18 @@ class SlotKeyFiles:
             _remove(path)
 
 
-def _paths(folders: Sequence[Path], *names: str) -> Iterator[Path]:
+def _paths(folders: Sequence[Location], *names: str) -> Iterator[Location]:
     yield from (folder / name for name in names for folder in folders)
 
 
-def _erase_unfinished(folders: Sequence[Path]) -> None:
+def _erase_unfinished(folders: Sequence[Location]) -> None:
     """Erase temporary key files left by a crash."""
     for folder in folders:
         for path in paths_in(folder, f".{FILE}*.tmp", leftovers=True):
             _remove(path)
 
 
-def _remove(path: Path) -> None:
+def _remove(path: Location) -> None:
     """Erase a key and remove its file."""
     _erase(path)
     remove_file(path)
@@ -181,7 +189,7 @@ def _missing() -> StateError:
     )
 
 
-def mark_spare(folder: Path) -> None:
+def mark_spare(folder: Location) -> None:
     """Mark an existing folder as the place for spare copies of the slot key (BOX-15)."""
     if not is_folder(folder):
         raise WrongFile(
@@ -190,25 +198,18 @@ def mark_spare(folder: Path) -> None:
     write_durably(folder / SPARE_MARK, b"Spare copies of the slot key; in no backup.\n", mode=0o600)
 
 
-def _write(path: Path, key: SlotKey) -> None:
+def _write(path: Location, key: SlotKey) -> None:
     write_durably(path, key.key, mode=0o600)
 
 
-def _read(path: Path) -> SlotKey | None:
+def _read(path: Location) -> SlotKey | None:
     if not is_file(path):
         return None
     data = read_bounded(path, _KEY_BYTES)
     return SlotKey(data) if len(data) == _KEY_BYTES and any(data) else None
 
 
-def _erase(path: Path) -> None:
+def _erase(path: Location) -> None:
     """Overwrite a key in place, as far as the file system allows."""
-    try:
-        if exists(path):
-            with path.open("r+b") as file:
-                file.write(bytes(_KEY_BYTES))
-                file.flush()
-                os.fsync(file.fileno())
-    except OSError as error:
-        name = printable(path)
-        raise storage_error(error, "{name}: {reason}.", name=name, subject=name) from None
+    if exists(path):
+        overwrite(path, bytes(_KEY_BYTES), sync=True)

@@ -109,12 +109,12 @@ class SqlRegister(Database):
     # The roll
 
     def import_roll(self, voters: Iterable[RegisteredVoter], salt: bytes) -> None:
+        everybody = sorted(voters, key=lambda voter: voter.id)  # first: `voters` may be read from this store
         with self.transaction() as connection:
             if connection.execute(_ANY_TOUCHED).first():
                 raise StateError("Voters have connected; the roll can no longer change.", check="BOX-3")
             for table in _TABLES.sorted_tables:
                 connection.execute(delete(table))
-            everybody = sorted(voters, key=lambda voter: voter.id)
             names = [{"voter": voter.id, "name": voter.name} for voter in everybody]
             connection.execute(insert(_VOTERS), names)
             rights = [_untouched_right(voter, slot) for voter in everybody for slot in voter.slots]
