@@ -8,10 +8,10 @@ import sys
 from pathlib import Path
 
 from evote.manifest import Manifest
+from evote.protocol.ballots import BallotAuditor
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from evote.verify.parallel.ballots import BallotAuditor
 
 
 def main(folder: Path) -> None:

@@ -15,7 +15,7 @@ from evote.proofs.selection import (
     prove_selection,
     verify_selection,
 )
-from evote.verify.parallel.ballots import square_digest
+from evote.protocol.ballots import square_digest
 from support.forgery import made_with, opened, prove_another, written
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 

@@ -9,8 +9,8 @@ import sqlite3
 import pytest
 
 from evote.errors import StateError
+from evote.protocol.ballots import square_digest
 from evote.verify import audit_record
-from evote.verify.parallel.ballots import square_digest
 from support.honest_server import encrypt, enter, open_office, put
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 

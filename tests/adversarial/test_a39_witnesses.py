@@ -22,6 +22,7 @@ from evote.office.count.pipeline import finish_tally, post_decryption_shares, st
 from evote.office.count.share_usage import ServedElections
 from evote.record import layout
 from evote.record.checkpoint import Checkpoint
+from evote.storage.key_files import load_key
 from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, small_world
 from support.witnesses import cosign_blindly, name_witnesses
@@ -118,7 +119,7 @@ def test_unknown_or_duplicated_witnesses_do_not_make_a_quorum(views) -> None:
     names = [key.name for key in less.election.manifest.witness_keys]
     cosign_blindly(less.record.path, [WitnessSigner.generate(name) for name in (*names, "fourth.example")])
     assert refused(less) == {"ACT-6"}
-    cosign_blindly(less.record.path, [WitnessSigner.load(less.folder.parent / "w2" / "witness.key")])
+    cosign_blindly(less.record.path, [load_key(less.folder.parent / "w2" / "witness.key", WitnessSigner)])
     assert refused(less) == {"WIT-3"}
 
 
@@ -142,7 +143,7 @@ def test_witness_quorum_on_log_head_does_not_replace_quorum_on_closing(views) ->
 def test_one_dishonest_witness_defeats_two_of_three_but_not_unanimous_quorum(tmp_path) -> None:
     """What the limitations say: 2 of 3 stand no liar, 3 of 3 stand two."""
     whole, less = make_views(tmp_path, 2)
-    liar = WitnessSigner.load(tmp_path / "w2" / "witness.key")
+    liar = load_key(tmp_path / "w2" / "witness.key", WitnessSigner)
     honest(whole, 0)
     honest(less, 1)
     for view in (whole, less):
@@ -150,7 +151,7 @@ def test_one_dishonest_witness_defeats_two_of_three_but_not_unanimous_quorum(tmp
         verify_closing(view.record.path)
     (tmp_path / "all").mkdir()
     whole, less = make_views(tmp_path / "all", 3)
-    liars = [WitnessSigner.load(tmp_path / "all" / f"w{n}" / "witness.key") for n in (1, 2)]
+    liars = [load_key(tmp_path / "all" / f"w{n}" / "witness.key", WitnessSigner) for n in (1, 2)]
     honest(whole, 0)
     with pytest.raises(CouldNotCheck, match="cosigned more"):
         honest(less, 0)

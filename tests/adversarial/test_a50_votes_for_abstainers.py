@@ -16,7 +16,6 @@ import pytest
 
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.context import Premises
-from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
 from evote.office.setup.roll_import import parse_roll
@@ -24,6 +23,7 @@ from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof, unit_trees
 from evote.record.attendance_list import read_attendance_list
 from evote.record.election import PublicElection
+from evote.record.roll import voter_salt
 from evote.verify import audit_record
 from evote.verify.claims.attendance import (
     read_closing,

@@ -16,6 +16,7 @@ from evote.errors import StateError
 from evote.office.setup import folder as setup
 from evote.office.setup.sealing import seal_election
 from evote.record.reference import current_reference_key
+from evote.storage.key_files import load_key
 from support.kills import SLOW, deaths
 
 from .conftest import contents, run, succeed
@@ -51,7 +52,7 @@ def keys(folder: Path) -> tuple[bool, bool]:
     """Tell whether the service signs with the key in use, and whether another key waits."""
     private = folder / "private"
     current = current_reference_key(RecordFolder(folder / "record").election())
-    return NoteSigner.load(private / "reference.key").note_key == current, (
+    return load_key(private / "reference.key", NoteSigner).note_key == current, (
         private / "reference.key.new"
     ).exists()
 
@@ -73,7 +74,7 @@ def test_stolen_reference_key_can_be_replaced_while_vote_is_open(at) -> None:
     folder = at("opened")
     before = cast(folder, "ada", "one")
     proposed(folder)
-    thief = NoteSigner.load(folder / "private" / "reference.key")
+    thief = load_key(folder / "private" / "reference.key", NoteSigner)
     said = succeed("amend", "apply", folder, "--actor", "the secretary")
     assert "Amendment 1 is in force and in the log." in said
     assert keys(folder) == (True, False)
@@ -85,7 +86,7 @@ def test_stolen_reference_key_can_be_replaced_while_vote_is_open(at) -> None:
     assert (verdict["signature"], verdict["presence"], verdict["withdrawn"]) == (True, "found", True)
     assert checked(folder, after)["presence"] == "found"
     assert json.loads(run("verify", folder / "record", "--until", "closed", "--json").stdout)["verified"]
-    assert thief.note_key != NoteSigner.load(folder / "private" / "reference.key").note_key
+    assert thief.note_key != load_key(folder / "private" / "reference.key", NoteSigner).note_key
 
 
 def test_lost_reference_key_can_be_replaced_by_amendment(at) -> None:

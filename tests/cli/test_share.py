@@ -10,7 +10,8 @@ import shutil
 import pytest
 
 from evote.board.trustee_inbox import inbox_folder, post
-from evote.keys.share_encryption import open_key_share, read_share_file
+from evote.keys.share_encryption import open_key_share
+from evote.office.ceremony.share_files import read_share_file
 from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
 from support.simulator import dealt
 

@@ -15,8 +15,8 @@ from evote.board.draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.cli import bench
 from evote.cli.terminal.console import moment
-from evote.keys.share_encryption import read_share_file
 from evote.office.archive.purge import read_purge
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee import read_verified_closing
 from evote.record.election import PublicElection
 from support.honest_server import ROLL

@@ -28,6 +28,7 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StorageError
 from evote.record import layout
 from evote.record.checkpoint import Checkpoint
+from evote.storage.key_files import load_key
 from support.honest_server import copy, set_up
 from support.ports import listening_socket, reserved_port
 from support.waiting import DEADLINE, wait_until
@@ -282,7 +283,7 @@ def test_tally_is_blocked_until_witness_quorum_cosigns_closing(serve, tmp_path) 
     file = tmp_path / "w2.txt"  # one comes with a file
     told = succeed("witness", "cosign", tmp_path / "w2", record.path, "--out", file)
     assert Checkpoint.from_note(
-        (record.path / "checkpoint").read_bytes(), NoteSigner.load(election / "private" / "log.key").note_key
+        (record.path / "checkpoint").read_bytes(), load_key(election / "private" / "log.key", NoteSigner).note_key
     ).to_text() in told  # fmt: skip
     told = succeed("board", "cosign", election, file)
     assert "evote tally start" in told
@@ -342,7 +343,7 @@ def test_publish_refuses_rolled_back_log_when_witness_is_ahead(serve, tmp_path) 
 def test_board_monitor_accepts_log_growth_and_reports_shrunk_log(tmp_path) -> None:
     election = set_up_election(tmp_path, [], quorum=0)
     record, saved = election / "record", tmp_path / "saved"
-    key = NoteSigner.load(election / "private" / "log.key").note_key.to_text()
+    key = load_key(election / "private" / "log.key", NoteSigner).note_key.to_text()
     assert key in succeed("board", "monitor", record, "--saved", saved)
     vote(election)
     succeed("publish", election, "--now")

@@ -12,7 +12,7 @@ import pytest
 
 from dkg.trustee_processes import Room
 from evote.board.ceremony_folder import read_keys
-from evote.keys.share_encryption import read_share_file
+from evote.office.ceremony.share_files import read_share_file
 from evote.wizard import dkg_steps
 from support.desk_client import Laptop
 from support.desk_data import HOLDERS

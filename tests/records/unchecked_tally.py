@@ -15,15 +15,14 @@ from evote.office.count.share_usage import ServedElections
 from evote.protocol.counts import count_contests
 from evote.protocol.minutes import Course, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
-from evote.protocol.sums import ClosingPoint, expected_sums
+from evote.protocol.sums import ClosingPoint, VerifiedClosing, expected_sums
+from evote.protocol.unit_tally import Tallies, UnitTally, empty_tallies
 from evote.record import layout
 from evote.record.acts import Closing, ContestMinutes, End, MinutesAct, Opening
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Result, Sum
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums
-from evote.verify.audit import VerifiedClosing
-from evote.verify.parallel.ballots import Tallies, UnitTally, empty_tallies
 from evote.verify.tally_files import committed_files
 from support.simulator import CLOSES, LAWFUL, World, signed_by
 

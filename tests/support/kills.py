@@ -36,6 +36,7 @@ from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.reference import current_reference_key
 from evote.storage import folder as folder_storage
+from evote.storage.key_files import load_key
 from evote.verify import audit_record
 from evote.verify.report import silent
 from support.concurrent_voting import verify_keys_once
@@ -67,7 +68,7 @@ def record(folder: Path) -> None:
 def publish(folder: Path) -> None:
     """Publish what is in the journal."""
     private = folder / "private"
-    with LogWriter(folder / "record", private, NoteSigner.load(private / "log.key")) as log:
+    with LogWriter(folder / "record", private, load_key(private / "log.key", NoteSigner)) as log:
         publish_events(RecordFolder(folder / "record"), Journal(private), log)
 
 
@@ -145,7 +146,7 @@ def say(folder: Path, until: str) -> dict[str, object]:
         "temporary": [
             path.name for place in (folder / "record", private / "events") for path in place.rglob(".*.tmp")
         ],
-        "signs": key.is_file() and NoteSigner.load(key).note_key == current,
+        "signs": key.is_file() and load_key(key, NoteSigner).note_key == current,
         "waits": (private / "reference.key.new").exists(),
         "signed": signed(folder),
     }

@@ -65,6 +65,7 @@ from evote.office.count.pipeline import finish_tally, post_decryption_shares, st
 from evote.office.count.share_usage import ServedElections
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.proofs.selection import exponent_bits
+from evote.protocol.ballots import BallotAuditor
 from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal, UnitMarks
 from evote.record.amendment_changes import Cause, Change, ReferenceKeyChange
@@ -76,7 +77,7 @@ from evote.record.keys import Drill, KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.record.turnout import ContestTurnout, TurnoutCell, turnout_span
 from evote.verify import verify_closing
-from evote.verify.parallel.ballots import BallotAuditor, Squares
+from evote.verify.parallel.duplicates import Squares
 from support.seeding import seed_dealer
 from vectors.cases.seeded_random import PRIMES
 

@@ -21,7 +21,6 @@ from evote.ballot import Choice, EncryptedBallot, encrypt, encrypt_ballot
 from evote.ballot.qr import reference_url
 from evote.board.log_reader import LogReader
 from evote.board.witness.protocol import Submission, judge_growth
-from evote.box.stores.roll import voter_salt
 from evote.crypto.ciphertext_group import PublicKey, verification_base
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fixed_base import chain_power, signed_power
@@ -65,6 +64,7 @@ from evote.proofs.selection import (
     prove_selection,
     verify_selection,
 )
+from evote.protocol.ballots import BallotAuditor, square_digest
 from evote.protocol.counts import ContestCount
 from evote.protocol.drill import drill_contexts, drill_seed, verify_drill
 from evote.protocol.eligibility import verify_place
@@ -92,6 +92,7 @@ from evote.record.keys import CircleRecord, Drill, KeyRecord, KeyShareFile, Prov
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
 from evote.record.reference import Receipt, Reference, parse_code, short_code, verify_reference
+from evote.record.roll import voter_salt
 from evote.record.share_statements import ShareCheck, ShareDestruction, verify_statement
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.record.turnout import merge_hours, turnout_span
@@ -101,7 +102,7 @@ from evote.tally.combine import open_sum
 from evote.verify.acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
 from evote.verify.dkg import verify_sealed_circle
-from evote.verify.parallel.ballots import BallotAuditor, Squares, square_digest
+from evote.verify.parallel.duplicates import Squares
 from support.list_seats import derive_seats
 
 Given = Mapping[str, Any]

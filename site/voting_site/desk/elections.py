@@ -30,6 +30,7 @@ from evote.office.setup.folder import create_election_folder
 from evote.phrases import printable
 from evote.record import layout
 from evote.storage.files import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
+from evote.storage.key_files import load_key
 from voting_site.configuration import ONLINE
 from voting_site.desk.usb_drives import sticks
 
@@ -161,7 +162,7 @@ class Dossier:
 
     def secret(self, purpose: str) -> bytes:
         """Derive 32 secret bytes from the service's key, so that nothing more need be stored."""
-        key = NoteSigner.load(ElectionFolder(self.folder).private / LOG_KEY).key
+        key = load_key(ElectionFolder(self.folder).private / LOG_KEY, NoteSigner).key
         return hashlib.sha256(key.sign(f"evote-site/desk/{purpose}".encode())).digest()
 
     @property

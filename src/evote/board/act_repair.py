@@ -23,6 +23,7 @@ from evote.record import layout
 from evote.record.acts import End, Seal
 from evote.record.log_entry import Kind
 from evote.storage.files import read_bounded, storing, walk_files, write_durably
+from evote.storage.key_files import load_key
 from evote.storage.location import name_below
 
 
@@ -61,7 +62,7 @@ def _truncated(home: ElectionFolder) -> Iterator[tuple[Path, bytes]]:
 
 def _signed_digests(home: ElectionFolder) -> set[bytes]:
     """Return the digests that the log has signed: its own entries, and what its seal and its end name."""
-    log = LogReader(home.record.path, NoteSigner.load(home.private / LOG_KEY).note_key)
+    log = LogReader(home.record.path, load_key(home.private / LOG_KEY, NoteSigner).note_key)
     digests = {entry.digest for _, entry in log.entries() if entry.kind != Kind.BALLOT}
     for folder in (home.record, RecordFolder(home.copy_of(home.record.path))):
         with suppress(*REFUSALS):

@@ -56,6 +56,7 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
+from evote.storage.key_files import load_key
 from evote.storage.location import name_below
 
 LogLine = tuple[Entry, bytes]
@@ -362,4 +363,4 @@ def _verify_line(line: LogLine) -> None:
 def open_log(directory: Path) -> LogWriter:
     """Open the log of an election folder with the office's key."""
     folder = ElectionFolder(directory)
-    return LogWriter(folder.record.path, folder.private, NoteSigner.load(folder.private / LOG_KEY))
+    return LogWriter(folder.record.path, folder.private, load_key(folder.private / LOG_KEY, NoteSigner))

@@ -14,12 +14,12 @@ from evote.box.operations_log import note_operation
 from evote.box.phase import Phase
 from evote.box.roll_proofs import is_closed, mark_path, roll_place, sealed_trees
 from evote.box.stores.interfaces import Attendance
-from evote.box.stores.roll import Roll
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof, attendance_mark
 from evote.record.attendance_list import write_attendance_list
+from evote.record.roll import Roll
 from evote.verify.claims.attendance import verify_attendance
 
 

@@ -33,7 +33,6 @@ from evote.box.service_keys import REFERENCE_KEY, load_service_key
 from evote.box.stores.high_water_mark import HighWater, restored
 from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
 from evote.box.stores.locations import Places, private_folder
-from evote.box.stores.roll import RegisteredVoter, Roll
 from evote.box.stores.sealed_ballots import Urn
 from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
 from evote.clock import Clock, system_clock
@@ -55,6 +54,7 @@ from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.reference import current_reference_key
+from evote.record.roll import RegisteredVoter, Roll
 from evote.storage.location import Location
 
 _SECONDS_AT_START = 2.0

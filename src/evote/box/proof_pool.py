@@ -18,20 +18,13 @@ from typing import Final
 from evote.board.record_folder import RecordFolder
 from evote.box.stores.operator_log import tell_operator
 from evote.crypto.fixed_base import service_power
-from evote.errors import (
-    CouldNotCheck,
-    EncodingError,
-    InvalidProof,
-    ParameterError,
-    VerificationError,
-)
+from evote.errors import CouldNotCheck, EncodingError, InvalidProof, ParameterError, VerificationError
 from evote.phrases import Phrase
-from evote.proofs.selection import verify_selections
+from evote.protocol.ballots import verify_ballot_proof
 from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.storage.location import as_location
-from evote.verify.parallel.ballots import square_digest
 from evote.verify.parallel.process_pool import Processes
 
 _Source = (
@@ -168,9 +161,7 @@ def _ask(processes: Executor, call: Callable[[], _Verdict]) -> _Verdict:
 
 
 def _verify(election: PublicElection, data: bytes) -> bytes:
-    item = election.selection_item(Ballot.from_bytes(data))
-    verify_selections([item], powers=service_power(election.key))
-    return square_digest(election, item[0].ciphertext)
+    return verify_ballot_proof(election, Ballot.from_bytes(data), service_power(election.key))
 
 
 @lru_cache(maxsize=2)

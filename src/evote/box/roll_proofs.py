@@ -15,7 +15,6 @@ from typing import Final, NamedTuple, TypeVar
 from evote.box.context import Premises
 from evote.box.merkle_cache import TREES, KeptTree, keep_only, keep_tree
 from evote.box.phase import Phase
-from evote.box.stores.roll import voter_salt
 from evote.encoding import encode_base64url
 from evote.errors import (
     BoardInconsistency,
@@ -29,6 +28,7 @@ from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.attendance import UnitTrees, roll_entry, unit_trees
 from evote.record.ballot import Slot
+from evote.record.roll import voter_salt
 from evote.storage.files import hold_lock
 
 Found = TypeVar("Found")

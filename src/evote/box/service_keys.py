@@ -13,6 +13,7 @@ from evote.board.log_state import LOG_KEY
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
 from evote.storage.files import exists, make_folder, move, remove_file, storing
+from evote.storage.key_files import load_key, save_key
 from evote.storage.location import Location
 
 REFERENCE_KEY: Final = "reference.key"
@@ -45,8 +46,8 @@ def create_service_keys(private: Location, origin: str) -> ServiceKeys:
     for file, suffix in KEY_FILES.items():
         path, name = private / file, origin + suffix
         if not exists(path):
-            NoteSigner.generate(name).save(path)
-        elif (found := NoteSigner.load(path)).name != name:
+            save_key(path, NoteSigner.generate(name))
+        elif (found := load_key(path, NoteSigner)).name != name:
             _rename_key(path, NoteSigner(name, found.key))
     return load_service_keys(private, origin)
 
@@ -55,7 +56,7 @@ def _rename_key(path: Location, signer: NoteSigner) -> None:
     """Write a key under another name: the origin was edited before anything was signed."""
     fresh = path.with_name(path.name + ".new")
     remove_file(fresh)
-    signer.save(fresh)
+    save_key(fresh, signer)
     with storing(path):
         move(fresh, path)
 
@@ -77,7 +78,7 @@ def load_service_key(private: Location, file: str, origin: str) -> NoteSigner:
 
     Spec: BOX-5
     """
-    signer = NoteSigner.load(private / file)
+    signer = load_key(private / file, NoteSigner)
     if signer.name != origin + KEY_FILES[file]:
         raise StateError(
             "{file} belongs to another origin, {name}.",

@@ -21,8 +21,8 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.share_unlock import open_holder
 from evote.errors import CouldNotCheck, StateError
-from evote.keys.share_encryption import read_share_file
 from evote.office.act_withdrawal import office_command
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.remarks import Remarks
 from evote.office.office import Office
 from evote.office.trustee import Proposal, Trustee

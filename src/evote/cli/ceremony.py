@@ -29,11 +29,11 @@ from evote.cli.terminal.options import (
 from evote.cli.terminal.secret_input import ask_code, ask_unseen, read_codes
 from evote.cli.terminal.share_unlock import check_share, open_holder
 from evote.keys.activation_codes import random_code
-from evote.keys.share_encryption import read_share_file
 from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.ceremony.dealing import dealing, read_verified_keys, verify_code_of
 from evote.office.ceremony.drill_progress import read_drill_progress
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.office import Office
 from evote.phrases import Phrase

@@ -27,12 +27,12 @@ from evote.cli.terminal.secret_input import ask_code, ask_unseen
 from evote.cli.terminal.share_unlock import check_share, open_holder
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.activation_codes import verify_new_code
-from evote.keys.share_encryption import read_share_file
 from evote.office.ceremony.share_files import (
     destroy_share_file,
     finish_destruction,
     is_half_destroyed,
     kept_statement,
+    read_share_file,
     recode_share_file,
 )
 from evote.office.trustee_file_checks import read_statements

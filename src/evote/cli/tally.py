@@ -26,9 +26,10 @@ from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
 from evote.cli.terminal.share_unlock import open_holder
 from evote.errors import StateError
-from evote.keys.share_encryption import read_share_file
 from evote.notices import notice
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.decryption_shares import posted_trustees
+from evote.office.count.pipeline import machine_in_use
 from evote.office.count.remarks import Remarks
 from evote.office.office import Office
 from evote.office.trustee import read_verified_closing
@@ -36,7 +37,6 @@ from evote.phrases import Phrase, printable
 from evote.protocol.sums import needs_opening
 from evote.record import layout
 from evote.record.quorum import describe_need, role_name
-from evote.tally.decrypt import machine_in_use
 from evote.verify import VerifiedClosing
 from evote.wizard.results_summary import say_results
 

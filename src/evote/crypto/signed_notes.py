@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import ClassVar, Final, LiteralString, Self
 
 from evote.crypto.signing import (
@@ -21,8 +20,6 @@ from evote.crypto.signing import (
     is_key_name,
     is_public_key,
     key_id,
-    load_signing_key,
-    save_signing_key,
     verify_signature,
 )
 from evote.errors import EncodingError, InvalidSignature, ParameterError
@@ -110,15 +107,6 @@ class NamedSigner:
     def generate(cls, name: str) -> Self:
         """Make a new key from the operating system's randomness."""
         return cls(name, SigningKey.generate())
-
-    def save(self, path: Path) -> None:
-        """Write the key to a new private file; see `save_signing_key`."""
-        save_signing_key(path, self.name, self.key, self.kind)
-
-    @classmethod
-    def load(cls, path: Path) -> Self:
-        """Read a key file of this kind; see `load_signing_key`."""
-        return cls(*load_signing_key(path, cls.kind))
 
 
 class NoteSigner(NamedSigner):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ed25519 signatures and signing-key files: the only use of `cryptography` for signing.
+"""Ed25519 signatures: the only use of `cryptography` for signing.
 
 Spec: BRD-5, BRD-6
 """
@@ -9,7 +9,6 @@ from __future__ import annotations
 import base64
 import binascii
 import hashlib
-from pathlib import Path
 from typing import Final, Self
 
 from cryptography.exceptions import InvalidSignature as _Refused
@@ -21,11 +20,8 @@ from evote.errors import (
     EncodingError,
     InvalidSignature,
     ParameterError,
-    WrongFile,
-    storage_error,
 )
 from evote.phrases import Phrase
-from evote.storage.folder import create_file, sync_folder
 
 KEY_BYTES: Final = 32
 SIGNATURE_BYTES: Final = 64
@@ -36,8 +32,6 @@ _EIGHTH: Final = 0x5FC536D880238B13933C6D305ACDFD5F098EFF289F4C345B027B2C28F95E8
 _SMALL_ORDER: Final = frozenset({0, 1, _FIELD - 1, _EIGHTH, _FIELD - _EIGHTH})
 """y of the eight points of order 1, 2, 4 and 8."""
 _MAX_NAME = 255
-_FILE_PREFIX = "PRIVATE+KEY"
-_MAX_FILE = 1024
 
 
 class SigningKey:
@@ -148,65 +142,3 @@ def key_id(name: str, public: bytes, kind: bytes = ED25519) -> bytes:
     Spec: BRD-5, WIT-1
     """
     return hashlib.sha256(name.encode() + b"\n" + kind + public).digest()[:4]
-
-
-def save_signing_key(path: Path, name: str, key: SigningKey, kind: bytes = ED25519) -> None:
-    """Write a signing key to a new file that only its owner can read.
-
-    Args:
-        path: A file that does not exist; never overwritten.
-        name: The key's name in signed notes.
-        key: Secret; the file holds it in clear.
-        kind: What it signs: notes, or cosignatures.
-
-    Raises:
-        ParameterError: Not a key name (BRD-5).
-        StorageError: The file exists or cannot be written (BRD-5).
-    """
-    if not is_key_name(name):
-        raise ParameterError("A key name cannot contain white space or a plus sign.", check="BRD-5")
-    secret = encode_base64(kind + key.seed_bytes())
-    line = f"{_FILE_PREFIX}+{name}+{key_id(name, key.public, kind).hex()}+{secret}\n"
-    try:
-        create_file(path, line.encode(), mode=0o600)
-        sync_folder(path.parent)
-    except FileExistsError:
-        raise WrongFile(
-            "{path} exists; a key is never overwritten.", path=path, check="BRD-5", subject=str(path)
-        ) from None
-    except OSError as error:
-        raise storage_error(error, "{path}: {reason}.", path=path, check="BRD-5", subject=str(path)) from None
-
-
-def load_signing_key(path: Path, kind: bytes = ED25519) -> tuple[str, SigningKey]:
-    """Read a key file and return the key's name and the key.
-
-    Raises:
-        StorageError: The file cannot be read (BRD-5).
-        EncodingError: Not a key file of this kind, or altered (BRD-5).
-    """
-    try:
-        with path.open("rb") as file:
-            data = file.read(_MAX_FILE + 1)
-    except OSError as error:
-        raise storage_error(error, "{path}: {reason}.", path=path, check="BRD-5", subject=str(path)) from None
-    try:
-        return _parse_key_file(data, kind)
-    except (EncodingError, ValueError):
-        raise EncodingError(
-            "{path} is not a signing key file.", path=path, check="BRD-5", subject=str(path)
-        ) from None
-
-
-def _parse_key_file(data: bytes, kind: bytes) -> tuple[str, SigningKey]:
-    text = data.decode()
-    if not text.startswith(_FILE_PREFIX + "+") or not text.endswith("\n") or len(data) > _MAX_FILE:
-        raise ValueError
-    name, identifier, secret = text[len(_FILE_PREFIX) + 1 : -1].split("+", 2)
-    seed = decode_base64(secret)
-    if not is_key_name(name) or seed[:1] != kind:
-        raise ValueError
-    key = SigningKey.from_seed(seed[1:])
-    if identifier != key_id(name, key.public, kind).hex():
-        raise ValueError
-    return name, key

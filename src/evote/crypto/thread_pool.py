@@ -6,13 +6,13 @@ GMP computes a power without the interpreter lock, so threads are enough, and se
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Final, TypeVar
 
+from evote.cpu_count import free_cores
 from evote.crypto.integers import release_interpreter
 
 Item = TypeVar("Item")
@@ -20,11 +20,6 @@ Result = TypeVar("Result")
 
 _WORTH_THREADS: Final = 1024  # bits of the modulus; a shorter power is quicker than handing it to a thread
 _limit: ContextVar[int | None] = ContextVar("thread_limit", default=None)
-
-
-def free_cores() -> int:
-    """Return how many cores this process may use."""
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
 @contextmanager

@@ -39,11 +39,11 @@ from evote.proofs.decryption import (
     tally_context,
 )
 from evote.proofs.selection import SelectionItem, find_invalid_selections, verify_selection, verify_selections
+from evote.protocol.unit_tally import UnitTally
 from evote.record.acts import Seal
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
-from evote.verify.parallel.ballots import UnitTally
 
 _OPENS = 1_718_089_200
 _LARGEST_GROUP = 4  # the bureau's size, which sets Delta

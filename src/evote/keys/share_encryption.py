@@ -6,8 +6,6 @@ Spec: KEY-5, KEY-9
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.integers import decode_number, secret_power
 from evote.crypto.password_encryption import SealingCost, seal, unseal
@@ -21,7 +19,6 @@ from evote.record.keys import (
     KeyShareSecret,
     SealedSecret,
 )
-from evote.storage.files import read_document
 
 
 def seal_key_share(
@@ -93,15 +90,3 @@ def verify_key_share(keys: KeyRecord, share: KeyShare) -> None:
             check="KEY-5",
             subject=share.trustee.id,
         )
-
-
-def read_share_file(path: Path) -> KeyShareFile:
-    """Read a share file; raise `ParameterError` if it is malformed (KEY-9)."""
-    try:
-        return read_document(path, KeyShareFile)
-    except EncodingError:
-        raise ParameterError(
-            "{path} is not a share file, or it is damaged; use the file that the ceremony wrote.",
-            path=path,
-            check="KEY-9",
-        ) from None

@@ -40,6 +40,7 @@ from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
 from evote.record.reference import current_reference_key
 from evote.storage.files import exists, move, storing
+from evote.storage.key_files import load_key, save_key
 from evote.storage.location import Location
 
 NEW_KEY_FILE: Final = "reference.key.new"
@@ -157,8 +158,8 @@ def _new_key(private: Location, election: PublicElection) -> str:
     """Return the pending reference key's public text, generating the key if needed."""
     path = private / NEW_KEY_FILE
     if not exists(path):
-        NoteSigner.generate(f"{election.manifest.origin}/reference").save(path)
-    return NoteSigner.load(path).note_key.to_text()
+        save_key(path, NoteSigner.generate(f"{election.manifest.origin}/reference"))
+    return load_key(path, NoteSigner).note_key.to_text()
 
 
 def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool = False) -> Amendment:
@@ -272,7 +273,7 @@ def _verify_key_is_here(private: Location, amended: PublicElection) -> None:
     """Check that the service holds the reference key of the amended election."""
     wanted = current_reference_key(amended)
     for name in (NEW_KEY_FILE, REFERENCE_KEY):
-        if exists(private / name) and NoteSigner.load(private / name).note_key == wanted:
+        if exists(private / name) and load_key(private / name, NoteSigner).note_key == wanted:
             return
     raise StateError(
         "The new key is not in private/{file}; propose the amendment again.", file=NEW_KEY_FILE, check="ACT-7"
@@ -285,7 +286,7 @@ def place_reference_key(private: Location, election: PublicElection) -> None:
     Spec: BOX-14
     """
     waiting = private / NEW_KEY_FILE
-    if not exists(waiting) or NoteSigner.load(waiting).note_key != current_reference_key(election):
+    if not exists(waiting) or load_key(waiting, NoteSigner).note_key != current_reference_key(election):
         return
     with storing(waiting):
         move(waiting, private / REFERENCE_KEY)

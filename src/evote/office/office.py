@@ -14,7 +14,6 @@ from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.box.stores.locations import private_folder
-from evote.box.stores.roll import Roll
 from evote.clock import Clock, system_clock
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.errors import ParameterError, verify_type
@@ -55,14 +54,16 @@ from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, decla
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
+from evote.protocol.sums import VerifiedClosing
 from evote.record import amendment_changes, layout
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
+from evote.record.roll import Roll
 from evote.software import software
 from evote.storage.files import is_file
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
-from evote.verify.audit import VerifiedClosing, audit_record
+from evote.verify.audit import audit_record
 from evote.verify.local_workers import local_engine, trusting_means
 from evote.verify.log import Progress
 from evote.verify.options import Means

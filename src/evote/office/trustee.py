@@ -16,19 +16,19 @@ from evote.board.trustee_inbox import CHECKED, DESTROYED, post
 from evote.clock import Clock, system_clock
 from evote.documents.act_text import describe_act
 from evote.errors import StateError
-from evote.keys.share_encryption import open_key_share, read_share_file
+from evote.keys.share_encryption import open_key_share
 from evote.languages import Language, say_in
 from evote.office.act_signing import sign_act, verify_waiting
 from evote.office.agenda import has_posted, position_of, published_sums
 from evote.office.ceremony.dealing import read_verified_keys, take_part_in_drill
 from evote.office.ceremony.drill_progress import read_drill_progress
-from evote.office.ceremony.share_files import begin_destruction, finish_destruction
+from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.ceremony.share_statements import state_destruction, state_share_opens, verify_not_needed
 from evote.office.count.pipeline import post_decryption_shares
 from evote.office.count.remarks import Remarks
 from evote.office.count.share_usage import ServedElections
 from evote.phrases import Phrase
-from evote.protocol.sums import needs_opening
+from evote.protocol.sums import VerifiedClosing, needs_opening
 from evote.record import layout
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
@@ -36,7 +36,7 @@ from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.record.signatures import SignedAct
 from evote.storage.files import is_folder
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
-from evote.verify.audit import VerifiedClosing, verify_closing
+from evote.verify.audit import verify_closing
 from evote.verify.local_workers import trusting_means
 from evote.verify.log import Progress
 from evote.verify.report import silent

@@ -14,9 +14,10 @@ from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, 
 from evote.manifest import Manifest, Unit, merge_small_units
 from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
 from evote.proofs.opening import OpeningStatement, verify_opening
+from evote.protocol.unit_tally import UnitTally
+from evote.record.acts import Closing, Opening
 from evote.record.election import PublicElection
 from evote.record.tally import DecryptionShare, Result, Sum
-from evote.verify.parallel.ballots import UnitTally
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +27,30 @@ class ClosingPoint:
     size: int
     root: bytes
     amendments: int
+
+
+@dataclass(frozen=True, slots=True)
+class VerifiedClosing:
+    """A record that was verified up to its closing, and the sums that follow from it.
+
+    Attributes:
+        election: The election.
+        point: The closing checkpoint.
+        opening: The opening act.
+        closing: The closing act.
+        sums: Every sum that the sealed plan opens, by name of the group of units.
+    """
+
+    election: PublicElection
+    point: ClosingPoint
+    opening: Opening
+    closing: Closing
+    sums: dict[str, Sum]
+
+    @property
+    def root(self) -> bytes:
+        """The closing root, which everybody compares before decrypting."""
+        return self.point.root
 
 
 def opened_groups(

@@ -9,23 +9,20 @@ Spec: SHR
 from __future__ import annotations
 
 from functools import partial
-from pathlib import Path
 
-from evote.board.record_folder import ElectionFolder
 from evote.crypto.thread_pool import parallel_map
 from evote.errors import StateError
-from evote.office.count.share_usage import ServedElections
 from evote.phrases import utc
-from evote.protocol.sums import needs_opening, sum_context
+from evote.protocol.sums import VerifiedClosing, needs_opening, sum_context
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.tally import DecryptionShare, Machine
-from evote.verify.audit import VerifiedClosing
+from evote.tally.usage_log import ShareUsageLog
 
 
 def decrypt_sums(
     closing: VerifiedClosing,
     share: KeyShare,
-    memory: ServedElections,
+    memory: ShareUsageLog,
     now: float,
     machine: Machine = "own",
 ) -> tuple[DecryptionShare, ...]:
@@ -71,21 +68,3 @@ def decrypt_sums(
         )
         made.append(bare.replace(signature=share.signing_key.sign(bare.signed_bytes())))
     return tuple(made)
-
-
-def machine_in_use(directory: Path, mode: str, *, common: bool) -> Machine:
-    """Return the kind of machine to declare in a decryption share.
-
-    `common` means that the bureau lets several trustees decrypt here. Without it, the office's machine (the one with
-    `private/`) raises `StateError` in REAL mode.
-
-    Spec: SHR-7
-    """
-    at_office = ElectionFolder(directory).is_office
-    if at_office and mode == "REAL" and not common:
-        raise StateError(
-            "This is the office's machine. Each trustee decrypts on their own machine, with what evote export wrote; "
-            "if the bureau decides that everyone uses this one, add --common-machine: the minutes will record this.",
-            check="SHR-7",
-        )
-    return "common" if common or at_office else "own"

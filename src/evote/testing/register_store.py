@@ -10,10 +10,10 @@ from functools import partial
 from typing import Final
 
 from evote.box.stores.interfaces import Attendance, Attendee, InFlight, MarkCount, RegisterStore
-from evote.box.stores.roll import RegisteredVoter
 from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.ballot import Slot
+from evote.record.roll import RegisteredVoter
 from evote.testing.requirements import at_once, require, require_equal, require_refusal
 
 _SALT: Final = bytes(range(32))

@@ -6,8 +6,8 @@ Spec: the catalogue of checks in record.md
 
 from __future__ import annotations
 
-from evote.protocol.sums import ClosingPoint
-from evote.verify.audit import VerifiedClosing, audit_record, verify_closing, verify_record
+from evote.protocol.sums import ClosingPoint, VerifiedClosing
+from evote.verify.audit import audit_record, verify_closing, verify_record
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,

@@ -13,6 +13,8 @@ from evote.crypto.signed_notes import NoteKey
 from evote.crypto.signing import verify_signature
 from evote.errors import BoardInconsistency, TallyMismatch, VerificationError
 from evote.plurals import ballots_in_words, marks_in_words
+from evote.protocol.unit_tally import UnitTally
+from evote.protocol.voter_totals import verify_marks
 from evote.record import layout
 from evote.record.acts import BallotsHead, Closing, Opening, RegisterAct
 from evote.record.amendment_changes import BEFORE_CLOSING
@@ -20,10 +22,8 @@ from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.signatures import SignedAct, verify_signed_act
-from evote.verify.parallel.ballots import UnitTally
 from evote.verify.report import Step
 from evote.verify.turnout import verify_turnout, verify_turnout_span
-from evote.verify.voter_totals import verify_marks
 
 
 def verify_seal(election: PublicElection, *, signed: bool = True) -> None:

@@ -9,7 +9,7 @@ Spec: the catalogue of checks in record.md
 from __future__ import annotations
 
 from contextlib import nullcontext, suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
 from evote.board.log_reader import LogReader
@@ -28,7 +28,9 @@ from evote.notices import gathered
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
 from evote.protocol.minutes import Course
-from evote.protocol.sums import ClosingPoint, expected_sums
+from evote.protocol.sums import ClosingPoint, VerifiedClosing, expected_sums
+from evote.protocol.unit_tally import empty_tallies
+from evote.protocol.voter_totals import verify_ballots_so_far
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.checkpoint import Checkpoint
@@ -51,7 +53,6 @@ from evote.verify.file_inventory import verify_entries, verify_known_files, veri
 from evote.verify.incomplete_copy import stop_at_an_empty_file, verify_at_rest
 from evote.verify.log import LogAudit, Progress
 from evote.verify.options import AuditState, Means
-from evote.verify.parallel.ballots import empty_tallies
 from evote.verify.parallel.cache import Certificate
 from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
 from evote.verify.report_notes import add_notes
@@ -64,31 +65,6 @@ from evote.verify.tally_files import (
     audit_sums,
     verify_minutes_act,
 )
-from evote.verify.voter_totals import verify_ballots_so_far
-
-
-@dataclass(frozen=True, slots=True)
-class VerifiedClosing:
-    """A record that was verified up to its closing, and the sums that follow from it.
-
-    Attributes:
-        election: The election.
-        point: The closing checkpoint.
-        opening: The opening act.
-        closing: The closing act.
-        sums: Every sum that the sealed plan opens, by name of the group of units.
-    """
-
-    election: PublicElection
-    point: ClosingPoint
-    opening: Opening
-    closing: Closing
-    sums: dict[str, Sum]
-
-    @property
-    def root(self) -> bytes:
-        """The closing root, which everybody compares before decrypting."""
-        return self.point.root
 
 
 def audit_record(

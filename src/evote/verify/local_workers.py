@@ -6,7 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from evote.crypto.thread_pool import free_cores, thread_limit
+from evote.cpu_count import free_cores
+from evote.crypto.thread_pool import thread_limit
 from evote.verify.options import Means
 from evote.verify.parallel.cache import Certificates
 from evote.verify.parallel.engine import Engine

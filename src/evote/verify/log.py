@@ -13,9 +13,10 @@ from dataclasses import dataclass, field
 from evote.board.log_reader import Bundle, LogPrefix, LogReader
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
 from evote.phrases import Phrase
+from evote.protocol.ballots import BallotFinding
+from evote.protocol.unit_tally import Tallies, empty_tallies
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
-from evote.verify.parallel.ballots import BallotFinding, Squares, Tallies, empty_tallies
 from evote.verify.parallel.cache import (
     Certificate,
     Certificates,
@@ -25,6 +26,7 @@ from evote.verify.parallel.cache import (
     tallies_of,
     unit_sums,
 )
+from evote.verify.parallel.duplicates import Squares
 from evote.verify.parallel.engine import Engine, PartQueue
 from evote.verify.parallel.work_units import BundlePart, LogPart, PartResult
 from evote.verify.report import Report, Step

@@ -11,12 +11,12 @@ from dataclasses import dataclass, field
 from evote.board.record_folder import RecordFolder
 from evote.manifest import Drawing
 from evote.protocol.sums import ClosingPoint
+from evote.protocol.unit_tally import Tallies
 from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.tally import AnyOutcome
-from evote.verify.parallel.ballots import Tallies
 from evote.verify.parallel.cache import Certificate, Certificates
 from evote.verify.parallel.engine import Engine
 

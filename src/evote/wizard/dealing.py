@@ -11,9 +11,9 @@ from typing import Final
 
 from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.errors import EvoteError
-from evote.keys.share_encryption import read_share_file
 from evote.manifest import Draft, Member
 from evote.office.ceremony.dealing import SealedDeal, deal_sealed, dealing, keep_deal, verify_code_of
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import (
     hand_over,
     not_handed_over,

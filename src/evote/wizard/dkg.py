@@ -10,11 +10,11 @@ from typing import Final
 from evote.errors import StateError
 from evote.keys.dkg.invitation import Expected, Invitation
 from evote.keys.dkg.participant import Seat
-from evote.keys.share_encryption import read_share_file
 from evote.manifest import Draft, Member
 from evote.office.ceremony.dealing import verify_code_of
 from evote.office.ceremony.dkg_runner import await_invitation, opened_on
 from evote.office.ceremony.dkg_transport import PORT, Carrier, RelayClient, Stick
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.phrases import Phrase
 from evote.record.keys import KeyShareFile

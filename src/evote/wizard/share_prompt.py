@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from evote.errors import ParameterError, StateError
-from evote.keys.share_encryption import read_share_file
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import share_files
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase, printable

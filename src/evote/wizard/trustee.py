@@ -15,15 +15,15 @@ from evote.board.draft_file import read_draft
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.errors import StateError
-from evote.keys.share_encryption import read_share_file
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import share_files
 from evote.office.count.decryption_shares import posted_trustees
 from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_share, read_verified_closing
 from evote.phrases import Phrase, printable
+from evote.protocol.sums import VerifiedClosing
 from evote.record import layout
 from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.storage.files import is_file, is_folder
-from evote.verify.audit import VerifiedClosing
 from evote.wizard.bureau_summary import named
 from evote.wizard.dealing import say_fingerprint
 from evote.wizard.dkg import circle_ways, fetch_guided

@@ -32,6 +32,7 @@ from evote.errors import (
 from evote.manifest import Manifest
 from evote.record import layout
 from evote.storage.files import write_durably
+from evote.storage.key_files import load_key
 from evote.verify import audit_record
 from support.local_web import LocalWeb
 from support.simulator import World, contest, draft, sealed_manifest
@@ -157,7 +158,7 @@ def signed_by_another(scene: Scene) -> Callable:
 
 
 def of_another_text(scene: Scene) -> Callable:
-    signer = WitnessSigner.load(scene.folder / "w2" / "witness.key")
+    signer = load_key(scene.folder / "w2" / "witness.key", WitnessSigner)
     line = signer.cosign("other\n1\nAAAA\n", 5)
     return lambda handler: reply(handler, 200, f"{line}\n".encode())
 

@@ -15,6 +15,7 @@ from evote.board import Entry, Kind, LogReader, LogWriter, Phase, log_writer
 from evote.board.log_writer import LogLine
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, EvoteError, InvalidSignature, ParameterError, StateError, StorageError
+from evote.storage.key_files import save_key
 
 
 def verified(place) -> LogReader:
@@ -190,13 +191,14 @@ def test_a35_log_writer_recovers_from_crash_at_every_step(
 def test_killed_log_writer_releases_lock_and_leaves_usable_log(place) -> None:
     """A real process that ends without any clean-up gives its lock back and leaves a usable log."""
     place.fill(list(place.opening))
-    place.signer.save(place.private / "log.key")
+    save_key(place.private / "log.key", place.signer)
     program = (
         "import os, sys, pathlib\n"
         "from evote.board import writer, Entry, Kind\n"
         "from evote.crypto.signed_notes import NoteSigner\n"
         "private = pathlib.Path(sys.argv[2])\n"
-        "log = writer.LogWriter(pathlib.Path(sys.argv[1]), private, NoteSigner.load(private / 'log.key'))\n"
+        "from evote.storage.key_files import load_key\n"
+        "log = writer.LogWriter(pathlib.Path(sys.argv[1]), private, load_key(private / 'log.key', NoteSigner))\n"
         "writer.LogWriter._publish = lambda self: os._exit(9)\n"
         "log.append([(Entry.of(Kind.BALLOT, b'x'), b'x')])\n"
     )

@@ -28,8 +28,8 @@ from evote.errors import (
     StorageError,
     WrongFile,
 )
+from evote.protocol.ballots import square_digest
 from evote.record.ballot import Ballot
-from evote.verify.parallel.ballots import square_digest
 from support.forgery import refused
 from support.honest_server import put
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt

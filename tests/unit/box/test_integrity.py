@@ -24,7 +24,7 @@ from evote.box.stores.slot_key import mark_spare
 from evote.cli import main
 from evote.errors import CouldNotCheck, InvalidBallot, StateError
 from evote.manifest import Witness as Named
-from evote.verify.parallel.ballots import square_digest
+from evote.protocol.ballots import square_digest
 from support.honest_server import copy, enter, open_office, two_contests
 from support.honest_server import encrypt as encrypt_vote
 from support.local_web import LocalWeb

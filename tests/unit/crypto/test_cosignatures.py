@@ -22,6 +22,7 @@ from evote.crypto.cosignatures import (
 from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
 from evote.crypto.signing import SigningKey, encode_base64
 from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError
+from evote.storage.key_files import load_key, save_key
 
 SEED = bytes(range(32))
 NAME = "witness.example/w1"
@@ -160,17 +161,17 @@ def test_witness_signer_rejects_invalid_timestamp_or_name() -> None:
 
 def test_witness_key_file_round_trips_and_is_private(tmp_path) -> None:
     path = tmp_path / "witness.key"
-    WITNESS.save(path)
+    save_key(path, WITNESS)
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
     secret = encode_base64(b"\x04" + SEED)
     assert path.read_text() == f"PRIVATE+KEY+{NAME}+{WITNESS.witness_key.id.hex()}+{secret}\n"
-    assert WitnessSigner.load(path).witness_key == WITNESS.witness_key
+    assert load_key(path, WitnessSigner).witness_key == WITNESS.witness_key
     assert encode_base64(SEED) not in repr(WITNESS)
     with pytest.raises(EncodingError) as caught:
-        NoteSigner.load(path)
+        load_key(path, NoteSigner)
     assert caught.value.check == "BRD-5"
-    NoteSigner(NAME, WITNESS.key).save(tmp_path / "note.key")
+    save_key(tmp_path / "note.key", NoteSigner(NAME, WITNESS.key))
     with pytest.raises(EncodingError):
-        WitnessSigner.load(tmp_path / "note.key")
+        load_key(tmp_path / "note.key", WitnessSigner)
     with pytest.raises(StorageError):
-        WITNESS.save(path)
+        save_key(path, WITNESS)

@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
 from evote.crypto.signing import SigningKey, encode_base64
 from evote.errors import EncodingError, InvalidSignature, ParameterError
+from evote.storage.key_files import load_key, save_key
 
 # The example of Go's package golang.org/x/mod/sumdb/note.
 PETER = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
@@ -163,6 +164,6 @@ def test_note_signing_rejects_invalid_text_signers_or_name(tmp_path: Path) -> No
         with pytest.raises(ParameterError) as caught:
             NoteSigner(name, LOG.key)
         assert caught.value.check == "BRD-5"
-    LOG.save(tmp_path / "key")
-    assert NoteSigner.load(tmp_path / "key").note_key == LOG.note_key
+    save_key(tmp_path / "key", LOG)
+    assert load_key(tmp_path / "key", NoteSigner).note_key == LOG.note_key
     assert "SigningKey" not in repr(LOG)

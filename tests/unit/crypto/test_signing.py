@@ -9,8 +9,10 @@ from pathlib import Path
 import pytest
 
 from evote.crypto import signing
+from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError
+from evote.storage.key_files import load_key, save_key
 
 SEED = bytes(range(32))
 
@@ -72,19 +74,19 @@ def test_signing_key_rejects_seed_of_wrong_length() -> None:
 
 def test_signing_key_file_round_trips_privately_and_is_never_overwritten(tmp_path: Path) -> None:
     path = tmp_path / "log.key"
-    signing.save_signing_key(path, "vote.example/2024", SigningKey.from_seed(SEED))
+    save_key(path, NoteSigner("vote.example/2024", SigningKey.from_seed(SEED)))
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
-    name, key = signing.load_signing_key(path)
-    assert (name, key.seed_bytes()) == ("vote.example/2024", SEED)
+    signer = load_key(path, NoteSigner)
+    assert (signer.name, signer.key.seed_bytes()) == ("vote.example/2024", SEED)
     with pytest.raises(StorageError) as caught:
-        signing.save_signing_key(path, "vote.example/2024", SigningKey.generate())
+        save_key(path, NoteSigner("vote.example/2024", SigningKey.generate()))
     assert caught.value.check == "BRD-5"
-    assert signing.load_signing_key(path)[1].seed_bytes() == SEED
+    assert load_key(path, NoteSigner).key.seed_bytes() == SEED
 
 
 def test_malformed_or_missing_signing_key_file_is_rejected(tmp_path: Path) -> None:
     path = tmp_path / "log.key"
-    signing.save_signing_key(path, "vote.example/2024", SigningKey.from_seed(SEED))
+    save_key(path, NoteSigner("vote.example/2024", SigningKey.from_seed(SEED)))
     good = path.read_bytes()
     changes = [
         good[:-1],
@@ -101,14 +103,14 @@ def test_malformed_or_missing_signing_key_file_is_rejected(tmp_path: Path) -> No
     for changed in changes:
         path.write_bytes(changed)
         with pytest.raises(EncodingError) as caught:
-            signing.load_signing_key(path)
+            load_key(path, NoteSigner)
         assert caught.value.check == "BRD-5"
     with pytest.raises(StorageError):
-        signing.load_signing_key(tmp_path / "absent")
+        load_key(tmp_path / "absent", NoteSigner)
     with pytest.raises(StorageError):
-        signing.save_signing_key(tmp_path / "no" / "folder", "a", SigningKey.generate())
+        save_key(tmp_path / "no" / "folder", NoteSigner("a", SigningKey.generate()))
     with pytest.raises(ParameterError):
-        signing.save_signing_key(tmp_path / "b", "a b", SigningKey.generate())
+        save_key(tmp_path / "b", NoteSigner("a b", SigningKey.generate()))
 
 
 @pytest.mark.parametrize(

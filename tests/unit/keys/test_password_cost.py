@@ -11,8 +11,8 @@ from evote import Office, params
 from evote.crypto.password_encryption import TOY_COST, SealingCost
 from evote.demo import scripted_bureau
 from evote.keys.activation_codes import random_code
-from evote.keys.share_encryption import read_share_file
 from evote.manifest.templates import demonstration
+from evote.office.ceremony.share_files import read_share_file
 
 STANDARD = replace(TOY_COST, passes=2)  # stands in for the standard cost, which takes a second
 

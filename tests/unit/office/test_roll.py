@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.box.stores.roll import Roll
 from evote.errors import ParameterError
 from evote.office.setup.roll_import import parse_roll
 from evote.record.ballot import Slot
+from evote.record.roll import Roll
 from evote.tables import FIRST_NAME, row_errors
 from evote.tables.header import Header
 from support.small_election import ROLL, make_draft

@@ -6,12 +6,13 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import StateError
+from evote.office.count.pipeline import machine_in_use
 from evote.office.count.share_usage import ServedElections
 from evote.protocol.sums import find_invalid_shares
 from evote.record.amendment_changes import HoursChange
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
-from evote.tally.decrypt import decrypt_sums, machine_in_use
+from evote.tally.decrypt import decrypt_sums
 from evote.verify import VerifiedClosing, verify_closing
 from support.simulator import CLOSES, LAWFUL, World, signed_by, small_world
 

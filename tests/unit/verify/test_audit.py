@@ -7,12 +7,12 @@ import pytest
 
 from evote.board import Kind
 from evote.errors import CouldNotCheck, VerificationError
+from evote.protocol.unit_tally import UnitTally
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.record.amendment_changes import HoursChange
 from evote.verify import audit_record, verify_closing, verify_record
 from evote.verify.acts import verify_closing_act, verify_opening_act
-from evote.verify.parallel.ballots import UnitTally
 from evote.verify.report import STAGES
 from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
 

@@ -7,9 +7,9 @@ import json
 import pytest
 
 from evote.encoding import canonical_json
+from evote.protocol import ballots
 from evote.record.ballot import Ballot
-from evote.verify.parallel import ballots
-from evote.verify.parallel.ballots import Squares
+from evote.verify.parallel.duplicates import Squares
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 

@@ -13,7 +13,6 @@ from typing import Any, Final
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board import Entry, Kind, LogWriter
-from evote.box.stores.roll import voter_salt
 from evote.crypto.integers import mpz
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
@@ -27,6 +26,7 @@ from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill
+from evote.record.roll import voter_salt
 from evote.record.signatures import SignedAct, TrusteeSignature
 from evote.record.turnout import ContestTurnout, merge_hours, turnout_span
 from vectors.cases.seeded_random import SOURCE, Recorder

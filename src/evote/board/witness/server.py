@@ -37,6 +37,7 @@ from evote.storage.files import (
     storing,
     write_durably,
 )
+from evote.storage.key_files import load_key, save_key
 
 KEY_FILE: Final = "witness.key"
 WITNESS_STATE: Final = "witness.json"
@@ -97,7 +98,7 @@ class Witness:
             StateError: The state is gone, or two logs have one origin (WIT-6).
         """
         self._folder = folder
-        self._signer = WitnessSigner.load(folder / KEY_FILE)
+        self._signer = load_key(folder / KEY_FILE, WitnessSigner)
         self._clock = clock
         with self._alone():
             remove_temporary_files(folder)
@@ -128,7 +129,7 @@ class Witness:
         with hold_lock(folder / _LOCK_FILE):
             if not exists(folder / KEY_FILE):  # a new key has cosigned nothing
                 write_durably(folder / WITNESS_STATE, WitnessState.make(logs=()).to_bytes(), mode=0o600)
-            signer.save(folder / KEY_FILE)
+            save_key(folder / KEY_FILE, signer)
         return signer.witness_key
 
     @property

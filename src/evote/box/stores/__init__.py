@@ -20,7 +20,7 @@ from evote.box.stores.interfaces import (
     SealedHead,
 )
 from evote.box.stores.locations import Places
-from evote.box.stores.roll import RegisteredVoter, Roll
+from evote.record.roll import RegisteredVoter, Roll
 
 __all__ = [
     "Attendance",

@@ -15,9 +15,9 @@ from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import Final, Literal, Protocol, runtime_checkable
 
-from evote.box.stores.roll import RegisteredVoter
 from evote.manifest import Unit
 from evote.record.ballot import Slot
+from evote.record.roll import RegisteredVoter
 
 NONCE_BYTES: Final = 12
 

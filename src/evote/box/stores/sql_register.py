@@ -38,10 +38,10 @@ from sqlalchemy.engine import Row
 
 from evote.box.stores.database import CODE_POINTS, Database
 from evote.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight, MarkCount
-from evote.box.stores.roll import RegisteredVoter
 from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.ballot import Slot
+from evote.record.roll import RegisteredVoter
 
 _HOUR: Final = 3600
 _STRETCH: Final = 8192  # rows that can be counted in a few milliseconds

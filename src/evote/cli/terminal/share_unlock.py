@@ -8,7 +8,7 @@ from pathlib import Path
 
 from evote.cli.terminal.console import moment, say
 from evote.cli.terminal.secret_input import ask_code
-from evote.keys.share_encryption import read_share_file
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee import Trustee
 from evote.record.keys import KeyRecord
 from evote.record.quorum import role_name

@@ -17,7 +17,15 @@ from typing import Final
 
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.crypto.password_encryption import seal, unseal
-from evote.errors import CouldNotCheck, StorageError, WrongFile, reason_of, storage_error
+from evote.errors import (
+    CouldNotCheck,
+    EncodingError,
+    ParameterError,
+    StorageError,
+    WrongFile,
+    reason_of,
+    storage_error,
+)
 from evote.notices import notice
 from evote.phrases import printable
 from evote.record.keys import KeyShareFile, SealedSecret
@@ -237,3 +245,15 @@ def _cannot_write(path: Location, error: OSError) -> StorageError:
         path=printable(path),
         check="KEY-11",
     )
+
+
+def read_share_file(path: Path) -> KeyShareFile:
+    """Read a share file; raise `ParameterError` if it is malformed (KEY-9)."""
+    try:
+        return read_document(path, KeyShareFile)
+    except EncodingError:
+        raise ParameterError(
+            "{path} is not a share file, or it is damaged; use the file that the ceremony wrote.",
+            path=path,
+            check="KEY-9",
+        ) from None

@@ -13,12 +13,11 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder, share_name
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Phrase
-from evote.protocol.sums import find_invalid_shares, needs_opening
+from evote.protocol.sums import VerifiedClosing, find_invalid_shares, needs_opening
 from evote.record import layout
 from evote.record.tally import DecryptionShare
 from evote.storage.files import exists, is_file, read_document
 from evote.storage.location import Location
-from evote.verify.audit import VerifiedClosing
 
 
 def posted_trustees(directory: Location, closing: VerifiedClosing) -> list[str]:

@@ -9,10 +9,10 @@ from __future__ import annotations
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.errors import StateError
 from evote.office.count.remarks import Remarks
+from evote.protocol.sums import VerifiedClosing
 from evote.record import layout
 from evote.record.acts import MinutesAct
 from evote.storage.location import Location
-from evote.verify.audit import VerifiedClosing
 from evote.verify.tally_files import expected_minutes, verify_minutes_act
 
 

@@ -34,19 +34,19 @@ from evote.office.count.ties import decide_contests
 from evote.phrases import Joined, Phrase
 from evote.protocol.counts import count_contests, opened_in_full, verify_counters
 from evote.protocol.minutes import Course, derive_minutes, key_holders
-from evote.protocol.sums import needs_opening
+from evote.protocol.sums import VerifiedClosing, needs_opening
 from evote.record import layout
 from evote.record.acts import End
 from evote.record.events import Operation
 from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need
-from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
+from evote.record.tally import AnyOutcome, DecryptionShare, Machine, Result, outcome_kind
 from evote.storage.files import checkpoint_lock, remove_tree
 from evote.storage.location import Location, LocationT_co
 from evote.storage.permissions import protect
 from evote.tally.combine import open_sum
-from evote.tally.decrypt import decrypt_sums, machine_in_use
-from evote.verify.audit import VerifiedClosing, verify_closing
+from evote.tally.decrypt import decrypt_sums
+from evote.verify.audit import verify_closing
 from evote.verify.log import Progress
 from evote.verify.options import Means
 from evote.verify.tally_files import committed_files
@@ -185,6 +185,24 @@ def start_tally(
         )
     _publish_sums(_Stages(directory, closing, clock), closing, actor)
     return closing
+
+
+def machine_in_use(directory: Location, mode: str, *, common: bool) -> Machine:
+    """Return the kind of machine to declare in a decryption share.
+
+    `common` means that the bureau lets several trustees decrypt here. Without it, the office's machine (the one with
+    `private/`) raises `StateError` in REAL mode.
+
+    Spec: SHR-7
+    """
+    at_office = ElectionFolder(directory).is_office
+    if at_office and mode == "REAL" and not common:
+        raise StateError(
+            "This is the office's machine. Each trustee decrypts on their own machine, with what evote export wrote; "
+            "if the bureau decides that everyone uses this one, add --common-machine: the minutes will record this.",
+            check="SHR-7",
+        )
+    return "common" if common or at_office else "own"
 
 
 def post_decryption_shares(

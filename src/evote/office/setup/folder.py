@@ -22,7 +22,6 @@ from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.service_keys import create_service_keys
 from evote.box.stores.locations import Places, places_configured
 from evote.box.stores.network_disk_check import warn_if_remote
-from evote.box.stores.roll import Roll
 from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError
 from evote.manifest import Draft, RollCommitment
@@ -34,6 +33,7 @@ from evote.office.setup.validation import (
 )
 from evote.phrases import printable
 from evote.record.log_entry import LogPhase
+from evote.record.roll import Roll
 from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
 from evote.storage.location import Location, LocationLike, as_location
 

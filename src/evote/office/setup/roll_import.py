@@ -11,7 +11,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from evote.box.stores.roll import RegisteredVoter, Roll
 from evote.encoding.text import plain_words
 from evote.errors import ParameterError
 from evote.manifest import Election
@@ -19,6 +18,7 @@ from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER
 from evote.record.ballot import Slot
+from evote.record.roll import RegisteredVoter, Roll
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
 from evote.tables.cells import Verbatim
 

@@ -34,6 +34,7 @@ from evote.errors import (
     storage_error,
 )
 from evote.manifest.roll_commitment import Weights, count_weights, weight_counter
+from evote.protocol.unit_tally import Tallies, UnitTally
 from evote.record.log_entry import Kind, LogPhase
 from evote.software import software_digest
 from evote.storage.files import (
@@ -46,7 +47,6 @@ from evote.storage.files import (
     write_durably,
 )
 from evote.storage.folder import create_file
-from evote.verify.parallel.ballots import Tallies, UnitTally
 from evote.verify.parallel.work_units import LogPart, PartResult
 
 _KEY_FILE: Final = "certificate.key"

@@ -19,13 +19,14 @@ from evote.crypto.integers import mpz
 from evote.errors import REFUSALS, EvoteError, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Phrase
+from evote.protocol.ballots import BallotAuditor, BallotFinding
+from evote.protocol.unit_tally import Tallies, UnitTally
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import TILE_WIDTH
 from evote.storage.files import AnyDocument
-from evote.verify.parallel.ballots import BallotAuditor, BallotFinding, Tallies, UnitTally
 
 
 @dataclass(frozen=True, slots=True)

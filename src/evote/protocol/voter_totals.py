@@ -11,8 +11,8 @@ from collections.abc import Mapping
 
 from evote.errors import TallyMismatch, VerificationError
 from evote.manifest import Manifest, RollCommitment
+from evote.protocol.unit_tally import UnitTally
 from evote.record.acts import Closing
-from evote.verify.parallel.ballots import UnitTally
 
 
 def verify_marks(manifest: Manifest, act: Closing) -> None:
