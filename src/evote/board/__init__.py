@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The public append-only log of an election on disk: reading and writing.
 
-What a reader does not need is loaded on first use: `LogWriter`, for one, needs a POSIX lock.
+What a reader does not need is loaded on first use.
 
 Spec: BRD
 """

@@ -9,7 +9,6 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator
 from contextlib import suppress
-from pathlib import Path
 
 from evote.board.damage_check import write_again
 from evote.board.log_reader import LogReader
@@ -22,19 +21,19 @@ from evote.phrases import printable
 from evote.record import layout
 from evote.record.acts import End, Seal
 from evote.record.log_entry import Kind
-from evote.storage.files import read_bounded, storing, walk_files, write_durably
+from evote.storage.files import file_info, read_bounded, walk_files, write_durably
 from evote.storage.key_files import load_key
-from evote.storage.location import name_below
+from evote.storage.location import Location, name_below
 
 
-def mend_acts(directory: Path) -> None:
+def mend_acts(directory: Location) -> None:
     """Restore each file that is only the beginning of its copy; in the record, only if the log vouches for the copy.
 
     An altered file is left as it is, for the verifier to report.
     """
     home = ElectionFolder(directory)
     for path, data in _truncated(home):
-        if not path.is_relative_to(home.record.path):
+        if name_below(directory, path).partition("/")[0] != home.record.path.name:
             write_durably(path, data)
             notice(
                 "{path} was incomplete; it has been restored from the office's copy.", path=printable(path)
@@ -45,7 +44,7 @@ def mend_acts(directory: Path) -> None:
                 write_again(home.record.path, name_below(home.record.path, path), data)
 
 
-def _truncated(home: ElectionFolder) -> Iterator[tuple[Path, bytes]]:
+def _truncated(home: ElectionFolder) -> Iterator[tuple[Location, bytes]]:
     """Yield each emptied or truncated file, with its copy's bytes."""
     copies = []
     with suppress(OSError):  # another user may read the record, but not the private folder
@@ -53,8 +52,8 @@ def _truncated(home: ElectionFolder) -> Iterator[tuple[Path, bytes]]:
     for copy in copies:
         path = home.path / name_below(home.copies, copy.path)
         with suppress(WrongFile):  # the step that needs the file reports that it is missing
-            with storing(path):
-                is_shorter = path.stat().st_size < copy.path.stat().st_size
+            found, kept = file_info(path), file_info(copy.path)
+            is_shorter = found and kept and found.size < kept.size
             data = read_bounded(copy.path, MAX_FILE_BYTES) if is_shorter else b""
             if data and data.startswith(read_bounded(path, MAX_FILE_BYTES)):
                 yield path, data

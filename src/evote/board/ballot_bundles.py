@@ -9,21 +9,21 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Sequence
 from http.client import HTTPException
-from pathlib import Path
 from typing import BinaryIO, Final, LiteralString, cast
 from urllib.request import urlopen
 
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, EvoteError, WrongFile
 from evote.record.log_tiles import BALLOT_LENGTH_BYTES, MAX_BALLOT_BYTES, ballots_path
 from evote.storage.files import open_plain
+from evote.storage.location import Location, as_location
 
 _SECONDS: Final = 60  # timeout for a silent web server
 
 
-def open_file(source: Path | str, path: str) -> BinaryIO:
+def open_file(source: Location | str, path: str) -> BinaryIO:
     """Open a record's file from a folder or an http(s) address."""
-    if isinstance(source, Path) or not source.startswith(("http://", "https://")):
-        return open_plain(Path(source, path))
+    if not isinstance(source, str) or not source.startswith(("http://", "https://")):
+        return open_plain(as_location(source) / path)
     address = source.rstrip("/")
     try:
         return cast("BinaryIO", urlopen(f"{address}/{path}", timeout=_SECONDS))  # noqa: S310 - checked above
@@ -38,7 +38,7 @@ def open_file(source: Path | str, path: str) -> BinaryIO:
 
 
 def read_ballots(
-    source: Path | str, number: int, width: int, skip: int, digests: Sequence[bytes]
+    source: Location | str, number: int, width: int, skip: int, digests: Sequence[bytes]
 ) -> Iterator[bytes]:
     """Yield the ballots of a bundle, each compared with the digest that its entry names.
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Sequence
 from contextlib import suppress
-from pathlib import Path
 from typing import Final
 
 from evote.board.ballot_bundles import read_ballots
@@ -29,12 +28,13 @@ from evote.record.log_tiles import (
     unpack_entries,
 )
 from evote.storage.files import read_bounded, write_durably
+from evote.storage.location import Location
 
 EVIDENCE: Final = "evidence"
 """Folder under `private` that keeps the contents of damaged files."""
 
 
-def damaged(path: Path) -> StateError:
+def damaged(path: Location) -> StateError:
     """Return the error for a damaged file."""
     name = printable(path)
     return StateError(
@@ -45,7 +45,7 @@ def damaged(path: Path) -> StateError:
     )
 
 
-def write_again(record: Path, name: str, data: bytes) -> None:
+def write_again(record: Location, name: str, data: bytes) -> None:
     """Restore a file to the contents the log signed and tell the user; altered bytes are kept as evidence."""
     path, found = record / name, b""
     with suppress(WrongFile):
@@ -61,7 +61,7 @@ def write_again(record: Path, name: str, data: bytes) -> None:
     )
 
 
-def sound_entries(folder: Path, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
+def sound_entries(folder: Location, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
     """Return the entries of a bundle, if they have these leaf hashes."""
     with suppress(*REFUSALS):
         data = read_bounded(folder / entries_path(number, len(leaves)), MAX_ENTRY_BUNDLE_BYTES)
@@ -71,7 +71,7 @@ def sound_entries(folder: Path, number: int, leaves: Sequence[bytes]) -> list[En
     return None
 
 
-def sound_ballots(folder: Path, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
+def sound_ballots(folder: Location, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
     """Return the ballots of a bundle, if they match its entries."""
     digests = [entry.ballot_digest for entry in entries]
     with suppress(*REFUSALS):
@@ -79,7 +79,7 @@ def sound_ballots(folder: Path, number: int, entries: Sequence[Entry]) -> list[b
     return None
 
 
-def sound_bundles(folder: Path, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
+def sound_bundles(folder: Location, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
     """Return an entry bundle and its ballot bundle; raise StateError unless they match the leaves (ANS-4)."""
     if (entries := sound_entries(folder, number, leaves)) is None:
         raise damaged(folder / entries_path(number, len(leaves)))

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 from datetime import datetime
-from pathlib import Path
 from typing import Any, Final
 
 from evote.encoding.text import decode_text, text_of
@@ -17,13 +16,14 @@ from evote.languages import odd_offset, own_zone
 from evote.manifest import Draft, Manifest, verify_election
 from evote.phrases import Phrase, printable
 from evote.storage.files import is_file, read_bounded, write_durably
+from evote.storage.location import Location, LocationLike, as_location
 
 DRAFT_FILE: Final = "manifest.json"
 _BYTES_OF_A_ROLL: Final = 256  # added per counting unit at sealing
 _HOURS: Final = ("opens", "closes", "grace_ends")
 
 
-def _written_hours(directory: Path) -> list[datetime]:
+def _written_hours(directory: Location) -> list[datetime]:
     """Return the draft's times with their offsets as written; none if it is missing or malformed."""
     try:
         data = decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)).encode()
@@ -37,7 +37,7 @@ def _written_hours(directory: Path) -> list[datetime]:
         return []
 
 
-def odd_hours(directory: Path) -> list[Phrase]:
+def odd_hours(directory: Location) -> list[Phrase]:
     """Return a warning for each time in the draft whose UTC offset is not the local one on that day.
 
     Spec: BOX-17
@@ -45,12 +45,12 @@ def odd_hours(directory: Path) -> list[Phrase]:
     return [doubt for one in dict.fromkeys(_written_hours(directory)) if (doubt := odd_offset(one))]
 
 
-def write_draft(directory: Path | str, draft: Draft) -> None:
+def write_draft(directory: LocationLike, draft: Draft) -> None:
     """Write `manifest.json` for hand editing: indented, with ISO 8601 times and offsets.
 
     Raises `EncodingError` if it is too large to seal (ENC-6).
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     _verify_size(draft)
     fields: dict[str, Any] = draft.model_dump(mode="json", exclude_none=True)
     written = {int(one.timestamp()): one for one in _written_hours(directory)}  # keeps an odd offset visible
@@ -64,7 +64,7 @@ def write_draft(directory: Path | str, draft: Draft) -> None:
     write_durably(directory / DRAFT_FILE, text.encode())
 
 
-def read_draft(directory: Path | str) -> Draft:
+def read_draft(directory: LocationLike) -> Draft:
     """Read and check `manifest.json`.
 
     Raises:
@@ -75,7 +75,7 @@ def read_draft(directory: Path | str) -> Draft:
 
     Spec: BOX-12, MAN
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     path = directory / DRAFT_FILE
     if not is_file(path):
         raise StateError(

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import LiteralString
 
 from evote.board.ballot_bundles import read_ballots
@@ -46,7 +45,7 @@ from evote.record.log_tiles import (
     unpack_entries,
 )
 from evote.storage.files import FolderEntry, exists, is_file, is_folder, is_link, read_bounded, walk_files
-from evote.storage.location import name_below
+from evote.storage.location import Location, LocationLike, RecordSource, as_location, name_below
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,14 +97,14 @@ def _refuse(check: str, file: str, sentence: LiteralString, /, **values: object)
     return BoardInconsistency(sentence, file=file, check=check, subject=file, **values)
 
 
-def _read_file(folder: Path, path: str, limit: int, check: str) -> bytes:
+def _read_file(folder: Location, path: str, limit: int, check: str) -> bytes:
     try:
         return read_bounded(folder / path, limit)
     except WrongFile:
         raise _refuse(check, path, "{file} is missing, too long or not a regular file.") from None
 
 
-def read_checkpoint(path: Path | str, key: NoteKey) -> Checkpoint:
+def read_checkpoint(path: LocationLike, key: NoteKey) -> Checkpoint:
     """Read and verify a current or earlier checkpoint file.
 
     Args:
@@ -118,7 +117,7 @@ def read_checkpoint(path: Path | str, key: NoteKey) -> Checkpoint:
         InvalidSignature: Not signed by the log (BRD-6).
         BoardInconsistency: From another log (BRD-7).
     """
-    path = Path(path)
+    path = as_location(path)
     if not (note := read_bounded(path, MAX_NOTE_BYTES)):
         raise EncodingError("{kind}: it is empty; get a complete copy.", kind=printable(path), check="BRD-4")
     return Checkpoint.from_note(note, key)
@@ -135,7 +134,7 @@ class LogReader:
         checkpoint: Verified under the log's key.
     """
 
-    def __init__(self, folder: Path | str, key: NoteKey) -> None:
+    def __init__(self, folder: RecordSource, key: NoteKey) -> None:
         """Read and verify the checkpoint.
 
         Args:
@@ -148,7 +147,7 @@ class LogReader:
             InvalidSignature: It is not signed by the log (BRD-6).
             BoardInconsistency: It is from another log (BRD-7).
         """
-        self.folder = Path(folder)
+        self.folder = as_location(folder)
         self.checkpoint = read_checkpoint(self.folder / CHECKPOINT, key)
 
     def entries(self) -> Iterator[tuple[int, Entry]]:
@@ -274,7 +273,7 @@ class LogReader:
             missing = next(path for path in self.paths() if not is_file(self.folder / path))
             raise _refuse("BRD-14", missing, "{file} is missing.")
 
-    def _found_files(self) -> Iterator[FolderEntry[Path]]:
+    def _found_files(self) -> Iterator[FolderEntry[Location]]:
         for name in LOG_FOLDERS:
             folder = self.folder / name
             if is_link(folder) or (exists(folder) and not is_folder(folder)):

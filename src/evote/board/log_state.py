@@ -6,16 +6,14 @@ Spec: BRD-16, BRD-17
 
 from __future__ import annotations
 
-import fcntl
-import os
-from pathlib import Path
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final, Literal
 
 from evote.encoding import Count, Digest, Document, Text
-from evote.errors import StateError, storage_error
-from evote.phrases import printable
-from evote.storage.files import make_folder, storing
-from evote.storage.ownership import open_owned
+from evote.errors import StateError
+from evote.storage.files import make_folder, storing, try_lock
+from evote.storage.location import Location
 
 STATE_FILE: Final = "log.json"
 LOG_KEY: Final = "log.key"
@@ -33,23 +31,12 @@ class LogState(Document):
     phase: Literal["empty", "sealed", "voting", "closed", "ended"]
 
 
-def take_lock(private: Path) -> int:
-    """Return the descriptor that holds the lock until it is closed; the system closes it after a crash."""
-    path = private / LOCK_FILE
-    with storing(path):
+@contextmanager
+def writer_lock(private: Location) -> Iterator[None]:
+    """Hold the lock that admits one log writer; raise StateError at once if somebody else holds it (BRD-17)."""
+    with storing(private / LOCK_FILE):
         make_folder(private, mode=0o700)
-        descriptor = open_owned(path)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except OSError as error:
-        os.close(descriptor)
-        if isinstance(error, BlockingIOError):
-            raise StateError("Another process is writing this log; try again.", check="BRD-17") from None
-        raise storage_error(error, "{path}: {reason}.", path=printable(path)) from None
-    return descriptor
-
-
-def release_lock(descriptor: int) -> None:
-    """Release the lock, even if a child forked in the meantime still holds the descriptor."""
-    fcntl.flock(descriptor, fcntl.LOCK_UN)
-    os.close(descriptor)
+    with try_lock(private / LOCK_FILE) as acquired:
+        if not acquired:
+            raise StateError("Another process is writing this log; try again.", check="BRD-17")
+        yield

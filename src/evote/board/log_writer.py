@@ -12,14 +12,13 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from pathlib import Path
+from contextlib import ExitStack, suppress
 from types import TracebackType
 from typing import LiteralString, Self
 
 from evote.board.damage_check import sound_bundles
 from evote.board.log_reader import read_checkpoint
-from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, release_lock, take_lock
+from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, writer_lock
 from evote.board.record_folder import ElectionFolder
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
@@ -48,6 +47,7 @@ from evote.record.log_tiles import (
 )
 from evote.storage.files import (
     checkpoint_lock,
+    entries_of,
     exists,
     read_bounded,
     read_document,
@@ -57,7 +57,7 @@ from evote.storage.files import (
     write_durably,
 )
 from evote.storage.key_files import load_key
-from evote.storage.location import name_below
+from evote.storage.location import Location, LocationLike, as_location, name_below
 
 LogLine = tuple[Entry, bytes]
 """An entry and, for a ballot, its bytes; b"" for every other entry."""
@@ -80,7 +80,7 @@ class LogWriter:
     """
 
     def __init__(
-        self, folder: Path | str, private: Path | str, signer: NoteSigner, *, witnessed_size: int = 0
+        self, folder: LocationLike, private: LocationLike, signer: NoteSigner, *, witnessed_size: int = 0
     ) -> None:
         """Take the lock, compare state, tiles and checkpoint, and finish what a crash interrupted.
 
@@ -96,33 +96,30 @@ class LogWriter:
             EncodingError: State or checkpoint are damaged.
             InvalidSignature: The published checkpoint is not signed by this key (BRD-6).
         """
-        folder, private = Path(folder), Path(private)
+        folder, private = as_location(folder), as_location(private)
         self.folder = folder
         self.signer = signer
         self._state_path = private / STATE_FILE
         self._tidy_at: int | None = None  # last size known to have no leftover files
-        self._lock = take_lock(private)
-        try:
+        with ExitStack() as stack:
+            stack.enter_context(writer_lock(private))
             self._state = self._read_state()
             self._published = self._verify_published(witnessed_size)
             self._edge = self._load_edge()
             remove_temporary_files(folder)
             self._publish()
-        except BaseException:
-            self.close()
-            raise
+            self._lock: ExitStack | None = stack.pop_all()
 
     @classmethod
-    def create(cls, folder: Path | str, private: Path | str, signer: NoteSigner) -> Self:
+    def create(cls, folder: LocationLike, private: LocationLike, signer: NoteSigner) -> Self:
         """Create a log, or reopen one that is still empty.
 
         Raises:
             StateError: There is a log already (BRD-18), or another process has the lock (BRD-17).
             StorageError: A file cannot be written.
         """
-        folder, private = Path(folder), Path(private)
-        lock = take_lock(private)
-        try:
+        folder, private = as_location(folder), as_location(private)
+        with writer_lock(private):
             state = LogState.make(origin=signer.name, size=0, root=EMPTY_ROOT, phase=LogPhase.EMPTY.value)
             path = private / STATE_FILE
             if exists(path):
@@ -132,8 +129,6 @@ class LogWriter:
                 raise StateError("There is a published log here, but its state is missing.", check="BRD-18")
             else:
                 write_durably(path, state.to_bytes(), mode=0o600)
-        finally:
-            release_lock(lock)
         return cls(folder, private, signer)
 
     def __enter__(self) -> Self:
@@ -146,9 +141,9 @@ class LogWriter:
 
     def close(self) -> None:
         """Release the lock."""
-        if self._lock >= 0:
-            release_lock(self._lock)
-            self._lock = -1
+        lock, self._lock = self._lock, None
+        if lock is not None:
+            lock.close()
 
     @property
     def size(self) -> int:
@@ -190,7 +185,7 @@ class LogWriter:
 
         Spec: BRD-16
         """
-        if self._lock < 0:
+        if self._lock is None:
             raise StateError("This log was closed; open it again.", check="BRD-17")
         for line in lines:
             _verify_line(line)
@@ -285,10 +280,11 @@ class LogWriter:
         for path in list(self._leftovers()):
             remove_file(path)
             with suppress(OSError):  # the folder of partial tiles, when this was the last one
-                path.parent.rmdir()
+                if not entries_of(path.parent, leftovers=True, most=1):
+                    remove_file(path.parent)
         self._tidy_at = self.size
 
-    def _leftovers(self) -> Iterator[Path]:
+    def _leftovers(self) -> Iterator[Location]:
         """Yield obsolete partial files and anything left by a crash."""
         if self._tidy_at is not None:
             yield from (
@@ -360,7 +356,7 @@ def _verify_line(line: LogLine) -> None:
         raise ParameterError("A ballot is not the one that its entry names.", check="BRD-12")
 
 
-def open_log(directory: Path) -> LogWriter:
+def open_log(directory: Location) -> LogWriter:
     """Open the log of an election folder with the office's key."""
     folder = ElectionFolder(directory)
     return LogWriter(folder.record.path, folder.private, load_key(folder.private / LOG_KEY, NoteSigner))

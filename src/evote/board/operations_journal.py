@@ -12,7 +12,6 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterator
-from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from evote.board.record_folder import RecordFolder
@@ -28,8 +27,9 @@ from evote.storage.files import (
     remove_temporary_files,
     write_durably,
 )
+from evote.storage.location import Location
 
-if TYPE_CHECKING:  # needs a POSIX lock, which readers do not
+if TYPE_CHECKING:  # a verifier does not load the writer
     from evote.board.log_writer import LogWriter
 
 SERVICE: Final = "service"  # the actor where no person is named
@@ -48,7 +48,7 @@ _ACTS: Final = (
 _TAKES_EVENTS: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
-def read_chain(folder: Path) -> Iterator[tuple[Event, bytes]]:
+def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
     """Yield each event of an untrusted folder with its bytes, checking the chain; a missing folder has none.
 
     Raises:
@@ -66,7 +66,7 @@ def read_chain(folder: Path) -> Iterator[tuple[Event, bytes]]:
         yield event, data
 
 
-def _count(folder: Path) -> int:
+def _count(folder: Location) -> int:
     """Count a folder's events; raise VerificationError if there is a gap (EVT-1)."""
     names = (entry.name for entry in entries_of(folder))
     numbers = {int(found[1]) for name in names if (found := _NAME.fullmatch(name))}
@@ -81,7 +81,7 @@ def _count(folder: Path) -> int:
 class Journal:
     """The operations on one election folder, in `private/events/<n>.json`; safe among threads and processes."""
 
-    def __init__(self, private: Path) -> None:
+    def __init__(self, private: Location) -> None:
         self.folder = private / layout.EVENTS
         self._lock = private / "events.lock"
 

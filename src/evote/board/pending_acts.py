@@ -12,11 +12,10 @@ import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from itertools import count
-from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final, Generic, TypeVar, cast
 
 from evote.board.operations_journal import read_chain
-from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.record_folder import ElectionFolder, Location_co, RecordFolder
 from evote.board.trustee_inbox import INBOX, inbox_folder, post
 from evote.encoding import Document
 from evote.errors import REFUSALS, ParameterError, StateError
@@ -31,6 +30,7 @@ from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.quorum import describe_need
 from evote.record.signatures import ActSignature, SignedAct, verify_trustee_signature
 from evote.storage.files import is_file, is_folder, paths_in, read_document, remove_file, write_durably
+from evote.storage.location import Location
 
 SEAL, OPEN, CLOSE, MINUTES = "seal", "open", "close", "minutes"
 _NAMES: Final = {
@@ -102,10 +102,10 @@ class Signing:
     refused: list[Phrase] = field(default_factory=list)
 
 
-class ActsFolder:
+class ActsFolder(Generic[Location_co]):
     """The pending acts in an election folder or a trustee's copy; the contents are untrusted."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Location_co) -> None:
         self.directory = directory
         self._home = ElectionFolder(directory)
         self.record = self._home.record
@@ -114,7 +114,7 @@ class ActsFolder:
 
     # Pending acts
 
-    def path(self, name: str) -> Path:
+    def path(self, name: str) -> Location_co:
         """Return the file of a pending act; raise ParameterError for an unknown name (ACT-8)."""
         if not _is_act(name):
             raise ParameterError(
@@ -122,7 +122,7 @@ class ActsFolder:
                 name=name,
                 check="ACT-8",
             )
-        return self._acts / f"{name}.json"
+        return cast("Location_co", self._acts / f"{name}.json")
 
     def has(self, name: str) -> bool:
         """Tell whether an act is proposed, in force or not."""
@@ -130,7 +130,7 @@ class ActsFolder:
 
     def proposed(self) -> tuple[str, ...]:
         """Return the names of the pending acts, in procedural order."""
-        known = [path.stem for path in paths_in(self._acts, "*.json") if _is_act(path.stem)]
+        known = filter(_is_act, (path.name.removesuffix(".json") for path in paths_in(self._acts, "*.json")))
         return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
 
     def still_waits(self, name: str, act: SignedAct) -> bool:
@@ -195,7 +195,7 @@ class ActsFolder:
             self._write(self._proposed.path / file, document)
         self._write(self.path(name), act)
 
-    def _write(self, path: Path, document: Document) -> None:
+    def _write(self, path: Location, document: Document) -> None:
         data = document.to_bytes()
         self._home.keep_copy(path, data)
         write_durably(path, data)
@@ -326,10 +326,10 @@ class ActsFolder:
             raise ParameterError("The signature is filed under another name.", check="ACT-8", subject=trustee)
         return found
 
-    def post_signature(self, name: str, signature: ActSignature) -> Path:
+    def post_signature(self, name: str, signature: ActSignature) -> Location_co:
         """Post a trustee's signature of an act and return its file (EXC-1)."""
         return post(self.directory, signature.trustee, signature_file(name), signature)
 
-    def signature_path(self, name: str, trustee: str) -> Path:
+    def signature_path(self, name: str, trustee: str) -> Location:
         """Return where a trustee's signature of an act is posted."""
         return inbox_folder(self.directory, trustee) / signature_file(name)

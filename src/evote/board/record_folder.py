@@ -9,7 +9,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import TypeVar
+from typing import Generic, cast, overload
+
+from typing_extensions import TypeVar
 
 from evote.board.log_reader import LogReader, read_checkpoint
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
@@ -44,7 +46,7 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.location import name_below
+from evote.storage.location import Location, RecordSource, as_location, name_below
 
 MAX_FILE_BYTES = 64 << 20
 _ATTEMPTS, _PAUSE = 4, 0.05  # seconds
@@ -58,17 +60,31 @@ _COPIED = (
     layout.END,
 )
 T = TypeVar("T")
+Location_co = TypeVar("Location_co", bound=Location, covariant=True, default=Location)
 
 
-class RecordFolder:
+class RecordFolder(Generic[Location_co]):
     """A record on disk.
 
     Attributes:
         path: The folder; what it holds is untrusted.
     """
 
-    def __init__(self, path: Path | str) -> None:
-        self.path = Path(path)
+    @overload
+    def __init__(self: RecordFolder[Path], path: Path | str) -> None: ...
+    @overload
+    def __init__(self, path: Location_co) -> None: ...
+    @overload
+    def __init__(self: RecordFolder[Location], path: RecordSource) -> None: ...
+    def __init__(self, path: RecordSource) -> None:
+        self.path: Location_co = cast("Location_co", as_location(path))
+
+    @property
+    def office_private(self) -> Location | None:
+        """The private folder next to this record if it is the office's own; None for a copy."""
+        home = ElectionFolder(self.path.parent)
+        # A root is its own parent, and a folder `private` inside a record must not pass for the office's.
+        return home.private if home.path != self.path and home.is_office else None
 
     def has(self, name: str) -> bool:
         """Tell whether a file exists."""
@@ -148,9 +164,7 @@ class RecordFolder:
     def _is_passing(self, name: str, head: bytes) -> bool:
         """Tell whether this is the office's record and the file belongs to its log at another size."""
         size = Checkpoint.from_text(head.decode() + "\n").size
-        return (
-            is_log_name(name) and not is_log_path(name, size) and ElectionFolder(self.path.parent).is_office
-        )
+        return is_log_name(name) and not is_log_path(name, size) and self.office_private is not None
 
     def files(self) -> Iterator[str]:
         """Yield the relative path of everything that is not a folder.
@@ -239,7 +253,7 @@ class RecordFolder:
         return read_checkpoint(self.path / layout.CLOSING_CHECKPOINT, log_key(election))
 
 
-class ElectionFolder:
+class ElectionFolder(Generic[Location_co]):
     """The layout of an election folder, the office's or a trustee's copy.
 
     Attributes:
@@ -248,12 +262,12 @@ class ElectionFolder:
         professions: The lists' statements, until they are sealed.
     """
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Location_co) -> None:
         self.path = path
-        self.record: RecordFolder = _OwnRecord(path / "record")
-        self.private = path / "private"
-        self.copies = self.private / "copies"
-        self.professions = path / "professions"
+        self.record: RecordFolder[Location_co] = _OwnRecord(cast("Location_co", path / "record"))
+        self.private = cast("Location_co", path / "private")
+        self.copies = cast("Location_co", self.private / "copies")
+        self.professions = cast("Location_co", path / "professions")
 
     @property
     def is_office(self) -> bool:
@@ -269,7 +283,7 @@ class ElectionFolder:
         """Read the sealed election; see `RecordFolder.election`."""
         return self.record.election()
 
-    def keep_copy(self, path: Path, data: bytes) -> None:
+    def keep_copy(self, path: Location, data: bytes) -> None:
         """At the office, keep a copy of a file that is about to be written and cannot be made again without the bureau.
 
         Spec: ANS-4
@@ -277,12 +291,12 @@ class ElectionFolder:
         if self.is_office:
             write_durably(self.copy_of(path), data, mode=0o600)
 
-    def copy_of(self, path: Path) -> Path:
+    def copy_of(self, path: Location) -> Location:
         """Return where the copy of a file of this folder is kept."""
-        return self.copies / path.relative_to(self.path)
+        return self.copies / name_below(self.path, path)
 
 
-class _OwnRecord(RecordFolder):
+class _OwnRecord(RecordFolder[Location_co]):
     """The record in an election folder."""
 
     def write(self, name: str, document: Document) -> bytes:
@@ -292,7 +306,7 @@ class _OwnRecord(RecordFolder):
         return super().write(name, document)
 
 
-def counted_beside(directory: Path, manifest: Manifest) -> RecordFolder | None:
+def counted_beside(directory: Location, manifest: Manifest) -> RecordFolder | None:
     """Return the folder of a count made while the log was unwritable; None until it is complete.
 
     Spec: RES-5

@@ -6,13 +6,12 @@ Spec: EXC-1
 
 from __future__ import annotations
 
-from pathlib import Path
-from typing import Final
+from typing import Final, cast
 
 from evote.encoding import Document
 from evote.errors import WrongFile
 from evote.phrases import printable
-from evote.storage.files import is_link, write_durably
+from evote.storage.files import AnyLocation, is_link, write_durably
 
 INBOX: Final = "inbox"
 DRILL_CONTRIBUTION: Final = "drill-contribution.json"
@@ -21,9 +20,9 @@ CHECKED: Final = "checked.json"
 DESTROYED: Final = "destroyed.json"
 
 
-def inbox_folder(directory: Path, trustee: str) -> Path:
+def inbox_folder(directory: AnyLocation, trustee: str) -> AnyLocation:
     """Return where a trustee's files are posted."""
-    return directory / INBOX / trustee
+    return cast("AnyLocation", directory / INBOX / trustee)
 
 
 def share_name(unit: str) -> str:
@@ -31,7 +30,7 @@ def share_name(unit: str) -> str:
     return f"{unit}.json"
 
 
-def post(directory: Path, trustee: str, name: str, document: Document) -> Path:
+def post(directory: AnyLocation, trustee: str, name: str, document: Document) -> AnyLocation:
     """Atomically write or replace a trustee's document and return its path; symlinked folders are refused.
 
     `directory` may be any folder with the same inbox layout.
@@ -39,7 +38,7 @@ def post(directory: Path, trustee: str, name: str, document: Document) -> Path:
     Spec: EXC-1
     """
     folder = inbox_folder(directory, trustee)
-    path = folder / name
+    path = cast("AnyLocation", folder / name)
     if is_link(folder) or is_link(folder.parent):
         raise WrongFile(
             "{path} is behind a symbolic link; use another medium.", path=printable(path), check="EXC-1"

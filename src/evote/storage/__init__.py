@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
-from evote.storage.location import Location, LocationLike, StoragePath
+from evote.storage.location import Location, LocationLike, RecordSource, StoragePath
 from evote.storage.memory import MemoryStorage
 from evote.storage.transfer import copy_files, read_files
 
@@ -20,6 +20,7 @@ __all__ = [
     "Location",
     "LocationLike",
     "MemoryStorage",
+    "RecordSource",
     "Storage",
     "StoragePath",
     "copy_files",

@@ -15,7 +15,7 @@ from typing import Final, overload
 
 from typing_extensions import TypeVar
 
-from evote.errors import ParameterError
+from evote.errors import ParameterError, verify_type
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import Storage
 from evote.storage.memory import MemoryStorage
@@ -60,6 +60,8 @@ Location = Path | StoragePath
 """A file or folder in any storage."""
 LocationLike = Location | Storage | str
 """A location as callers give it; a storage stands for its root."""
+RecordSource = LocationLike | Mapping[str, bytes]
+"""A folder that is only read, such as a record: a location, or a mapping of relative names to contents."""
 LocationT_co = TypeVar("LocationT_co", bound=Location, default=Path, covariant=True)
 """The kind of location that an object was given, so that a caller who passes a `Path` gets `Path` objects back."""
 
@@ -67,8 +69,8 @@ LocationT_co = TypeVar("LocationT_co", bound=Location, default=Path, covariant=T
 @overload
 def as_location(where: Path | str) -> Path: ...
 @overload
-def as_location(where: LocationLike | Mapping[str, bytes]) -> Location: ...
-def as_location(where: LocationLike | Mapping[str, bytes]) -> Location:
+def as_location(where: RecordSource) -> Location: ...
+def as_location(where: RecordSource) -> Location:
     """Convert an argument to a location. A mapping of names to contents is copied into memory."""
     if isinstance(where, Path | StoragePath):
         return where
@@ -76,7 +78,10 @@ def as_location(where: LocationLike | Mapping[str, bytes]) -> Location:
         return where.root
     if isinstance(where, Mapping):
         return StoragePath(MemoryStorage(where))
-    return StoragePath(where) if isinstance(where, Storage) else Path(where)
+    if isinstance(where, Storage):
+        return StoragePath(where)
+    verify_type("path", where, Path, str, os.PathLike)
+    return Path(where)
 
 
 def locate(path: Location) -> tuple[Storage, str]:

@@ -7,17 +7,23 @@ Spec: STO-3
 from __future__ import annotations
 
 import os
+import re
 import threading
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from errno import EISDIR, ENOENT, ENOTDIR, ENOTEMPTY
 from io import BytesIO
-from typing import BinaryIO
+from typing import BinaryIO, Final
 
+from evote.errors import ParameterError, verify_type
+from evote.phrases import printable
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
 
 _Folder = dict[str, "bytes | _Folder"]
+# One spelling per file, and none that would leave a folder if it were copied there, even on Windows.
+_PART: Final = r"(?!\.\.?(/|\Z))[^/\\\0]{1,255}"
+_NAME: Final = re.compile(rf"(?![A-Za-z]:)({_PART}/){{0,31}}{_PART}")
 
 
 def _error(number: int) -> OSError:
@@ -28,12 +34,26 @@ class MemoryStorage(Storage):
     """Files that last as long as this object. Threads can share it, processes cannot."""
 
     def __init__(self, files: Mapping[str, bytes] | None = None) -> None:
-        """Start empty, or with a copy of `files`: name -> contents."""
+        """Start empty, or with a copy of `files`: name -> contents.
+
+        Raises:
+            ParameterError: A value is not bytes, or no folder could hold the names: one is not a plain relative path
+                of at most 32 parts of 255 characters, or is both a file and a folder.
+        """
         self._root: _Folder = {}
         self._holders: defaultdict[str, dict[object, bool]] = defaultdict(dict)  # lock -> holder -> shared
         self._guard = threading.Condition()
         for name, data in (files or {}).items():
-            self.write(name, data)
+            verify_type("name", name, str)
+            verify_type(printable(name[:80]), data, bytes, bytearray, memoryview)
+            if _NAME.fullmatch(name):
+                with suppress(IsADirectoryError, NotADirectoryError):
+                    self.write(name, data)
+                    continue
+            raise ParameterError(
+                'The name "{name}" is not a plain relative path, or is both a file and a folder.',
+                name=printable(name[:80]),
+            )
 
     def __str__(self) -> str:
         return "<memory>"

@@ -10,19 +10,11 @@ from __future__ import annotations
 
 from contextlib import nullcontext, suppress
 from dataclasses import replace
-from pathlib import Path
 
 from evote.board.log_reader import LogReader
 from evote.board.pending_acts import MINUTES
 from evote.board.record_folder import RecordFolder
-from evote.errors import (
-    CouldNotCheck,
-    EvoteError,
-    ParameterError,
-    TooEarly,
-    VerificationError,
-    reason_of,
-)
+from evote.errors import CouldNotCheck, EvoteError, ParameterError, TooEarly, VerificationError, reason_of
 from evote.manifest import verify_manifest
 from evote.notices import gathered
 from evote.protocol.drill import verify_drill
@@ -38,6 +30,7 @@ from evote.record.election import PublicElection, election_id
 from evote.record.keys import Drill
 from evote.record.log_entry import Kind
 from evote.record.tally import Sum
+from evote.storage.location import RecordSource, StoragePath
 from evote.verify.acts import (
     audit_amendments,
     audit_bureau,
@@ -54,6 +47,7 @@ from evote.verify.incomplete_copy import stop_at_an_empty_file, verify_at_rest
 from evote.verify.log import LogAudit, Progress
 from evote.verify.options import AuditState, Means
 from evote.verify.parallel.cache import Certificate
+from evote.verify.parallel.engine import Engine
 from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
 from evote.verify.report_notes import add_notes
 from evote.verify.share_destruction import audit_destructions
@@ -68,7 +62,7 @@ from evote.verify.tally_files import (
 
 
 def audit_record(
-    path: Path | str,
+    path: RecordSource,
     *,
     until: Stage = "end",
     election: bytes | str = b"",
@@ -106,7 +100,7 @@ def audit_record(
 
 
 def verify_record(
-    path: Path | str, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = silent
+    path: RecordSource, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = silent
 ) -> None:
     """Verify a record, raising an error if it is invalid.
 
@@ -119,7 +113,7 @@ def verify_record(
 
 
 def verify_closing(
-    path: Path | str, *, progress: Progress = silent, means: Means | None = None
+    path: RecordSource, *, progress: Progress = silent, means: Means | None = None
 ) -> VerifiedClosing:
     """Verify a record up to its closing and recompute the sums that the sealed plan opens.
 
@@ -146,7 +140,7 @@ def verify_closing(
 
 
 def examine(
-    path: Path | str, until: Stage, means: Means, progress: Progress
+    path: RecordSource, until: Stage, means: Means, progress: Progress
 ) -> tuple[Report, AuditState | None]:
     """Verify an untrusted record; return the report and the audit state, or None if it stopped before the log.
 
@@ -157,6 +151,8 @@ def examine(
             "There is no stage {stage!r}; choose one of {stages}.", stage=until, stages=", ".join(STAGES[1:])
         )
     report, folder = Report(until), RecordFolder(path)
+    if isinstance(folder.path, StoragePath):  # workers cannot read it, and it must leave no trace on a disk
+        means = replace(means, engine=Engine(), certificates=None)
     folder.verify_is_record()
     head = folder.head()
     try:

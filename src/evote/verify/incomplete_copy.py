@@ -10,12 +10,12 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.record_folder import RecordFolder
 from evote.errors import CouldNotCheck, VerificationError
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.log_tiles import is_log_name
-from evote.storage.files import holds, is_folder, is_link
+from evote.storage.files import holds, is_link
 from evote.verify.report import Finding, Report
 
 _STRANGE: Final = ("REC-1", "BRD-14")
@@ -38,8 +38,8 @@ def verify_at_rest(folder: RecordFolder, head: bytes, report: Report) -> None:
 
 
 def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:
-    private, name = ElectionFolder(folder.path.parent).private, finding.subject
-    if finding.check not in ("BRD-14", "REC-3") or not is_folder(private) or not folder.has(name):
+    private, name = folder.office_private, finding.subject
+    if finding.check not in ("BRD-14", "REC-3") or private is None or not folder.has(name):
         return False
     if name.startswith(f"{layout.EVENTS}/"):
         with suppress(VerificationError):

@@ -13,6 +13,7 @@ from pathlib import Path
 from evote.board.record_folder import RecordFolder
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.record.checkpoint import Checkpoint
+from evote.storage.location import RecordSource, as_location
 from evote.verify.audit import audit_record
 from evote.verify.log import Progress
 from evote.verify.options import Means
@@ -20,8 +21,8 @@ from evote.verify.report import Report, Stage, silent
 
 
 def audit_since(
-    path: Path | str,
-    older: Path | str,
+    path: RecordSource,
+    older: RecordSource,
     *,
     means: Means,
     until: Stage = "end",
@@ -49,7 +50,8 @@ def audit_since(
 
     Spec: REC-8, BRD-15
     """
-    if means.certificates is None:
+    path = as_location(path)
+    if means.certificates is None and isinstance(path, Path):
         raise StateError("Certificates are needed to know what was verified before.", check="REC-8")
     means = replace(means, trusting=True, earlier=_checkpoint(RecordFolder(older), RecordFolder(path)))
     return audit_record(path, until=until, election=election, progress=progress, means=means)

@@ -17,6 +17,7 @@ from evote.protocol.ballots import BallotFinding
 from evote.protocol.unit_tally import Tallies, empty_tallies
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
+from evote.storage.location import StoragePath
 from evote.verify.parallel.cache import (
     Certificate,
     Certificates,
@@ -69,7 +70,7 @@ class LogAudit:
         if self.certificate is not None:
             self._take_up(self.certificate)
         self.engine = self.engine.for_entries(self.reader.checkpoint.size - self._last.size)
-        queue = PartQueue(self.engine)
+        queue = PartQueue(self.engine, self.election)
         with Squares(self._earlier_squares) as self._squares:
             with log_step.finding("checkpoint"):
                 self._hand_out(queue, log_step, ballot_step)
@@ -167,7 +168,9 @@ class LogAudit:
             for one in held
         )
         kept = self.journal and self.journal.find(self.election.id, held[0].first, held[-1].end, root)
-        part = LogPart(str(self.reader.folder), self.election.id, bundles, known=kept is not None)
+        folder = self.reader.folder
+        source = folder if isinstance(folder, StoragePath) else str(folder)
+        part = LogPart(source, self.election.id, bundles, known=kept is not None)
         for done in queue.submit(part, root):
             self._take(*done, log_step)
 

@@ -7,7 +7,6 @@ Spec: WIT-7, WIT-8, BRD-18
 from __future__ import annotations
 
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Final
 
 from evote.board.record_folder import RecordFolder, log_key
@@ -23,6 +22,7 @@ from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
 from evote.storage.files import exists, read_bounded
+from evote.storage.location import Location
 
 DISTRUSTED_FILE: Final = "distrusted-witnesses"
 SECONDS: Final = 5.0
@@ -47,7 +47,7 @@ class CosignResult:
 
 
 def cosign_published(
-    record: RecordFolder, election: PublicElection, private: Path, *, seconds: float = SECONDS
+    record: RecordFolder, election: PublicElection, private: Location, *, seconds: float = SECONDS
 ) -> CosignResult:
     """Request the missing cosignatures and add them to the office's record; safe to repeat.
 
@@ -127,7 +127,7 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
 
 
 def verify_newest(
-    record: RecordFolder, election: PublicElection, private: Path, *, seconds: float = SECONDS
+    record: RecordFolder, election: PublicElection, private: Location, *, seconds: float = SECONDS
 ) -> None:
     """Refuse to continue if a witness has cosigned a longer or different log.
 
@@ -164,7 +164,7 @@ def verify_newest(
         )
 
 
-def _distrusted(private: Path) -> set[str]:
+def _distrusted(private: Location) -> set[str]:
     path = private / DISTRUSTED_FILE
     if not exists(path):
         return set()

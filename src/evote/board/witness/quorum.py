@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
-from pathlib import Path
 
 from evote.board.record_folder import RecordFolder
 from evote.crypto.cosignatures import add_cosignatures, read_cosignatures, select_cosignatures
@@ -22,6 +21,7 @@ from evote.record import layout
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT
 from evote.storage.files import checkpoint_lock, write_durably
+from evote.storage.location import Location
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +108,7 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
 
 
 def merge_cosignatures(
-    record: RecordFolder, manifest: Manifest, private: Path, lines: Iterable[str]
+    record: RecordFolder, manifest: Manifest, private: Location, lines: Iterable[str]
 ) -> tuple[str, ...]:
     """Add untrusted cosignature lines to the office's checkpoints that they sign; return the files changed.
 
@@ -138,7 +138,7 @@ def checkpoint_files(record: RecordFolder) -> list[str]:
 
 
 def import_cosignatures(
-    record: RecordFolder, manifest: Manifest, private: Path, data: bytes
+    record: RecordFolder, manifest: Manifest, private: Location, data: bytes
 ) -> tuple[str, ...]:
     """Merge a witness's untrusted file of notes or bare signature lines; return the files changed.
 

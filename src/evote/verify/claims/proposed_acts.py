@@ -6,8 +6,6 @@ Spec: ACT-8
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from evote.errors import StateError, VerificationError
 from evote.manifest import verify_manifest
 from evote.notices import notice
@@ -17,6 +15,7 @@ from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill
 from evote.record.log_entry import Kind
+from evote.storage.location import RecordSource
 from evote.verify.acts import verify_closing_act, verify_opening_act, verify_seal
 from evote.verify.audit import audit_count, examine
 from evote.verify.dkg import verify_sealed_circle
@@ -69,7 +68,7 @@ def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleR
 
 
 def _established(
-    path: Path | str, until: Stage, missing: Kind, means: Means | None, progress: Progress
+    path: RecordSource, until: Stage, missing: Kind, means: Means | None, progress: Progress
 ) -> tuple[Report, AuditState]:
     """Verify a record up to a stage, and that its log does not hold the act yet."""
     report, state = examine(path, until, means or Means(), progress)
@@ -81,7 +80,7 @@ def _established(
 
 
 def verify_proposed_opening(
-    path: Path | str, act: Opening, *, means: Means | None = None, progress: Progress = silent
+    path: RecordSource, act: Opening, *, means: Means | None = None, progress: Progress = silent
 ) -> PublicElection:
     """Verify a sealed record, and check that a proposed opening is valid for it.
 
@@ -106,7 +105,7 @@ def verify_proposed_opening(
 
 
 def verify_proposed_closing(
-    path: Path | str, act: Closing, *, means: Means | None = None, progress: Progress = silent
+    path: RecordSource, act: Closing, *, means: Means | None = None, progress: Progress = silent
 ) -> PublicElection:
     """Verify a record with all its ballots, and check that a proposed closing matches them.
 
@@ -133,7 +132,7 @@ def verify_proposed_closing(
 
 
 def verify_proposed_minutes(
-    path: Path | str, act: MinutesAct, *, means: Means | None = None, progress: Progress = silent
+    path: RecordSource, act: MinutesAct, *, means: Means | None = None, progress: Progress = silent
 ) -> PublicElection:
     """Verify a record with its whole count, and check that a proposed act adopts exactly its minutes.
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from functools import cache
 from typing import Final
 
+from evote.record.election import PublicElection
 from evote.record.log_tiles import TILE_WIDTH
 from evote.software import software_digest
 from evote.verify.parallel.work_units import LogPart, PartResult, verify_part
@@ -74,6 +75,7 @@ class PartQueue:
     """
 
     engine: Engine
+    election: PublicElection | None = None
     redone: int = 0
     _waiting: deque[tuple[LogPart, bytes, Future[PartResult | None] | None]] = field(default_factory=deque)
 
@@ -100,7 +102,7 @@ class PartQueue:
         result = None if future is None else self._result(future)
         if result is None or result.error:  # the worker is lost, or could not read the bundles
             self.redone += future is not None
-            result = verify_part(part)
+            result = verify_part(part, self.election)
         return part, root, result
 
     def _result(self, future: Future[PartResult | None]) -> PartResult | None:

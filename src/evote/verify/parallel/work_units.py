@@ -27,6 +27,7 @@ from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import TILE_WIDTH
 from evote.storage.files import AnyDocument
+from evote.storage.location import StoragePath
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +56,7 @@ class LogPart:
         known: Whether the ballots were verified before, so that only their bytes are compared.
     """
 
-    source: str
+    source: str | StoragePath
     election: bytes
     bundles: tuple[BundlePart, ...] = field(repr=False)
     known: bool = False
@@ -94,13 +95,13 @@ class PartResult:
         }
 
 
-def verify_part(part: LogPart) -> PartResult:
-    """Read and verify a part; never raises on bad evidence.
+def verify_part(part: LogPart, election: PublicElection | None = None) -> PartResult:
+    """Read and verify a part; never raises on bad evidence. Without `election`, it is read from the part's source.
 
     Spec: BRD-12, BAL-1 to BAL-3, SEL-5
     """
     try:
-        election = read_election(part.source, part.election)
+        election = election or read_election(part.source, part.election)
         auditor = BallotAuditor(election)
         error = _read(part, auditor)
     except REFUSALS as failure:  # this worker sees a different record
@@ -133,7 +134,7 @@ def _described(failure: EvoteError, subject: str) -> tuple[str, str, Phrase]:
 
 
 @lru_cache(maxsize=4)
-def read_election(source: str, election_id: bytes) -> PublicElection:
+def read_election(source: str | StoragePath, election_id: bytes) -> PublicElection:
     """Read and cache the seal, manifest and keys, checking them against the election id."""
     election = PublicElection(
         _document(source, layout.SEAL, Seal),
@@ -145,6 +146,6 @@ def read_election(source: str, election_id: bytes) -> PublicElection:
     return election
 
 
-def _document(source: str, name: str, kind: type[AnyDocument]) -> AnyDocument:
+def _document(source: str | StoragePath, name: str, kind: type[AnyDocument]) -> AnyDocument:
     with open_file(source, name) as file:
         return kind.from_bytes(file.read(kind.max_bytes + 1))
