@@ -31,7 +31,7 @@ from benchmarks.browser import bench_election, open_browser, served
 
 from evote.ballot import encrypt_ballot
 from evote.crypto.fixed_base import PowerOfBase, base_table
-from evote.demo.timings import in_turns, machine
+from evote.demo.timings import machine, time_interleaved
 from evote.encoding import decode_base64url
 from evote.manifest.contests import AnyContest
 from evote.proofs.selection import verify_selections
@@ -124,7 +124,7 @@ def measure_ballots(
     """Return the figures of the ballot of lists and of each contest, with this many ballots in a batch."""
     kinds = {name: _Kind(parameters, one) for name, one in {LISTS: 10, **contests}.items()}
     batches = {name: kind.batch(ballots) for name, kind in kinds.items()}
-    proving = in_turns({name: kind.prove for name, kind in kinds.items()}, rounds)
+    proving = time_interleaved({name: kind.prove for name, kind in kinds.items()}, rounds)
     verifying = _beside_lists(
         {name: partial(kind.verify, batches[name]) for name, kind in kinds.items()}, rounds
     )

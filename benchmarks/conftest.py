@@ -9,7 +9,7 @@ import pytest
 from benchmarks.measures import Subject
 from pytest_benchmark.fixture import BenchmarkFixture
 
-from evote.demo.timings import Figure, Task, in_turns
+from evote.demo.timings import Task, TimingComparison, time_interleaved
 
 PARAMETERS, LISTS, BALLOTS = "evote-2048", 10, 60
 _ROUNDS = 5
@@ -28,8 +28,8 @@ def compare(benchmark: BenchmarkFixture) -> Compare:
     """Return a function that measures a task, notes the naive way's time as a ratio, and returns the task's result."""
 
     def run(task: Task, naive: Task, count: int = 1) -> object:
-        least = in_turns({"naive": naive, "task": task}, 1 if benchmark.disabled else _ROUNDS)
-        figure = Figure(least["task"] / count, least["naive"])
+        least = time_interleaved({"naive": naive, "task": task}, 1 if benchmark.disabled else _ROUNDS)
+        figure = TimingComparison(least["task"] / count, least["naive"])
         benchmark.extra_info["times_naive"] = round(figure.times, 2)
         benchmark.extra_info["ms_for_one"] = round(figure.seconds * 1000, 4)
         return benchmark(task)

@@ -26,7 +26,7 @@ from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import mpz, product, random_below, random_bits
 from evote.crypto.modular_multiplication import Element, Halves, PlainResidues, Residues, SquareResidues
 from evote.crypto.multi_exponentiation import plan_product
-from evote.demo.timings import Bench, Figure, in_turns, table_memory
+from evote.demo.timings import Bench, TimingComparison, table_memory, time_interleaved
 from evote.proofs.decryption import find_invalid_decryptions, verify_decryption
 from evote.proofs.selection import SelectionItem
 
@@ -88,12 +88,12 @@ class BallotFigures:
     parameters: str
     options: int
     ballot_bytes: int
-    warm: Figure
-    cold: Figure
-    cast: Figure
-    alone: Figure
+    warm: TimingComparison
+    cold: TimingComparison
+    cast: TimingComparison
+    alone: TimingComparison
     read: float
-    batches: dict[int, Figure]
+    batches: dict[int, TimingComparison]
     floors: dict[int, Floor]
     table_seconds: float
     table_bytes: int
@@ -106,18 +106,18 @@ class OptionFigures:
     options: int
     ballots: int
     ballot_bytes: int
-    prove: Figure
-    batch: Figure
+    prove: TimingComparison
+    batch: TimingComparison
 
 
 @dataclass(frozen=True, slots=True)
 class TallyFigures:
     """Figures of the sum, for each ballot, and of decryption shares, for each."""
 
-    sum: Figure
-    share: Figure
+    sum: TimingComparison
+    share: TimingComparison
     shares: int
-    batch: Figure
+    batch: TimingComparison
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +140,7 @@ def measure_ballots(
     first = subject.ballots[0]
     numbers = factors(subject.key)
     names = {size: f"batch {size}" for size in batches}
-    least = in_turns(
+    least = time_interleaved(
         {
             "prove": subject.naive.prove,
             "warm": partial(subject.encrypt, 1, powers),
@@ -163,12 +163,12 @@ def measure_ballots(
         parameters,
         subject.contest.options,
         len(first),
-        warm=Figure(least["warm"], prove),
-        cold=Figure(least["cold"], prove),
-        cast=Figure(least["cast"], verify),
-        alone=Figure(least["alone"], verify),
+        warm=TimingComparison(least["warm"], prove),
+        cold=TimingComparison(least["cold"], prove),
+        cast=TimingComparison(least["cast"], verify),
+        alone=TimingComparison(least["alone"], verify),
         read=least["read"] / min(batches),
-        batches={size: Figure(least[names[size]] / size, verify) for size in batches},
+        batches={size: TimingComparison(least[names[size]] / size, verify) for size in batches},
         floors={size: Floor(counts[size], plain, halves, least[names[size]] / size) for size in batches},
         table_seconds=table_seconds,
         table_bytes=table_memory(subject.key),
@@ -209,7 +209,7 @@ def measure_options(parameters: str, options: int, ballots: int, rounds: int) ->
     """Measure proving by the table and a batch for one number of options."""
     subject = Subject(parameters, options - 1, ballots)
     powers = base_table(subject.key)
-    least = in_turns(
+    least = time_interleaved(
         {
             "prove": subject.naive.prove,
             "warm": partial(subject.encrypt, 1, powers),
@@ -222,8 +222,8 @@ def measure_options(parameters: str, options: int, ballots: int, rounds: int) ->
         options,
         ballots,
         len(subject.ballots[0]),
-        Figure(least["warm"], least["prove"]),
-        Figure(least["batch"] / ballots, least["verify"]),
+        TimingComparison(least["warm"], least["prove"]),
+        TimingComparison(least["batch"] / ballots, least["verify"]),
     )
 
 
@@ -231,7 +231,7 @@ def measure_tally(subject: Subject, shares: int, rounds: int) -> TallyFigures:
     """Measure sums, and decryption shares of one trustee for different sums."""
     ciphertexts = [subject.read(ballot)[0].ciphertext for ballot in subject.ballots]
     made = [subject.decrypt(ciphertext) for ciphertext in ciphertexts[:shares]]
-    least = in_turns(
+    least = time_interleaved(
         {
             "product": partial(product, ciphertexts, subject.key.square),
             "sum": partial(subject.add_up, ciphertexts),
@@ -244,10 +244,10 @@ def measure_tally(subject: Subject, shares: int, rounds: int) -> TallyFigures:
     )
     count = len(ciphertexts)
     return TallyFigures(
-        Figure(least["sum"] / count, least["product"] / count),
-        Figure(least["share"], least["naive share"]),
+        TimingComparison(least["sum"] / count, least["product"] / count),
+        TimingComparison(least["share"], least["naive share"]),
         len(made),
-        Figure(least["batch"] / len(made), least["alone"] / len(made)),
+        TimingComparison(least["batch"] / len(made), least["alone"] / len(made)),
     )
 
 

@@ -27,7 +27,7 @@ from benchmarks.measures import (
     measure_worker,
 )
 
-from evote.demo.timings import Figure, machine
+from evote.demo.timings import TimingComparison, machine
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "measurements.md"
 HEADINGS = {
@@ -211,15 +211,15 @@ def memory_table(figures: Sequence[BallotFigures], memory: dict[str, WorkerMemor
     return _table(heads, rows)
 
 
-def _both(figures: Iterable[Figure]) -> list[str]:
+def _both(figures: Iterable[TimingComparison]) -> list[str]:
     return [cell for one in figures for cell in (_number(one.seconds * 1000), _number(one.times))]
 
 
-def _naive(figures: Iterable[Figure]) -> list[str]:
+def _naive(figures: Iterable[TimingComparison]) -> list[str]:
     return [cell for one in figures for cell in (_number(one.naive * 1000), "1")]
 
 
-def _pair(figure: Figure) -> list[str]:
+def _pair(figure: TimingComparison) -> list[str]:
     return [_number(figure.naive * 1000), _number(figure.seconds * 1000), _number(figure.times)]
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.errors import InvalidProof, VerificationError
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.proofs.decryption import tally_context
 from evote.protocol.sums import find_invalid_shares, sum_context
 from evote.record.key_share import prove_share
@@ -36,7 +36,7 @@ def posted(world, closing, tmp_path_factory) -> dict[tuple[str, str], Decryption
     return {
         (one.unit, name): one
         for name, share in world.shares.items()
-        for one in decrypt_sums(closing, share, ServedElections((folder / name,)), CLOSES)
+        for one in decrypt_sums(closing, share, FileShareUsageLog((folder / name,)), CLOSES)
     }
 
 

@@ -13,7 +13,7 @@ from evote.board.trustee_inbox import inbox_folder
 from evote.encoding import canonical_json, encode_base64url
 from evote.errors import VerificationError
 from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import find_invalid_shares
 from evote.record import layout
 from evote.record.ballot import Ballot
@@ -152,7 +152,7 @@ def test_trustee_refuses_to_decrypt_log_containing_unproven_ciphertext(tmp_path)
 def test_key_share_usage_is_recorded_before_decryption_starts(tmp_path, monkeypatch) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     world.close()
-    closing, memory = verify_closing(world.record.path), ServedElections((tmp_path / "served",))
+    closing, memory = verify_closing(world.record.path), FileShareUsageLog((tmp_path / "served",))
 
     def fail(*_: object) -> None:
         raise RuntimeError("the power fails here")

@@ -12,7 +12,7 @@ import pytest
 from evote.board import Kind
 from evote.errors import StateError, StorageError
 from evote.office.count.pipeline import post_decryption_shares
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.record import layout
 from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world
@@ -42,7 +42,7 @@ def views(tmp_path) -> tuple[World, World]:
 
 
 def open_with(world: World, trustee: str, *places) -> None:
-    memory = ServedElections(places)
+    memory = FileShareUsageLog(places)
     post_decryption_shares(
         world.folder, verify_closing(world.record.path), world.shares[trustee], memory, CLOSES + 1
     )

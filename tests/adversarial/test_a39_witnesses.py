@@ -19,7 +19,7 @@ from evote.crypto.cosignatures import WitnessSigner, add_cosignatures
 from evote.crypto.signed_notes import split_note
 from evote.errors import CouldNotCheck, InvalidSignature, StateError, VerificationError
 from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.record import layout
 from evote.record.checkpoint import Checkpoint
 from evote.storage.key_files import load_key
@@ -88,7 +88,7 @@ def test_honest_witnesses_cosign_only_one_of_two_forked_logs(views) -> None:
         whole.folder,
         verify_closing(whole.record.path),
         whole.shares["moreau"],
-        ServedElections([whole.folder / "served"]),
+        FileShareUsageLog([whole.folder / "served"]),
         CLOSES + 1,
     )
 

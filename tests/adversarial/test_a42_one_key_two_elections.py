@@ -7,7 +7,7 @@ import pytest
 
 from evote.errors import StateError, VerificationError
 from evote.office.count.pipeline import post_decryption_shares, start_tally
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 
@@ -19,7 +19,7 @@ def opened_by(world: World, trustee: str, place) -> None:
         world.folder,
         verify_closing(world.record.path),
         world.shares[trustee],
-        ServedElections((place,)),
+        FileShareUsageLog((place,)),
         CLOSES + 1,
     )
 
@@ -53,11 +53,11 @@ def test_share_usage_log_in_state_folder_blocks_reuse_of_copied_key_share(tmp_pa
     keys = first.election.keys.digest()
     for world in (first, second):
         world.close()
-    memory = ServedElections.of_share_file(tmp_path / "a" / "moreau.share", "moreau", keys)
+    memory = FileShareUsageLog.of_share_file(tmp_path / "a" / "moreau.share", "moreau", keys)
     post_decryption_shares(
         first.folder, verify_closing(first.record.path), first.shares["moreau"], memory, CLOSES
     )
-    elsewhere = ServedElections.of_share_file(tmp_path / "b" / "moreau.share", "moreau", keys)
+    elsewhere = FileShareUsageLog.of_share_file(tmp_path / "b" / "moreau.share", "moreau", keys)
     with pytest.raises(StateError) as caught:
         post_decryption_shares(
             second.folder, verify_closing(second.record.path), second.shares["moreau"], elsewhere, CLOSES
@@ -94,7 +94,7 @@ def test_decryption_with_key_share_of_another_key_is_rejected(tmp_path) -> None:
             world.folder,
             verify_closing(world.record.path),
             other.shares["moreau"],
-            ServedElections((tmp_path / "served",)),
+            FileShareUsageLog((tmp_path / "served",)),
             CLOSES + 1,
         )
     assert caught.value.check == "KEY-8"

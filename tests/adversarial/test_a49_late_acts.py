@@ -10,7 +10,7 @@ import pytest
 from evote.board.pending_acts import ActsFolder, amendment_name
 from evote.errors import StateError, VerificationError
 from evote.manifest import Software
-from evote.office.act_signing import verify_waiting
+from evote.office.act_signing import verify_pending_act
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct
@@ -79,9 +79,9 @@ def test_amendment_logged_after_closing_is_omitted_from_minutes(world) -> None:
 
 def test_trustee_refuses_to_sign_future_dated_amendment(world) -> None:
     folder = propose(world, world.act(OTHER, time=NOW))
-    verify_waiting(folder, "amend-1", NOW - 300)
+    verify_pending_act(folder, "amend-1", NOW - 300)
     with refused(StateError, "ACT-12", "amend-1"):
-        verify_waiting(folder, "amend-1", NOW - 301)
+        verify_pending_act(folder, "amend-1", NOW - 301)
 
 
 # Too late
@@ -89,27 +89,27 @@ def test_trustee_refuses_to_sign_future_dated_amendment(world) -> None:
 
 def test_trustee_refuses_to_sign_extension_after_closing_time(world) -> None:
     folder = propose(world, world.act(LATER, time=CLOSES - 60))
-    verify_waiting(folder, "amend-1", CLOSES - 1)
+    verify_pending_act(folder, "amend-1", CLOSES - 1)
     with refused(StateError, "AMD-1"):
-        verify_waiting(folder, "amend-1", CLOSES)
+        verify_pending_act(folder, "amend-1", CLOSES)
 
 
 @pytest.mark.parametrize("change", [LATER, SUSPEND], ids=lambda one: one.what)
 def test_trustee_refuses_to_sign_extension_or_suspension_of_closed_election(world, change) -> None:
     folder = propose(world, world.act(change, time=NOW))
-    verify_waiting(folder, "amend-1", NOW)
+    verify_pending_act(folder, "amend-1", NOW)
     world.close()
     with refused(VerificationError, "AMD-4"):
-        verify_waiting(folder, "amend-1", NOW)
+        verify_pending_act(folder, "amend-1", NOW)
 
 
 def test_trustee_refuses_to_sign_amendment_after_result_is_published(world) -> None:
     world.close()
     folder = propose(world, world.act(OTHER, time=NOW))
-    verify_waiting(folder, "amend-1", NOW)
+    verify_pending_act(folder, "amend-1", NOW)
     world.tally()
     with refused(VerificationError, "AMD-4"):
-        verify_waiting(folder, "amend-1", NOW)
+        verify_pending_act(folder, "amend-1", NOW)
 
 
 @pytest.mark.parametrize("opened", [False, True])
@@ -123,9 +123,9 @@ def test_trustee_refuses_to_reseal_opened_election(tmp_path, opened) -> None:
     folder.propose("seal", seal, dict(zip(layout.SET_UP_FILES, documents, strict=True)))
     if opened:
         with refused(StateError, "ACT-1"):
-            verify_waiting(folder, "seal", NOW)
+            verify_pending_act(folder, "seal", NOW)
     else:
-        assert verify_waiting(folder, "seal", NOW)[0] == seal
+        assert verify_pending_act(folder, "seal", NOW)[0] == seal
 
 
 # Taken back
@@ -144,7 +144,7 @@ def test_withdrawn_amendment_is_rejected_by_trustee_and_audit(world) -> None:
     take_back(world, "amend-1", act)
     folder = propose(world, act)
     with refused(StateError, "ACT-11", "amend-1"):  # no trustee signs it again
-        verify_waiting(folder, "amend-1", NOW)
+        verify_pending_act(folder, "amend-1", NOW)
     world.amend(act)
     assert checks(world, "open") == [("ACT-11", layout.amendment_path(1))]
 

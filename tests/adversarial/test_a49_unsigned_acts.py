@@ -14,7 +14,7 @@ import pytest
 from evote.board import Kind, LogWriter
 from evote.errors import InvalidSignature, StateError, VerificationError
 from evote.manifest.templates import bureau_policy
-from evote.office.act_signing import sign_act, verify_waiting
+from evote.office.act_signing import sign_act, verify_pending_act
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
@@ -293,7 +293,7 @@ def test_trustee_rejects_proposed_closing_that_contradicts_record(open_vote, tmp
     _, act = proposed_closing(open_vote, tmp_path / "first")
     world, _ = proposed_closing(open_vote, tmp_path / "second", **change(act))
     with pytest.raises(VerificationError) as caught:
-        verify_waiting(_acts(world), "close", CLOSES)
+        verify_pending_act(_acts(world), "close", CLOSES)
     assert caught.value.check == check
 
 
@@ -302,7 +302,7 @@ def test_trustee_rejects_proposed_closing_when_ballot_bundle_is_truncated(open_v
     bundle = next((world.record.path / "ballots").rglob("*.p/*"))
     bundle.write_bytes(bundle.read_bytes()[:-1])
     with pytest.raises(VerificationError) as caught:
-        verify_waiting(_acts(world), "close", CLOSES)
+        verify_pending_act(_acts(world), "close", CLOSES)
     assert caught.value.check.startswith("BRD-")
 
 
@@ -310,10 +310,10 @@ def test_trustee_refuses_to_sign_closing_already_in_log(open_vote, tmp_path) -> 
     world, act = proposed_closing(open_vote, tmp_path)
     world.append(Kind.CLOSE, world.record.write(layout.CLOSE, act))
     with refused(StateError, "ACT-8", "close"):
-        verify_waiting(_acts(world), "close", CLOSES)
+        verify_pending_act(_acts(world), "close", CLOSES)
     (world.record.path / layout.CLOSE).unlink()  # the file is held back, the log has it
     with pytest.raises((StateError, VerificationError)):
-        verify_waiting(_acts(world), "close", CLOSES)
+        verify_pending_act(_acts(world), "close", CLOSES)
 
 
 def test_signing_act_with_key_share_of_another_key_is_rejected(open_vote, tmp_path) -> None:

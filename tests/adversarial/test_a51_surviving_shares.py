@@ -12,7 +12,7 @@ from cli.conftest import make_stages, run, succeed
 from evote.board.record_folder import RecordFolder
 from evote.board.trustee_inbox import inbox_folder, post
 from evote.errors import StateError
-from evote.office.ceremony.share_statements import state_destruction, verify_not_needed
+from evote.office.ceremony.share_statements import sign_destruction_statement, verify_share_not_needed
 from evote.record import layout
 from evote.record.acts import MinutesAct
 from evote.record.share_statements import ShareDestruction
@@ -185,10 +185,10 @@ def test_minutes_of_another_election_do_not_permit_key_share_destruction(at) -> 
         posted = ActSignature.make(act=message, trustee="moreau", signature=moreau.signing_key.sign(message))
         post(folder, "moreau", "sign-minutes.json", posted)
         if allowed:
-            verify_not_needed(folder, election, moreau, silent)
+            verify_share_not_needed(folder, election, moreau, silent)
             continue
         with pytest.raises(StateError) as refused:
-            verify_not_needed(folder, election, moreau, silent)
+            verify_share_not_needed(folder, election, moreau, silent)
         assert refused.value.check == "KEY-12"
 
 
@@ -204,7 +204,7 @@ FORGERIES = {
 def test_forged_share_destruction_statement_is_rejected_by_tally_and_audit(at, name: str) -> None:
     folder = at("waiting")
     election = RecordFolder(folder / "record").election()
-    right = state_destruction(election, dealt()[1]["moreau"], 7, "overwritten")
+    right = sign_destruction_statement(election, dealt()[1]["moreau"], 7, "overwritten")
     forged = FORGERIES[name](right)
     for trustee in QUORUM:
         sign(folder, trustee)

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from evote.demo.timings import Bench, Figure, in_turns, table_memory
+from evote.demo.timings import Bench, TimingComparison, table_memory, time_interleaved
 from evote.errors import ParameterError, StateError
 
 from .conftest import run, succeed
@@ -92,10 +92,10 @@ def test_bench_computes_correct_sum_and_valid_decryption_proof() -> None:
 
 
 def test_bench_interleaves_rounds_and_computes_speedup() -> None:
-    assert Figure(seconds=2.0, naive=5.0).times == 2.5
+    assert TimingComparison(seconds=2.0, naive=5.0).times == 2.5
     done: list[str] = []
     seen: list[tuple[int, int]] = []
-    least = in_turns(
+    least = time_interleaved(
         {"a": lambda: done.append("a"), "b": lambda: done.append("b")},
         2,
         lambda _, now, total: seen.append((now, total)),

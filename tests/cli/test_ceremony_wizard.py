@@ -13,7 +13,7 @@ from evote.board.draft_file import read_draft
 from evote.box.phase import log_phase
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.templates import bureau_policy
-from evote.office.ceremony.dealing import is_drilled
+from evote.office.ceremony.drill import is_drilled
 from evote.office.setup.folder import create_election_folder
 from evote.record.keys import DrillShares
 from support.honest_server import ROLL

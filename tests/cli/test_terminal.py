@@ -165,6 +165,6 @@ def test_minutes_remark_is_removed_only_after_confirmation(at, tmp_path) -> None
     remarks, file = Remarks(at("quorum")), tmp_path / "more.txt"
     file.write_text("Second.\nThird.\n")
     removing = ("Remove one", "Back", "Remove one", "First", "no", "Remove one", "Second", "yes")
-    with remarks.writing(), answering("Add them from", file, *removing, "They are complete"):
-        remarks.keep("First.")
+    with remarks.editing(), answering("Add them from", file, *removing, "They are complete"):
+        remarks.save_draft("First.")
         assert write_observations(remarks) == "First.\nThird."

@@ -16,7 +16,7 @@ from evote.board.draft_file import read_draft
 from evote.board.trustee_inbox import inbox_folder
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.invitation import Invitation
-from evote.office.ceremony.share_handover import not_handed_over, note_common_folder
+from evote.office.ceremony.share_handover import record_common_folder, unclaimed_share_files
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.office import Office
 from evote.office.setup.candidate_lists import lists_to_draw
@@ -192,7 +192,7 @@ def test_wizard_does_not_replace_key_dealt_in_another_window(at) -> None:
 def test_second_key_share_on_same_usb_drive_requires_confirmation(at, stick, tmp_path) -> None:
     folder, own = at("ready"), tmp_path / "own"
     own.mkdir()
-    note_common_folder(folder, folder / "shares")
+    record_common_folder(folder, folder / "shares")
     plan, visitors = read_draft(folder), Visitors(folder)
     with answering("Not now"):
         assert not hand_over_guided(folder, plan, visitors)
@@ -205,7 +205,7 @@ def test_second_key_share_on_same_usb_drive_requires_confirmation(at, stick, tmp
             assert hand_over_guided(folder, plan, visitors)
         assert "Every trustee has their share" not in seen.text
     assert (sorted(contents(stick)), list(contents(own))) == (["moreau.share", "roux.share"], ["petit.share"])
-    left = {file.header.trustee for file in not_handed_over(folder).values()}
+    left = {file.header.trustee for file in unclaimed_share_files(folder).values()}
     assert left == {"lefevre", "garnier", "fontaine"}
 
 

@@ -126,7 +126,7 @@ def test_wizard_strips_blank_lines_from_observations(talk: Conversation) -> None
     kept = []
     answering(talk, {"text": "Un\r\n \r\nDeux"})
     assert (
-        Pages(talk).ask_observations(SimpleNamespace(keep=kept.append, take_up=lambda: kept[-1]))
+        Pages(talk).ask_observations(SimpleNamespace(save_draft=kept.append, load_draft=lambda: kept[-1]))
         == "Un\nDeux"
     )
 

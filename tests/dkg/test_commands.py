@@ -19,7 +19,7 @@ from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING
 from evote.keys.dkg.participant import Seat
 from evote.manifest import Draft
-from evote.office.ceremony.dealing import keep_deal, read_circle
+from evote.office.ceremony.dealing import read_circle, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serving
 from evote.office.ceremony.dkg_runner import Refused
 from evote.office.ceremony.dkg_transport import Carrier, RelayClient, Stick, name_of
@@ -146,7 +146,7 @@ def test_trustee_joins_dkg_only_once_and_saves_key_share(others, way: str) -> No
     present.take_turn()
     assert files_in("safe") == ["h1.share"]
     assert is_key_dealt(COPY) == (way == "relay")  # with a stick, the key comes back through the office
-    keep_deal(
+    save_deal(
         OFFICE, (made := present.seats[0].finished).keys, beside={"circle.json": made.circle.to_bytes()}
     )
     said("ceremony check office --share safe/h1.share --code-file code")

@@ -17,7 +17,7 @@ from evote.errors import EvoteError, StateError, VerificationError
 from evote.keys.dkg.offline_trustee import fetched
 from evote.keys.share_encryption import seal_key_share
 from evote.notices import gathered
-from evote.office.ceremony.dealing import keep_deal
+from evote.office.ceremony.dealing import save_deal
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Proposal
 from evote.protocol.keys import verify_circle
@@ -55,7 +55,7 @@ def office(tmp_path: Path, made: Made, state_home) -> Iterator[Office]:
     )
     with working_in(tmp_path):
         office = office_of(FOLDER, bureau_of(3).replace(policy=small_bureau()))
-        keep_deal(FOLDER, keys, beside={"circle.json": made.finished.circle.to_bytes()})
+        save_deal(FOLDER, keys, beside={"circle.json": made.finished.circle.to_bytes()})
         SHARE.parent.mkdir()
         SHARE.write_bytes(seal_key_share(keys, "lefevre", secret, code_of("mine"), TOY_COST).to_bytes())
         Path("code").write_text(code_of("mine"))

@@ -25,7 +25,7 @@ from evote.errors import REFUSALS
 from evote.keys.dkg.invitation import Invitation
 from evote.manifest import Publication, Timetable
 from evote.manifest.templates import small
-from evote.office.ceremony.dealing import keep_deal
+from evote.office.ceremony.dealing import save_deal
 from evote.wizard.dkg_steps import read_expected
 from support.dkg import Attempt
 from support.seeding import seed_secrets
@@ -169,7 +169,7 @@ def _hold_circles(_: Ending) -> None:
         command(EXPECT)
         invitation = Invitation.of(read_draft(folder), absent=read_expected(folder), observers=["Ada"])
     made = Attempt(invitation).run().seats[0].finished
-    keep_deal(
+    save_deal(
         folder, made.keys, beside={"circle.json": made.circle.to_bytes(), "sent.json": made.sent.to_bytes()}
     )
     (folder / "ceremony" / "opened.json").write_bytes(Attempt(invitation).run("products").opened().to_bytes())

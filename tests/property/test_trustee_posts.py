@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from evote.board.trustee_inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES
 from evote.errors import EvoteError
-from evote.office.trustee_file_checks import PostedFiles
+from evote.office.trustee_file_checks import InboxValidator
 from evote.record.keys import DrillContribution
 from evote.record.share_statements import ShareCheck, ShareDestruction
 from evote.verify.claims.share_availability import share_availability
@@ -42,14 +42,14 @@ VALUES = (
 
 
 @pytest.fixture(scope="module")
-def measure(tmp_path_factory) -> PostedFiles:
-    return PostedFiles.of(open_office(tmp_path_factory.mktemp("posts") / "office"))
+def measure(tmp_path_factory) -> InboxValidator:
+    return InboxValidator.of(open_office(tmp_path_factory.mktemp("posts") / "office"))
 
 
 @given(st.sampled_from(NAMES), st.binary(max_size=400))
 def test_arbitrary_bytes_posted_by_trustee_raise_evote_error(measure, name: str, data: bytes) -> None:
     with pytest.raises(EvoteError):
-        measure.judge("moreau", name, data)
+        measure.verify_file("moreau", name, data)
 
 
 @given(st.sampled_from(sorted(RIGHT)), st.data())
@@ -61,7 +61,9 @@ def test_mutated_document_posted_by_trustee_raises_evote_error(
     field = data.draw(st.sampled_from(sorted(fields)))
     fields[field] = data.draw(VALUES)
     with pytest.raises(EvoteError):
-        measure.judge("moreau", name, json.dumps(fields, sort_keys=True, separators=(",", ":")).encode())
+        measure.verify_file(
+            "moreau", name, json.dumps(fields, sort_keys=True, separators=(",", ":")).encode()
+        )
 
 
 @given(st.sets(st.sampled_from(TRUSTEES)), st.sets(st.sampled_from(TRUSTEES)))

@@ -25,7 +25,7 @@ from evote.manifest import (
     Threshold,
 )
 from evote.manifest import Witness as WitnessEntry
-from evote.office.ceremony.share_statements import state_destruction
+from evote.office.ceremony.share_statements import sign_destruction_statement
 from evote.protocol.outcome import tie_subject
 from evote.record import layout
 from evote.record.amendment_changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
@@ -261,7 +261,7 @@ def amended(folder: Path) -> Election:
         world.amend(world.act(change))
     world.vote({"one-all": "abb"})
     world.close(time=CLOSES + 3600, hours=world.election.timetable)
-    statement = state_destruction(world.election, world.shares["roux"], CLOSES + 7200, "overwritten")
+    statement = sign_destruction_statement(world.election, world.shares["roux"], CLOSES + 7200, "overwritten")
     world.write(layout.destruction_path("roux"), statement.to_bytes())
     return world
 

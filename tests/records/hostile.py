@@ -27,7 +27,7 @@ from evote.crypto.integers import inverse, mpz, random_bits
 from evote.crypto.signed_notes import NoteSigner, split_note
 from evote.encoding import Document
 from evote.manifest import Contest, Drawing, Manifest, drawn_by_hand
-from evote.office.ceremony.share_statements import state_destruction
+from evote.office.ceremony.share_statements import sign_destruction_statement
 from evote.proofs import selection
 from evote.proofs.selection import SelectionProof, SelectionStatement, SelectionWitness, encrypt_option
 from evote.protocol.drill import drill_seed
@@ -450,7 +450,7 @@ def forge_a_destruction(world: Election) -> None:
     world.close()
     share = world.shares["roux"]
     mine = KeyShare(share.position, share.trustee, share.secret, world.log_signer.key)
-    statement = state_destruction(world.election, mine, CLOSES, "overwritten")
+    statement = sign_destruction_statement(world.election, mine, CLOSES, "overwritten")
     world.write(layout.destruction_path("roux"), statement.to_bytes())
 
 

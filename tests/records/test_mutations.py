@@ -24,7 +24,7 @@ from evote.board.trustee_inbox import DESTROYED, post
 from evote.cli import main
 from evote.encoding import canonical_json
 from evote.manifest import Contest, Partner, Software, drawn_by_hand
-from evote.office.ceremony.share_statements import state_destruction
+from evote.office.ceremony.share_statements import sign_destruction_statement
 from evote.protocol.outcome import tie_subject
 from evote.record import layout
 from evote.record.acts import End
@@ -205,7 +205,7 @@ def world(tmp_path_factory) -> World:
     made.note("amended")
     made.close(time=CLOSES + 60, hours=made.election.timetable)
     draw_lots(made.folder, tie_subject(made.election, "one", ("a", "b")))
-    statement = state_destruction(made.election, made.shares["roux"], CLOSES + 60, "overwritten")
+    statement = sign_destruction_statement(made.election, made.shares["roux"], CLOSES + 60, "overwritten")
     post(made.folder, "roux", DESTROYED, statement)
     made.tally()
     assert audit_record(made.record.path).failures == []

@@ -11,9 +11,9 @@ from evote.board import Entry, Kind, LogWriter
 from evote.crypto.integers import power
 from evote.encoding import Document
 from evote.manifest import Drawing
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.counts import count_contests
-from evote.protocol.minutes import Course, derive_minutes, key_holders
+from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
 from evote.protocol.sums import ClosingPoint, VerifiedClosing, expected_sums
 from evote.protocol.unit_tally import Tallies, UnitTally, empty_tallies
@@ -117,7 +117,7 @@ class Count:
         self._end()
 
     def _decrypt(self, closing: VerifiedClosing, trustee: str) -> Sequence[DecryptionShare]:
-        memory = ServedElections((self.world.folder / f"{trustee}.served",))
+        memory = FileShareUsageLog((self.world.folder / f"{trustee}.served",))
         return decrypt_sums(closing, self.world.shares[trustee], memory, CLOSES + 86_400)
 
     def _allocate(
@@ -127,7 +127,7 @@ class Count:
         shares: Sequence[DecryptionShare],
         drawings: Mapping[str, Drawing],
     ) -> None:
-        course = Course(*self.acts, self.point, key_holders(self.election, shares))
+        course = MinutesContext(*self.acts, self.point, key_holders(self.election, shares))
         self.publish({layout.lots_path(contest): one for contest, one in drawings.items()})
         counts, outcomes = count_contests(self.election, sums, {one.unit: one for one in results}), {}
         for counted in counting_order(counts, outcomes):

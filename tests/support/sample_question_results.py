@@ -29,7 +29,7 @@ from evote.manifest.question_templates import KINDS
 from evote.manifest.questions import HALF
 from evote.manifest.roll_commitment import RollCommitment
 from evote.protocol.counts import ContestCount
-from evote.protocol.minutes import Course, derive_minutes
+from evote.protocol.minutes import MinutesContext, derive_minutes
 from evote.protocol.outcome import derive_outcome
 from evote.protocol.sums import ClosingPoint
 from evote.record.acts import UnitMarks
@@ -125,7 +125,7 @@ def read(*held: Held, version: int = 2, title: str = "Élection") -> Reading:
             for name, one in voters.items()
         ],
     )
-    course = Course(
+    course = MinutesContext(
         base.opening, closing, ClosingPoint(9, b"c" * 32, 0), base.contests[0].minutes.key_holders
     )
     outcomes, contests = {}, []

@@ -26,7 +26,7 @@ from evote.manifest import (
     drawn_by_hand,
 )
 from evote.manifest.templates import bureau_policy
-from evote.protocol.minutes import Course, derive_minutes
+from evote.protocol.minutes import MinutesContext, derive_minutes
 from evote.protocol.outcome import tie_subject
 from evote.protocol.sums import ClosingPoint
 from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, Opening, Seal, UnitMarks
@@ -356,7 +356,7 @@ def reading(order: Sequence[str] = ("liste-3", "liste-2")) -> Reading:
         for one in found.keys.trustees
         if one.id in machines
     )
-    course = Course(opening, close, ClosingPoint(10_024, b"c" * 32, len(found.amendments)), holders)
+    course = MinutesContext(opening, close, ClosingPoint(10_024, b"c" * 32, len(found.amendments)), holders)
     contests = []
     for one in found.manifest.contests:
         counts = COUNTS[one.id]

@@ -60,9 +60,9 @@ from evote.manifest import (
 from evote.manifest.draft_completion import format_version
 from evote.manifest.roll_commitment import total_weight
 from evote.manifest.templates import bureau_policy
-from evote.office.act_signing import sign_act, verify_proposed_amendment, verify_waiting
+from evote.office.act_signing import sign_act, verify_pending_act, verify_proposed_amendment
 from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.proofs.selection import exponent_bits
 from evote.protocol.ballots import BallotAuditor
@@ -118,7 +118,7 @@ def post_signatures(
         now: What their clocks show, if not the hour.
     """
     waiting = ActsFolder(folder)
-    act = verify_waiting(waiting, name, now or time.time())[0] if looking else waiting.read_any(name)
+    act = verify_pending_act(waiting, name, now or time.time())[0] if looking else waiting.read_any(name)
     for trustee in trustees:
         share = shares[trustee]
         message = act.signed_bytes()
@@ -484,7 +484,7 @@ class World:
         """Let trustees verify the record and post their shares."""
         closing = verify_closing(self.record.path)
         for trustee in trustees:
-            memory = ServedElections((self.folder / f"{trustee}.served",))
+            memory = FileShareUsageLog((self.folder / f"{trustee}.served",))
             post_decryption_shares(
                 self.folder,
                 closing,

@@ -69,7 +69,7 @@ from evote.protocol.counts import ContestCount
 from evote.protocol.drill import drill_contexts, drill_seed, verify_drill
 from evote.protocol.eligibility import verify_place
 from evote.protocol.keys import verify_key_record
-from evote.protocol.minutes import Course, derive_minutes, key_holders
+from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
 from evote.protocol.sums import (
     ClosingPoint,
@@ -649,7 +649,7 @@ def minutes(given: Given) -> Gives:
     total = read(Sum, given["sum"])
     point = ClosingPoint(total.closing_size, total.closing_root, len(election.amendments))
     holders = key_holders(election, [read(DecryptionShare, one) for one in given["shares"]])
-    course = Course(read(Opening, given["opening"]), read(Closing, given["closing"]), point, holders)
+    course = MinutesContext(read(Opening, given["opening"]), read(Closing, given["closing"]), point, holders)
     contest = election.manifest.contest(total.contest)
     return {"minutes": plain(derive_minutes(election, contest, course, read(SeatsRecord, given["seats"])))}
 

@@ -16,7 +16,7 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.fixed_base import base_table
 from evote.manifest.templates import cspm_2024
 from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.office.setup.sealing import seal_election
 from evote.record import layout
 from evote.record.minutes import Minutes
@@ -99,7 +99,7 @@ def test_election_at_tenth_of_2024_college_size_gives_proclaimed_seats(tmp_path)
     closing = verify_closing(folder / "record")
     shares = dealt("evote-2048", closing.election.manifest.policy)[1]
     for trustee in LAWFUL:
-        memory = ServedElections((tmp_path / f"{trustee}.served",))
+        memory = FileShareUsageLog((tmp_path / f"{trustee}.served",))
         post_decryption_shares(folder, closing, shares[trustee], memory, closes + 1)
     outcome = finish_tally(folder, lambda *_: None)
     assert outcome.refused == []

@@ -19,7 +19,7 @@ from evote.board.draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.errors import EvoteError
-from evote.office.ceremony.share_handover import not_handed_over
+from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.storage.files import is_file, open_plain
 from voting_site.configuration import ONLINE
 from voting_site.desk import local_test_site, second_round, transfer_file, voter_import
@@ -119,7 +119,7 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
         shown["turnout"] = _turnout(dossier)
     if settings.DESK_IS_LOCAL:
         shown["left_together"] = ", ".join(
-            one.header.name for one in not_handed_over(dossier.folder).values()
+            one.header.name for one in unclaimed_share_files(dossier.folder).values()
         )
     if site := local_test_site.site_of(dossier):
         voters = list(voter_import.accounts_of(dossier).values())

@@ -14,7 +14,7 @@ from evote.errors import REFUSALS, EvoteError
 from evote.keys.activation_codes import random_code
 from evote.languages import Language
 from evote.manifest import Mode
-from evote.office.count.remarks import Remarks, publishable, tidy_remarks
+from evote.office.count.remarks import Remarks, publishable_remarks, tidy_remarks
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists, is_file, is_folder, make_folder, remove_tree, write_durably
 from evote.verify.log import Progress
@@ -163,12 +163,12 @@ class Pages(Front):
 
     def ask_observations(self, remarks: Remarks) -> str:
         def keep(typed: str) -> None:
-            remarks.keep(tidy_remarks("\n".join(filter(str.strip, typed.splitlines())))[0])
+            remarks.save_draft(tidy_remarks("\n".join(filter(str.strip, typed.splitlines())))[0])
 
         while True:
-            keep(self._talk.ask("observations", read=remarks.take_up, keep=keep).get("text", ""))
+            keep(self._talk.ask("observations", read=remarks.load_draft, keep=keep).get("text", ""))
             try:
-                return publishable(remarks.take_up())
+                return publishable_remarks(remarks.load_draft())
             except REFUSALS as error:
                 self.show_failure(error.phrase)
 

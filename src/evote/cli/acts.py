@@ -68,7 +68,7 @@ def sign(
     _verify_writable(target.signature_path(names[0], file.header.trustee).parent)
     holder = None
     for name in names:
-        Remarks(directory).verify_none_waits()
+        Remarks(directory).verify_no_draft()
         proposal = read_out_act(
             directory, name, workers, Phrase("The following was verified against this copy of the record.")
         )

@@ -16,7 +16,15 @@ from evote.cli.terminal.i18n import spoken_text
 from evote.cli.terminal.options import json_option
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import product
-from evote.demo.timings import Bench, Figure, Progress, Task, in_turns, machine, table_memory
+from evote.demo.timings import (
+    Bench,
+    Progress,
+    Task,
+    TimingComparison,
+    machine,
+    table_memory,
+    time_interleaved,
+)
 from evote.params import DEFAULT_PARAMETERS, MAX_OPTIONS, PARAMETER_NAMES
 from evote.phrases import Phrase
 
@@ -38,7 +46,7 @@ _TITLES: Final = {
 class _Results:
     """The measurements of `evote bench`; `naive` holds the seconds for `prove` and `verify`."""
 
-    figures: dict[str, Figure]
+    figures: dict[str, TimingComparison]
     naive: dict[str, float]
     table_bytes: int
     table_seconds: float
@@ -103,16 +111,16 @@ def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progre
         "naive_share": partial(bench.decrypt_naively, ciphertexts[0]),
         "share": partial(bench.decrypt, ciphertexts[0]),
     }
-    least = in_turns(tasks, rounds, progress)
+    least = time_interleaved(tasks, rounds, progress)
     prove, verify = least["naive_prove"], least["naive_verify"]
     figures = {
-        "encrypt_table": Figure(least["encrypt_table"], prove),
-        "encrypt_cold": Figure(least["encrypt_cold"], prove),
-        "verify_cast": Figure(least["verify_cast"], verify),
-        "verify_alone": Figure(least["verify_alone"], verify),
-        **{name: Figure(least[name] / size, verify) for name, size in _batch_names(sizes).items()},
-        "sum": Figure(least["sum"] / len(ciphertexts), least["naive_sum"] / len(ciphertexts)),
-        "share": Figure(least["share"], least["naive_share"]),
+        "encrypt_table": TimingComparison(least["encrypt_table"], prove),
+        "encrypt_cold": TimingComparison(least["encrypt_cold"], prove),
+        "verify_cast": TimingComparison(least["verify_cast"], verify),
+        "verify_alone": TimingComparison(least["verify_alone"], verify),
+        **{name: TimingComparison(least[name] / size, verify) for name, size in _batch_names(sizes).items()},
+        "sum": TimingComparison(least["sum"] / len(ciphertexts), least["naive_sum"] / len(ciphertexts)),
+        "share": TimingComparison(least["share"], least["naive_share"]),
     }
     naive = {"prove": prove, "verify": verify}
     return _Results(figures, naive, table_memory(bench.key), table_seconds, len(ballots[0]))

@@ -31,8 +31,8 @@ from evote.cli.terminal.share_unlock import check_share, open_holder
 from evote.keys.activation_codes import random_code
 from evote.manifest import Draft
 from evote.notices import notice
-from evote.office.ceremony.dealing import dealing, read_verified_keys, verify_code_of
-from evote.office.ceremony.drill_progress import read_drill_progress
+from evote.office.ceremony.dealing import dealing_lock, read_verified_keys, verify_trustee_code
+from evote.office.ceremony.drill import read_drill_progress
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.office import Office
@@ -108,7 +108,7 @@ def _choose_codes(draft: Draft) -> dict[str, str]:
     """Return an activation code for every trustee before anything is generated."""
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
-        verify = partial(verify_code_of, member, others=chosen, draft=draft)
+        verify = partial(verify_trustee_code, member, others=chosen, draft=draft)
         chosen[member.id] = ask_new_code(named(member), verify, partial(ask_unseen, option="--codes"))
     return chosen
 
@@ -160,7 +160,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
         by_stick=bool(medium),
         accepts_unreviewed=accept_unreviewed,
     )
-    with dealing(directory, again=again):
+    with dealing_lock(directory, again=again):
         dkg_steps.say_trust(invitation)
         if medium:
             dkg_steps.host_by_stick(directory, invitation, actor, medium)
@@ -228,7 +228,7 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
 
 def _own_code(draft: Draft, trustee: str, code_file: Path | None) -> str:
     member = draft.policy.find(trustee)[1]
-    verify = partial(verify_code_of, member, others={}, draft=draft)
+    verify = partial(verify_trustee_code, member, others={}, draft=draft)
     if code_file is None:
         return ask_new_code(named(member), verify, partial(ask_unseen, option="--code-file"))
     verify(code := ask_code(member.name, code_file), rehearsed=draft.mode == "TEST")

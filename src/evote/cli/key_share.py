@@ -31,11 +31,11 @@ from evote.office.ceremony.share_files import (
     destroy_share_file,
     finish_destruction,
     is_half_destroyed,
-    kept_statement,
     read_share_file,
     recode_share_file,
+    staged_statement_path,
 )
-from evote.office.trustee_file_checks import read_statements
+from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record.quorum import describe_need, role_name
 from evote.storage.files import is_file
@@ -136,7 +136,7 @@ def destroy(
     """
     if is_half_destroyed(share_file):
         destroy_share_file(share_file)
-        if is_file(kept_statement(share_file)):
+        if is_file(staged_statement_path(share_file)):
             # Avoid posting the only copy of the statement to a mistyped folder.
             ElectionFolder(directory).election()
             finish_destruction(share_file, out or directory)
@@ -157,7 +157,7 @@ def status(directory: Path, *, as_json: bool) -> None:
     Example: evote share status election
     """
     verify_is_election(directory, sealed=True)
-    election, found = read_statements(directory)
+    election, found = read_share_availability(directory)
     keys = election.keys
     if as_json:
         state = {

@@ -28,10 +28,10 @@ from evote.office.agenda import (
     Agenda,
     is_without_service,
 )
-from evote.office.ceremony.share_handover import not_handed_over
+from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.office import Office
 from evote.office.setup.folder import count_roll
-from evote.office.trustee_file_checks import read_statements
+from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
@@ -106,7 +106,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
     if phase == Phase.SEALED and is_dealt_anew(directory, public.keys):
         state["shares"] = Phrase("a new key was dealt after sealing; the sealed one cannot be used to count")
     elif phase != Phase.TALLIED:
-        state["shares"] = _shares_in_words(read_statements(directory)[1])
+        state["shares"] = _shares_in_words(read_share_availability(directory)[1])
     if suspended := [one.id for one in manifest.contests if public.is_suspended(one.id)]:
         state["suspended"] = ", ".join(suspended)
     if public.timetable.closes != manifest.timetable.closes:
@@ -150,7 +150,7 @@ def status(directory: Path, *, as_json: bool) -> None:
     _settle(folder)
     agenda = Office.open(directory).agenda()
     state = _state(folder, agenda)
-    left = not_handed_over(directory)
+    left = unclaimed_share_files(directory)
     if as_json:
         state |= {"handover": [file.header.trustee for file in left.values()]} if left else {}
         waits = [{"kind": one.kind, "missing": one.missing} for one in agenda.waits]

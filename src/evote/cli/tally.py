@@ -192,7 +192,7 @@ def finish(
         raise click.UsageError(spoken_text("Use --remarks or --remarks-file, not both."))
     if remarks_file is not None:
         remarks = read_text(remarks_file).rstrip("\n")
-    remarks = Remarks(directory).changed_to(remarks)
+    remarks = Remarks(directory).validated_change(remarks)
     before = "" if remarks is None else Remarks(directory).proposed()
     office = Office(directory, actor, signed, workers)
     with progress_bar("Verifying the record first") as progress:
@@ -222,7 +222,7 @@ def _say_what_is_left_out(directory: Path, before: str, remarks: str | None) -> 
     for line in before.splitlines():
         if remarks is not None and line not in remarks:
             notice("This observation is no longer in the minutes: {line}", line=line)
-    if (typed := Remarks(directory)).is_begun():
+    if (typed := Remarks(directory)).has_draft():
         notice(
             "Observations that were typed in a session are not in these minutes, but in {file}; see: "
             "evote tally {directory}",

@@ -10,8 +10,8 @@ from evote.board.ceremony_folder import read_keys
 from evote.demo.synthetic_voters import FIRST_VOTER, Plan
 from evote.manifest import Contest, Draft, Question
 from evote.manifest.contests import AnyContest
-from evote.office.ceremony.dealing import deal_with_random_codes, dealing
-from evote.office.ceremony.share_handover import hand_out_together, verify_free
+from evote.office.ceremony.dealing import deal_with_random_codes, dealing_lock
+from evote.office.ceremony.share_handover import hand_out_together, verify_no_share_files
 from evote.office.count.pipeline import Outcome
 from evote.office.office import Office
 from evote.office.trustee import Trustee
@@ -32,8 +32,8 @@ def hold_ceremony(folder: Path) -> None:
 def deal(folder: Path) -> None:
     """Deal the key, and write the share files and their codes."""
     office, shares = Office.open(folder), folder / "shares"
-    with dealing(folder, again=False):
-        verify_free(office.draft, shares)
+    with dealing_lock(folder, again=False):
+        verify_no_share_files(office.draft, shares)
         dealt, codes = deal_with_random_codes(office.draft)
         hand_out_together(folder, dealt, shares, office.actor)
     lines = "".join(f"{trustee}\t{code}\n" for trustee, code in codes.items())
@@ -65,7 +65,7 @@ def hold_tally(folder: Path, progress: Progress = silent, workers: int | None = 
     return office.count()
 
 
-class Chance(Protocol):
+class RandomSource(Protocol):
     """A seeded generator for synthetic choices; the caller brings it, so that no other module imports one."""
 
     def randrange(self, stop: int, /) -> int:
@@ -75,7 +75,7 @@ class Chance(Protocol):
         """As in `random`."""
 
 
-def plan_voters(draft: Draft, voters: int, source: Chance) -> Plan:
+def plan_voters(draft: Draft, voters: int, source: RandomSource) -> Plan:
     """Give every voter one CSPM college, and some of them CSN and CD."""
     colleges = [contest.id for contest in draft.contests if contest.id.startswith("cspm")]
     choices: dict[str, dict[str, str]] = {}
@@ -85,13 +85,13 @@ def plan_voters(draft: Draft, voters: int, source: Chance) -> Plan:
     return Plan(choices)
 
 
-def _choose(draft: Draft, contest_id: str, source: Chance) -> str:
+def _choose(draft: Draft, contest_id: str, source: RandomSource) -> str:
     ids = [one.id for one in draft.question(contest_id)[1].options]
     weights = [1.0 / place for place in range(1, len(ids) + 1)]
     return str(source.choices([*ids, "blank"], [*weights, 0.3])[0])
 
 
-def plan_answers(draft: Draft, voters: int, source: Chance) -> Plan:
+def plan_answers(draft: Draft, voters: int, source: RandomSource) -> Plan:
     """Let every voter answer the questions of all contests with candidates; one elector in five stays at home."""
     ids = [str(FIRST_VOTER + number) for number in range(voters + voters // 4)]
     held = [one for one in draft.contests if one.has_candidates]
@@ -99,12 +99,12 @@ def plan_answers(draft: Draft, voters: int, source: Chance) -> Plan:
     return Plan(choices, dict.fromkeys(ids[voters:], tuple(one.id for one in draft.contests)))
 
 
-def _ballot(contest: AnyContest, source: Chance) -> str:
+def _ballot(contest: AnyContest, source: RandomSource) -> str:
     answers = " ".join(_answer(each, source) for each in contest.questions)
     return answers.partition("=")[2] if isinstance(contest, Contest) else answers
 
 
-def _answer(question: Question, source: Chance) -> str:
+def _answer(question: Question, source: RandomSource) -> str:
     """Answer at random. Earlier options are liked more, and many voters dislike the second name of a list."""
     number = max(question.least + source.randrange(question.most - question.least + 1) for _ in range(2))
     left, marked = list(question.options), []

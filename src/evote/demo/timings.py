@@ -53,7 +53,7 @@ Progress = Callable[[str, int, int], None]
 
 
 @dataclass(frozen=True, slots=True)
-class Figure:
+class TimingComparison:
     """Seconds per ballot or share, for our method and for the naive one in the same run."""
 
     seconds: float
@@ -65,7 +65,9 @@ class Figure:
         return self.naive / self.seconds
 
 
-def in_turns(tasks: Mapping[str, Task], rounds: int, progress: Progress | None = None) -> dict[str, float]:
+def time_interleaved(
+    tasks: Mapping[str, Task], rounds: int, progress: Progress | None = None
+) -> dict[str, float]:
     """Run the tasks in turn for several rounds, and return each one's best time in seconds."""
     least = dict.fromkeys(tasks, float("inf"))
     for turn in range(rounds):
@@ -78,7 +80,7 @@ def in_turns(tasks: Mapping[str, Task], rounds: int, progress: Progress | None =
     return least
 
 
-class NaiveWay:
+class NaiveMethod:
     """The naive method, run on full-length random numbers."""
 
     def __init__(self, key: PublicKey, options: int) -> None:
@@ -122,7 +124,7 @@ class Bench:
         self.election = _election(manifest, sizes, self._share)
         self.key = self.election.key
         self.contest = manifest.contests[0]
-        self.naive = NaiveWay(self.key, len(self.election.plan(self.contest.id).clauses.forms))
+        self.naive = NaiveMethod(self.key, len(self.election.plan(self.contest.id).clauses.forms))
         self.slot = Slot(self.contest.id, self.contest.sections[0].id, self.contest.id, 1)
 
     def encrypt(self, number: int, powers: PowerOfBase | None = None) -> bytes:

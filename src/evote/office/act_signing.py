@@ -53,7 +53,7 @@ def verify_proposed_amendment(election: PublicElection, amendment: Amendment) ->
     election.verify_proposed(amendment)
 
 
-def verify_waiting(
+def verify_pending_act(
     folder: ActsFolder, name: str, now: float, *, means: Means | None = None, progress: Progress = silent
 ) -> tuple[SignedAct, PublicElection]:
     """Verify a pending act against the trustee's untrusted copy of the record, before it is shown and signed.
@@ -149,7 +149,7 @@ def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> 
 
 
 def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
-    """Sign an act that `verify_waiting` has verified and the trustee has seen.
+    """Sign an act that `verify_pending_act` has verified and the trustee has seen.
 
     Raises:
         StateError: The secret share belongs to another election (KEY-8).

@@ -55,7 +55,7 @@ def withdraw_act(
             )
         if name == MINUTES:
             _verify_no_share_destroyed(folder)
-            Remarks(directory).pass_on()
+            Remarks(directory).save_for_next_proposal()
         Journal(private).record(
             "act-withdrawn",
             actor=actor,

@@ -28,9 +28,8 @@ from evote.manifest.lots import DrawingSubject
 from evote.manifest.model import Draft
 from evote.manifest.validation import undrawn
 from evote.office.act_withdrawal import office_command
-from evote.office.ceremony.dealing import is_drilled, read_verified_keys
-from evote.office.ceremony.drill_progress import read_drill_progress
-from evote.office.ceremony.trustee_check import changed_holders
+from evote.office.ceremony.dealing import describe_trustee_change, read_verified_keys
+from evote.office.ceremony.drill import is_drilled, read_drill_progress
 from evote.office.count.remarks import Remarks
 from evote.office.count.ties import open_ties
 from evote.office.lots.commit_reveal import DrawingTable, next_step
@@ -196,7 +195,7 @@ def _key_ceremony(directory: Location, draft: Draft) -> Agenda:
     if not is_key_dealt(directory):
         wait = Wait("key", Phrase("the key, not yet dealt"))
         return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES"), (wait,))
-    if change := changed_holders(read_keys(directory), draft):
+    if change := describe_trustee_change(read_keys(directory), draft):
         wait = Wait("key", Phrase("a new key. {reason}", reason=change))
         return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES --again"), (wait,))
     keys = read_verified_keys(directory, draft)
@@ -338,7 +337,7 @@ def _with_acts(directory: Location, agenda: Agenda, *, signed: bool) -> Agenda:
     if not pending:
         return agenda
     names, found = tuple(pending), list(pending.values())
-    if Remarks(directory).is_begun():
+    if Remarks(directory).has_draft():
         wait = Wait("remarks", Phrase("observations typed but not yet in the minutes"))
         found.insert(0, (wait, agenda.session or agenda.command))
     waits = (*(wait for wait, _ in found), *agenda.waits)

@@ -24,10 +24,10 @@ from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.notices import notice
-from evote.office.ceremony.dealing import dealing, keep_deal, read_circle, superseded_keys
-from evote.office.ceremony.share_handover import share_files
+from evote.office.ceremony.dealing import dealing_lock, read_circle, save_deal, superseded_keys
+from evote.office.ceremony.share_handover import read_share_files
 from evote.office.lots.files import FOLDER as DRAWS
-from evote.office.trustee_file_checks import DEALT_KEYS, PostedFiles
+from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import printable
 from evote.protocol.keys import verify_key_record
 from evote.record import layout
@@ -110,8 +110,8 @@ def collect_posts(
     _verify_holds_something(folder)
     key = _look_for_key(directory, folder, found, new_key=new_key)
     if key is not None:
-        with dealing(directory, again=True):
-            keep_deal(directory, key, actor=actor, beside=_circle_files(folder, key), clock=clock)
+        with dealing_lock(directory, again=True):
+            save_deal(directory, key, actor=actor, beside=_circle_files(folder, key), clock=clock)
         found.brought.append(("", DEALT_KEYS))
     for path, document in _look(directory, folder, found):
         write_durably(path, document.to_bytes())
@@ -132,7 +132,7 @@ def export_election(directory: Location, folder: Location) -> Exported:
         names = list(_exported_names(directory))
         _verify_target(directory, folder)
         _verify_no_damage(directory, folder, names)
-        if owners := sorted({file.header.name for _, file in share_files(folder)}):
+        if owners := sorted({file.header.name for _, file in read_share_files(folder)}):
             notice(
                 "{folder} also holds the share of {names}: do not give this stick to anyone else.",
                 folder=printable(folder),
@@ -163,7 +163,7 @@ def _exported_names(directory: Location) -> Iterator[str]:
     _verify_is_election(directory)
     if is_file(directory / DRAFT_FILE):
         yield DRAFT_FILE
-    files = PostedFiles.of(directory)
+    files = InboxValidator.of(directory)
     for top in _MIRRORED:
         yield from _names_below(directory, top)
     known = {f"ceremony/{name}" for name in CEREMONY_FILES}
@@ -171,7 +171,7 @@ def _exported_names(directory: Location) -> Iterator[str]:
     yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
     for trustee in files.trustees:
         for name in _names_below(directory, f"{INBOX}/{trustee}"):
-            kind = files.kind(name.rpartition("/")[2])
+            kind = files.document_type(name.rpartition("/")[2])
             if kind not in (None, DecryptionShare):
                 yield name
 
@@ -299,16 +299,16 @@ def _circle_files(folder: Location, keys: KeyRecord) -> dict[str, bytes]:
 
 def _look(directory: Location, folder: Location, found: Collected) -> Iterator[tuple[Location, Document]]:
     """Yield the destination and content of each file to import; record every file's outcome in `found`."""
-    files = PostedFiles.of(directory)
+    files = InboxValidator.of(directory)
     contributions: dict[str, DrillContribution] = {}
     for trustee in files.trustees:
-        posted = files.posted(directory, trustee, DRILL_CONTRIBUTION)
+        posted = files.read_valid(directory, trustee, DRILL_CONTRIBUTION)
         if isinstance(posted, DrillContribution):
             contributions[trustee] = posted
     for trustee, name in _posts(files, folder, found):
         shown, path = f"{INBOX}/{trustee}/{name}", inbox_folder(directory, trustee) / name
-        kind = files.kind(name)
-        if files.is_settled(name):
+        kind = files.document_type(name)
+        if files.is_obsolete_signature(name):
             found.kept.append((files.trustees[trustee], name))
             continue
         try:
@@ -318,12 +318,12 @@ def _look(directory: Location, folder: Location, found: Collected) -> Iterator[t
             if holds(path, data):
                 found.kept.append((files.trustees[trustee], name))
                 continue
-            new = files.judge(trustee, name, data)
+            new = files.verify_file(trustee, name, data)
         except REFUSALS as error:
             found.refused.append((shown, error))
             continue
-        old = files.posted(directory, trustee, name)
-        if old is not None and not files.prefers(new, old, contributions):
+        old = files.read_valid(directory, trustee, name)
+        if old is not None and not files.should_replace(new, old, contributions):
             found.kept.append((files.trustees[trustee], name))
             continue
         if isinstance(new, DrillContribution):
@@ -332,7 +332,7 @@ def _look(directory: Location, folder: Location, found: Collected) -> Iterator[t
         yield path, new
 
 
-def _posts(files: PostedFiles, folder: Location, found: Collected) -> list[tuple[str, str]]:
+def _posts(files: InboxValidator, folder: Location, found: Collected) -> list[tuple[str, str]]:
     """Return (trustee, name) for each regular file posted on a medium, drill contributions first.
 
     Dot files, left by operating systems and interrupted writes, are ignored.

@@ -28,8 +28,9 @@ from evote.office.agenda import (
     Agenda,
     read_agenda,
 )
-from evote.office.ceremony.dealing import deal_sealed, dealing, hold_drill, read_verified_keys, verify_code_of
-from evote.office.ceremony.share_handover import hand_out_together, verify_free
+from evote.office.ceremony.dealing import deal_sealed, dealing_lock, read_verified_keys, verify_trustee_code
+from evote.office.ceremony.drill import complete_drill
+from evote.office.ceremony.share_handover import hand_out_together, verify_no_share_files
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks import Remarks
 from evote.office.file_exchange import Collected, Exported, collect_posts, export_election
@@ -254,15 +255,15 @@ class Office(Generic[LocationT_co]):
             again: Give up a key that was dealt before.
         """
         draft, out = self.draft, as_location(out)
-        with dealing(self.folder, again=again):
-            verify_free(draft, out)
+        with dealing_lock(self.folder, again=again):
+            verify_no_share_files(draft, out)
             chosen = codes() if callable(codes) else codes
             for _, member in draft.policy.members:
                 if member.id not in chosen:
                     raise ParameterError(
                         "There is no code for {trustee}.", trustee=member.id, subject=member.id, check="KEY-9"
                     )
-                verify_code_of(member, chosen[member.id], chosen, draft, rehearsed=draft.mode == "TEST")
+                verify_trustee_code(member, chosen[member.id], chosen, draft, rehearsed=draft.mode == "TEST")
             dealt = deal_sealed(draft, chosen)
             hand_out_together(self.folder, dealt, out, self.actor, clock=self.clock)
         return {trustee: out / f"{trustee}.share" for trustee in dealt.files}
@@ -274,7 +275,7 @@ class Office(Generic[LocationT_co]):
             _, posted = trustee.drill()
             done += posted
             progress("trustees", done, len(trustees))
-        hold_drill(
+        complete_drill(
             self.folder, read_verified_keys(self.folder, self.draft), actor=self.actor, clock=self.clock
         )
 
@@ -367,7 +368,7 @@ class Office(Generic[LocationT_co]):
             StateError: No quorum has decrypted yet (RES-3), or a tie needs `draw_by_hand` first (SEA-6).
         """
         mend_acts(self.folder)
-        remarks = Remarks(self.folder).changed_to(remarks)
+        remarks = Remarks(self.folder).validated_change(remarks)
         with trusting_means(self.workers) as means:
             outcome = finish_tally(
                 self.folder,

@@ -18,15 +18,19 @@ from evote.documents.act_text import describe_act
 from evote.errors import StateError
 from evote.keys.share_encryption import open_key_share
 from evote.languages import Language, say_in
-from evote.office.act_signing import sign_act, verify_waiting
+from evote.office.act_signing import sign_act, verify_pending_act
 from evote.office.agenda import has_posted, position_of, published_sums
-from evote.office.ceremony.dealing import read_verified_keys, take_part_in_drill
-from evote.office.ceremony.drill_progress import read_drill_progress
+from evote.office.ceremony.dealing import read_verified_keys
+from evote.office.ceremony.drill import read_drill_progress, take_part_in_drill
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
-from evote.office.ceremony.share_statements import state_destruction, state_share_opens, verify_not_needed
+from evote.office.ceremony.share_statements import (
+    sign_destruction_statement,
+    sign_share_check,
+    verify_share_not_needed,
+)
 from evote.office.count.pipeline import post_decryption_shares
 from evote.office.count.remarks import Remarks
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.phrases import Phrase
 from evote.protocol.sums import VerifiedClosing, needs_opening
 from evote.record import layout
@@ -72,7 +76,7 @@ class Proposal:
         acts = ActsFolder(as_location(folder))
         _verify_is_election(acts.directory)
         with trusting_means(workers) as means:
-            act, election = verify_waiting(acts, name, clock(), means=means, progress=progress)
+            act, election = verify_pending_act(acts, name, clock(), means=means, progress=progress)
         circle = acts.proposed_circle() if name == SEAL else None
         return cls(name, act, election, tuple(describe_act(act, election, acts.record, circle)))
 
@@ -158,7 +162,7 @@ class Trustee(Generic[LocationT_co]):
         """
         folder, file = as_location(folder), as_location(file)
         found = read_share_file(file)
-        keys = keys or keys_of_share(folder, found)
+        keys = keys or key_record_for_share(folder, found)
         share = open_key_share(keys, found, code)
         kind = cast("type[Trustee[Location]]", cls)
         return kind(folder, file, keys, share, as_location(out) if out else None, clock)
@@ -173,7 +177,7 @@ class Trustee(Generic[LocationT_co]):
         sums = published_sums(ElectionFolder(self.folder).record)
         wanted = list(filter(needs_opening, sums))
         decrypted = (sums and not wanted) or has_posted(self.out or self.folder, self.person.id, wanted)
-        due = duties_of(self.folder, self._keys, self.person.id)
+        due = pending_duties(self.folder, self._keys, self.person.id)
         return [one for one in due if not (decrypted and one.step == "decrypt")]
 
     def drill(self) -> tuple[bool, bool]:
@@ -193,7 +197,7 @@ class Trustee(Generic[LocationT_co]):
 
     def sign(self, proposal: Proposal) -> LocationT_co:
         """Sign an act unless it has changed since it was read (ACT-8). Return the file posted."""
-        Remarks(self.folder).verify_none_waits()
+        Remarks(self.folder).verify_no_draft()
         ActsFolder(self.folder).verify_still_waits(proposal.name, proposal.act)
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
         return cast(
@@ -202,7 +206,7 @@ class Trustee(Generic[LocationT_co]):
 
     def check(self) -> LocationT_co:
         """State, at any time after the sealing, that the share still opens (KEY-10). Return the file posted."""
-        statement = state_share_opens(ElectionFolder(self.folder).election(), self._share, self.clock())
+        statement = sign_share_check(ElectionFolder(self.folder).election(), self._share, self.clock())
         return cast("LocationT_co", post(self.out or self.folder, self.person.id, CHECKED, statement))
 
     def decrypt(
@@ -227,7 +231,7 @@ class Trustee(Generic[LocationT_co]):
                     "This record's closing root is not the one announced; nothing was decrypted.",
                     check="SHR-5",
                 )
-        memory = ServedElections.of_share_file(self.file, self.person.id, closing.election.keys.digest())
+        memory = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
         made = post_decryption_shares(
             self.folder, closing, self._share, memory, self.clock(), common=common_machine, out=self.out
         )
@@ -242,8 +246,8 @@ class Trustee(Generic[LocationT_co]):
         """
         election, target = ElectionFolder(self.folder).election(), self.out or self.folder
         with trusting_means(workers) as means:
-            verify_not_needed(self.folder, election, self._share, progress, means)
-        statement = state_destruction(
+            verify_share_not_needed(self.folder, election, self._share, progress, means)
+        statement = sign_destruction_statement(
             election, self._share, self.clock(), "by-hand" if by_hand else "overwritten"
         )
         if by_hand:
@@ -258,7 +262,7 @@ def read_verified_closing(directory: Location, workers: int | None, progress: Pr
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
 
 
-def duties_of(directory: Location, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
+def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
     """Yield what is due from a trustee; this needs no share."""
     record, acts = ElectionFolder(directory).record, ActsFolder(directory)
 
@@ -288,7 +292,7 @@ def _verify_is_election(directory: Location) -> None:
         read_draft(directory)
 
 
-def keys_of_share(directory: Location, file: KeyShareFile) -> KeyRecord:
+def key_record_for_share(directory: Location, file: KeyShareFile) -> KeyRecord:
     """Return the key record that a share file belongs to: the sealed, the proposed or the dealt one.
 
     Raises:

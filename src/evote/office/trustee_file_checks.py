@@ -45,7 +45,7 @@ _FIXED: Final[Mapping[str, type[Document]]] = {
 
 
 @dataclass(frozen=True)
-class PostedFiles:
+class InboxValidator:
     """The election state against which posted files are checked.
 
     Attributes:
@@ -60,7 +60,7 @@ class PostedFiles:
     acts: ActsFolder
 
     @classmethod
-    def of(cls, directory: Location) -> PostedFiles:
+    def of(cls, directory: Location) -> InboxValidator:
         """Read the current state of an election folder."""
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
@@ -77,18 +77,18 @@ class PostedFiles:
         records = [self.keys, self.election.keys if self.election else None]
         return {one.id: one.name for keys in records if keys for one in keys.trustees}
 
-    def kind(self, name: str) -> type[Document] | None:
+    def document_type(self, name: str) -> type[Document] | None:
         """Return the document type for a posted file's name, or None if the name is unknown."""
         if self.election and name in map(share_name, self.election.sum_names):
             return DecryptionShare
         return ActSignature if act_of_signature(name) else _FIXED.get(name)
 
-    def judge(self, trustee: str, name: str, data: bytes) -> Document:
+    def verify_file(self, trustee: str, name: str, data: bytes) -> Document:
         """Parse and verify an untrusted file from a trustee's inbox folder; raise `EvoteError` if it is invalid.
 
         Spec: EXC-2
         """
-        kind = self.kind(name)
+        kind = self.document_type(name)
         if kind is None:
             raise StateError("Trustees post no file of this name.", check="EXC-2", subject=name)
         document = kind.from_bytes(data)
@@ -107,26 +107,26 @@ class PostedFiles:
             case ShareCheck() | ShareDestruction():
                 self._verify_owner(trustee, document.trustee)
                 check = "KEY-10" if isinstance(document, ShareCheck) else "KEY-12"
-                election = self.sealed()
+                election = self.sealed_election()
                 verify_statement(election.keys, election.id, document, check=check)
         return document
 
-    def is_settled(self, name: str) -> bool:
+    def is_obsolete_signature(self, name: str) -> bool:
         """Tell whether this file name denotes a signature for an act that is not pending."""
         act = act_of_signature(name)
         return bool(act) and not self.acts.has(act)
 
-    def posted(self, directory: Location, trustee: str, name: str) -> Document | None:
+    def read_valid(self, directory: Location, trustee: str, name: str) -> Document | None:
         """Return a trustee's posted document, or None if it is missing or invalid."""
-        kind, path = self.kind(name), inbox_folder(directory, trustee) / name
+        kind, path = self.document_type(name), inbox_folder(directory, trustee) / name
         if kind is None or not is_file(path):
             return None
         try:
-            return self.judge(trustee, name, read_bounded(path, kind.max_bytes))
+            return self.verify_file(trustee, name, read_bounded(path, kind.max_bytes))
         except REFUSALS:
             return None
 
-    def sealed(self) -> PublicElection:
+    def sealed_election(self) -> PublicElection:
         """Return the sealed election, or raise `StateError` (ACT-1)."""
         if self.election is None:
             raise StateError("The election is not sealed here.", check="ACT-1")
@@ -142,7 +142,7 @@ class PostedFiles:
             )
 
     def _verify_signature(self, act: str, posted: ActSignature) -> None:
-        keys = self.acts.proposed_election()[0].keys if act == SEAL else self.sealed().keys
+        keys = self.acts.proposed_election()[0].keys if act == SEAL else self.sealed_election().keys
         posted.verify(keys, self.acts.read_any(act))
 
     def _verify_position(self, trustee: str, posted: DrillContribution | DrillShares) -> KeyRecord:
@@ -157,7 +157,7 @@ class PostedFiles:
         return self.keys
 
     def _verify_share(self, trustee: str, name: str, share: DecryptionShare) -> None:
-        election = self.sealed()
+        election = self.sealed_election()
         self._verify_owner(trustee, share.trustee)
         if share.election != election.id or share_name(share.unit) != name:
             raise VerificationError("The share was made for another sum.", check="SHR-1", subject=trustee)
@@ -167,7 +167,9 @@ class PostedFiles:
             for failure in find_invalid_shares(election, self.sums, [share]).values():
                 raise failure
 
-    def prefers(self, new: Document, old: Document, contributions: Mapping[str, DrillContribution]) -> bool:
+    def should_replace(
+        self, new: Document, old: Document, contributions: Mapping[str, DrillContribution]
+    ) -> bool:
         """Tell whether a valid incoming file should replace the valid one already posted under its name.
 
         Spec: EXC-3
@@ -184,7 +186,7 @@ class PostedFiles:
         return False
 
 
-def read_statements(directory: Location) -> tuple[PublicElection, Availability]:
+def read_share_availability(directory: Location) -> tuple[PublicElection, Availability]:
     """Return the election and the availability of its shares, according to the trustees' valid statements.
 
     Raises:
@@ -192,12 +194,12 @@ def read_statements(directory: Location) -> tuple[PublicElection, Availability]:
 
     Spec: KEY-10, KEY-12
     """
-    files = PostedFiles.of(directory)
-    election = files.sealed()
+    files = InboxValidator.of(directory)
+    election = files.sealed_election()
     checked, destroyed = {}, set()
     for trustee in election.keys.trustees:
         for name in (CHECKED, DESTROYED):
-            found = files.posted(directory, trustee.id, name)
+            found = files.read_valid(directory, trustee.id, name)
             if isinstance(found, ShareCheck):
                 checked[trustee.id] = found.time
             elif isinstance(found, ShareDestruction):

@@ -19,7 +19,7 @@ from evote.record.tally import AnyOutcome, DecryptionShare, Machine, SeatsRecord
 
 
 @dataclass(frozen=True, slots=True)
-class Course:
+class MinutesContext:
     """The acts, closing checkpoint and key holders that the minutes report."""
 
     opening: Opening
@@ -29,7 +29,7 @@ class Course:
 
 
 def derive_minutes(
-    election: PublicElection, contest: AnyContest, course: Course, seats: AnyOutcome
+    election: PublicElection, contest: AnyContest, course: MinutesContext, seats: AnyOutcome
 ) -> AnyMinutes:
     """Derive the minutes of a contest from the record.
 

@@ -19,7 +19,7 @@ from evote.manifest import verify_manifest
 from evote.notices import gathered
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
-from evote.protocol.minutes import Course
+from evote.protocol.minutes import MinutesContext
 from evote.protocol.sums import ClosingPoint, VerifiedClosing, expected_sums
 from evote.protocol.unit_tally import empty_tallies
 from evote.protocol.voter_totals import verify_ballots_so_far
@@ -344,7 +344,7 @@ def audit_count(report: Report, state: AuditState) -> None:
     with report.step("Every opening is valid and gives its counts", "RES OPN") as step:
         counts = audit_results(folder, election, sums, step)
     with report.step("Seats and minutes follow from the counts", "SEA MIN") as step:
-        course = Course(state.opening, state.closing, state.point, holders)
+        course = MinutesContext(state.opening, state.closing, state.point, holders)
         state.outcomes, state.ties = audit_outcomes(folder, election, counts, course, step)
 
 

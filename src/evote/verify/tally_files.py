@@ -13,7 +13,7 @@ from evote.errors import TallyMismatch, VerificationError
 from evote.manifest import Drawing
 from evote.manifest.contests import AnyContest
 from evote.protocol.counts import ContestCount, count_contests, opened_in_full, verify_counters
-from evote.protocol.minutes import Course, derive_minutes, key_holders
+from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
 from evote.protocol.sums import find_invalid_shares, needs_opening, verify_result
 from evote.record import layout
@@ -100,7 +100,7 @@ def audit_outcomes(
     folder: RecordFolder,
     election: PublicElection,
     counts: Sequence[ContestCount],
-    course: Course,
+    course: MinutesContext,
     step: Step,
 ) -> tuple[dict[str, AnyOutcome], tuple[Drawing, ...]]:
     """Derive seats and minutes again and compare; return the outcomes, and the drawings of lots that decided ties.

@@ -20,9 +20,9 @@ from evote.manifest.candidate_checks import verify_candidates
 from evote.manifest.draft_completion import complete_draft
 from evote.manifest.validation import undrawn
 from evote.office.agenda import Agenda, position_of
-from evote.office.ceremony.dealing import forget_drill_shares, read_verified_keys
-from evote.office.ceremony.share_handover import common_folders, not_handed_over
-from evote.office.ceremony.trustee_check import changed_holders
+from evote.office.ceremony.dealing import describe_trustee_change, read_verified_keys
+from evote.office.ceremony.drill import remove_drill_shares
+from evote.office.ceremony.share_handover import common_folders, unclaimed_share_files
 from evote.office.office import Office
 from evote.office.setup.candidate_lists import drawing_tables
 from evote.office.setup.checklist import candidate_doubts
@@ -84,7 +84,7 @@ class CeremonySession:
     def run(self) -> None:
         """Run the remaining steps."""
         run_session(self.office, self.plan)
-        remind_of_handover(not_handed_over(self.office.folder))
+        remind_of_handover(unclaimed_share_files(self.office.folder))
 
     def plan(self, agenda: Agenda) -> SessionPlan:
         """Return the steps for this agenda."""
@@ -188,7 +188,10 @@ class CeremonySession:
             if keys is None:
                 deal_guided(self.office.folder, draft, self.visitors, self.office.actor, None)
                 return
-            tell("{change} Every trustee needs a share of a new key.", change=changed_holders(keys, draft))
+            tell(
+                "{change} Every trustee needs a share of a new key.",
+                change=describe_trustee_change(keys, draft),
+            )
             restored = worded(
                 terminal=Phrase("That was a mistake, and manifest.json is restored: check again"),
                 page=Phrase("That was a mistake, and the bureau is as before: check again"),
@@ -213,7 +216,7 @@ class CeremonySession:
         def hand_over() -> None:
             self.handing_over = hand_over_guided(self.office.folder, draft, self.visitors)
 
-        left = not_handed_over(self.office.folder)
+        left = unclaimed_share_files(self.office.folder)
         return GuidedStep(
             title=Phrase("Each trustee takes their share"),
             does=Phrase(
@@ -300,7 +303,7 @@ class CeremonySession:
         tell("The drill failed: {reason}", reason=error)
         ways: list[Way] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
         if isinstance(error, FaultyTrustee):
-            forget = partial(forget_drill_shares, self.office.folder, keys, error.subject)
+            forget = partial(remove_drill_shares, self.office.folder, keys, error.subject)
             ways.append((Phrase("The trustee named redoes their drill shares"), forget))
         offer("What now?", [*ways, (LATER, leave)])
 

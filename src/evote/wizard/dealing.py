@@ -12,13 +12,19 @@ from typing import Final
 from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.errors import EvoteError
 from evote.manifest import Draft, Member
-from evote.office.ceremony.dealing import SealedDeal, deal_sealed, dealing, keep_deal, verify_code_of
+from evote.office.ceremony.dealing import (
+    SealedDeal,
+    deal_sealed,
+    dealing_lock,
+    save_deal,
+    verify_trustee_code,
+)
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import (
     hand_over,
-    not_handed_over,
-    note_common_folder,
-    share_files,
+    read_share_files,
+    record_common_folder,
+    unclaimed_share_files,
     write_share,
 )
 from evote.phrases import Phrase, printable
@@ -58,7 +64,7 @@ def deal_guided(
         Leave: The bureau quit; the message says which key, if any, remains valid.
     """
     try:
-        with dealing(directory, again=True):
+        with dealing_lock(directory, again=True):
             if key_here(directory) != before:
                 tell("A key has been dealt in another window; the session continues with that one.")
                 return
@@ -92,7 +98,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
     if chosen == 1:
         common = ask_folder("Folder for all share files:", "stick")
         make_folder(common)  # before anybody types a code
-        note_common_folder(directory, common)
+        record_common_folder(directory, common)
     codes = _ask_codes(draft)
     tell_in_terminal("This can take a minute or two.")
     with waiting("Creating the key"):
@@ -100,7 +106,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
     try:
         for _, member in draft.policy.members:
             _hand_out(dealt, member, common, visitors)
-        keep_deal(directory, dealt.record, actor=actor)
+        save_deal(directory, dealt.record, actor=actor)
     finally:
         if key_here(directory) != dealt.record:
             _remove_shares(dealt, visitors)
@@ -128,7 +134,7 @@ def _ask_codes(draft: Draft) -> dict[str, str]:
         front().call(named(member))
         tell_in_terminal("Your turn, {who}.", who=named(member))
         chosen[member.id] = front().ask_new_code(
-            member.name, partial(verify_code_of, member, others=chosen, draft=draft)
+            member.name, partial(verify_trustee_code, member, others=chosen, draft=draft)
         )
     return chosen
 
@@ -154,7 +160,9 @@ def _ask_folder_of(member: Member) -> Path:
     front().wait_for_stick(named(member))
     while True:
         folder = ask_folder("Its folder:", "home of a share")
-        others = {file.header.name for _, file in share_files(folder) if file.header.trustee != member.id}
+        others = {
+            file.header.name for _, file in read_share_files(folder) if file.header.trustee != member.id
+        }
         if not others or confirm(
             Phrase(
                 "{folder} holds the share of {others}. Write the share of {name} there anyway?",
@@ -170,7 +178,7 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
     """Let one trustee take their share file from the common folder; return False if the bureau puts that off."""
     left = [
         (draft.policy.find(file.header.trustee)[1], path, file)
-        for path, file in not_handed_over(directory).items()
+        for path, file in unclaimed_share_files(directory).items()
     ]
     not_now = Phrase("Not now: continue and remind me later")
     ways = [*(Phrase("{who} takes their share", who=named(one)) for one, _, _ in left), not_now, LATER]
@@ -183,7 +191,7 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
     with suppress(Back):
         take = partial(front().hand_over, named(member))
         visitors.places[member.id] = hand_over(source, file, _ask_folder_of(member), take)
-    if not not_handed_over(directory):
+    if not unclaimed_share_files(directory):
         tell(
             "Every trustee has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",
             folder=printable(source.parent),

@@ -11,7 +11,7 @@ from evote.errors import StateError
 from evote.keys.dkg.invitation import Expected, Invitation
 from evote.keys.dkg.participant import Seat
 from evote.manifest import Draft, Member
-from evote.office.ceremony.dealing import verify_code_of
+from evote.office.ceremony.dealing import verify_trustee_code
 from evote.office.ceremony.dkg_runner import await_invitation, opened_on
 from evote.office.ceremony.dkg_transport import PORT, Carrier, RelayClient, Stick
 from evote.office.ceremony.share_files import read_share_file
@@ -114,7 +114,7 @@ def circle_ways(directory: Path, draft: Draft) -> list[Way]:
 
 def _new_code(draft: Draft, member: Member) -> str:
     front().call(named(member))
-    return front().ask_new_code(member.name, partial(verify_code_of, member, others={}, draft=draft))
+    return front().ask_new_code(member.name, partial(verify_trustee_code, member, others={}, draft=draft))
 
 
 def _own_folder(member: Member) -> Path:

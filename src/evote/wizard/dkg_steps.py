@@ -20,12 +20,12 @@ from evote.keys.dkg.offline_trustee import ExpectedFile, expect_share, fetch_sha
 from evote.keys.dkg.participant import Finished, Onlooker, Seat, Sent
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft
-from evote.office.ceremony.dealing import keep_deal, read_circle, read_verified_keys
+from evote.office.ceremony.dealing import read_circle, read_verified_keys, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serving
 from evote.office.ceremony.dkg_runner import Meeting, Refused, Wait
 from evote.office.ceremony.dkg_transport import Away, Carrier, Stick, name_of
 from evote.office.ceremony.share_files import destroy_share_file
-from evote.office.ceremony.share_handover import share_files, write_share
+from evote.office.ceremony.share_handover import read_share_files, write_share
 from evote.params import ParameterSet
 from evote.phrases import Phrase, printable
 from evote.record import layout
@@ -176,7 +176,7 @@ def _say_attempt(place: Onlooker) -> None:
 def _keep(directory: Path, finished: Finished, actor: str) -> None:
     beside = {layout.CIRCLE: finished.circle.to_bytes()}
     beside |= {SENT_FILE: finished.sent.to_bytes()} if finished.sent.invitation.absent else {}
-    keep_deal(directory, finished.keys, actor=actor, beside=beside)
+    save_deal(directory, finished.keys, actor=actor, beside=beside)
 
 
 def verify_invited(draft: Draft, invitation: Invitation) -> None:
@@ -352,7 +352,7 @@ def fetch(directory: Path, path: Path, code: str) -> Path:
     file = read_document(path, ExpectedFile)
     secret = fetch_share(keys, circle, read_document(sent, Sent), file, code)
     share = seal_key_share(keys, file.public.trustee, secret, code, _cost(draft.sizes))
-    earlier = (one for one, found in share_files(path.parent) if found.header == share.header)
+    earlier = (one for one, found in read_share_files(path.parent) if found.header == share.header)
     written = next(earlier, None) or write_share(share, path.parent)
     destroy_share_file(path)  # with the public files, it would give the share again
     tell(describe_circle(keys, circle))

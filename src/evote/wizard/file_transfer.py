@@ -9,7 +9,7 @@ from typing import Final
 from evote.board.operations_journal import SERVICE
 from evote.board.trustee_inbox import INBOX
 from evote.errors import StateError
-from evote.office.ceremony.share_handover import share_files
+from evote.office.ceremony.share_handover import read_share_files
 from evote.office.file_exchange import Collected
 from evote.office.office import Office
 from evote.phrases import Phrase
@@ -49,7 +49,7 @@ def export_to_stick(directory: Path, trustees_command: Phrase) -> None:
     """Write the trustees' files to a stick, collecting first what it holds of theirs."""
     office = Office(directory, SERVICE)
     folder = ask_folder("Folder on the stick:", "stick")
-    if owners := sorted({file.header.name for _, file in share_files(folder)}):
+    if owners := sorted({file.header.name for _, file in read_share_files(folder)}):
         tell(
             "{folder} also holds the share of {names}: do not give this stick to anyone else.",
             folder=folder,

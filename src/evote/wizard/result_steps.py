@@ -15,7 +15,7 @@ from evote.languages import say_in
 from evote.office.count.pipeline import Outcome
 from evote.office.count.remarks import Remarks
 from evote.office.count.share_destruction import read_destructions
-from evote.office.count.ties import open_ties, ties_called
+from evote.office.count.ties import open_ties, tie_subjects
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
@@ -122,7 +122,7 @@ class Counted:
             if not folder.has(MINUTES):
                 self._finish()
             ask = not self.asked and not folder.is_signed(MINUTES, keys)
-            if Remarks(self.office.folder).is_begun() or (
+            if Remarks(self.office.folder).has_draft() or (
                 ask and confirm("Are there observations or complaints to enter in the minutes?")
             ):
                 self._enter_remarks()
@@ -131,7 +131,7 @@ class Counted:
                 return
             tell("Raise any objection now: once a quorum has signed, the minutes are final.")
             again = Phrase("Add or correct observations; anyone who has signed must sign again")
-            ties = ties_called(self.office.folder, self.election).values()
+            ties = tie_subjects(self.office.folder, self.election).values()
             changes = [
                 (again, self._enter_remarks),
                 *corrections(self.office.folder, ties, self.office.actor),
@@ -153,10 +153,10 @@ class Counted:
     def _enter_remarks(self) -> None:
         """Let the bureau write its observations, and propose minutes that hold them."""
         folder, remarks = ActsFolder(self.office.folder), Remarks(self.office.folder)
-        with remarks.writing():
+        with remarks.editing():
             text = front().ask_observations(remarks)
             if remarks.are_final() or any(read_destructions(self.office.folder, self.election)):
-                remarks.set_aside()
+                remarks.move_draft_to_annex()
                 self.say_late_remarks()
                 return
             if text != remarks.proposed():
@@ -164,7 +164,7 @@ class Counted:
                     reason = say_in(front().language, Phrase("The observations are corrected."))
                     self.office.withdraw(MINUTES, reason=reason)
                 self._finish(remarks=text)
-            remarks.finish()
+            remarks.discard_draft()
 
     def say_late_remarks(self) -> None:
         """Say where observations are that the minutes could not take."""

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from evote.errors import ParameterError, StateError
 from evote.office.ceremony.share_files import read_share_file
-from evote.office.ceremony.share_handover import share_files
+from evote.office.ceremony.share_handover import read_share_files
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
@@ -63,7 +63,7 @@ class Visitors:
             wanted = (trustee.id, keys.digest())
             found = (
                 path
-                for path, file in share_files(folder)
+                for path, file in read_share_files(folder)
                 if (file.header.trustee, file.header.keys) == wanted
             )
             return next(found, None)
@@ -76,7 +76,7 @@ class Visitors:
             return (
                 find(path.parent) if void else None
             ) or path  # a new key's share is saved next to the old one
-        others = [one for one, _ in share_files(path)]  # so that a mixed-up stick's owner can be named
+        others = [one for one, _ in read_share_files(path)]  # so that a mixed-up stick's owner can be named
         return find(path) or (others[0] if len(others) == 1 else path / f"{trustee.id}.share")
 
     def open_share(

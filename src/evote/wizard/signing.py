@@ -108,7 +108,7 @@ class _Signing:
         return [one for one in self.keys.trustees if is_wanted(self.keys, one, collected.act.signers)]
 
     def _verify_unchanged(self) -> None:
-        objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).is_begun()
+        objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).has_draft()
         if objected or not self.folder.still_waits(self.proposal.name, self.proposal.act):
             raise Overtaken
 

@@ -16,7 +16,7 @@ from evote.board.witness.quorum import count_cosignatures
 from evote.errors import StateError
 from evote.languages import hour_in_words
 from evote.office.agenda import Agenda
-from evote.office.count.decryption_shares import trustees_with_right_shares
+from evote.office.count.decryption_shares import trustees_with_valid_shares
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.protocol.sums import needs_opening
@@ -173,7 +173,7 @@ class TallySession:
         given: tuple[str, ...] = ()
         need: Phrase | str = ""
         if self.closing is not None and not counted:
-            given, refused = trustees_with_right_shares(self.office.folder, self.closing)
+            given, refused = trustees_with_valid_shares(self.office.folder, self.closing)
             for sentence in refused:
                 tell("Refused: {sentence}", sentence=sentence)
             if any(map(needs_opening, self.closing.sums.values())):

@@ -16,9 +16,16 @@ from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.errors import StateError
 from evote.office.ceremony.share_files import read_share_file
-from evote.office.ceremony.share_handover import share_files
+from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.decryption_shares import posted_trustees
-from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_share, read_verified_closing
+from evote.office.trustee import (
+    Duty,
+    Proposal,
+    Trustee,
+    key_record_for_share,
+    pending_duties,
+    read_verified_closing,
+)
 from evote.phrases import Phrase, printable
 from evote.protocol.sums import VerifiedClosing
 from evote.record import layout
@@ -85,9 +92,9 @@ def hold_trustee_session(directory: Path) -> None:
 
 
 def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
-    keys = keys_of_share(directory, file)
+    keys = key_record_for_share(directory, file)
     _, trustee = keys.trustee(file.header.trustee)
-    duties = list(duties_of(directory, keys, trustee.id))
+    duties = list(pending_duties(directory, keys, trustee.id))
     if not duties:
         tell("Nothing for {who} to do now.", who=named(trustee))
         return
@@ -105,9 +112,9 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
     """Ask for a share file, or a folder that holds exactly one for this election."""
     path = front().ask_share(Phrase("Your share file:"), known, lambda _: None)
     right = []
-    for one, file in share_files(path) if is_folder(path) else ():
+    for one, file in read_share_files(path) if is_folder(path) else ():
         try:
-            keys_of_share(directory, file)
+            key_record_for_share(directory, file)
         except StateError as error:
             if error.check != "KEY-8":  # the fault is the copy's, not the share's
                 raise

@@ -13,7 +13,7 @@ from evote.box.alerts import AlertKind
 from evote.errors import StateError
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.record.amendment_changes import ResumeChange, SuspendChange
 from evote.verify import verify_closing
 from support.simulator import LAWFUL, dealt
@@ -61,7 +61,7 @@ def test_honest_election_raises_no_integrity_alert_in_any_phase(
     check()
     closing, shares = verify_closing(world.record), dealt("toy-512", make_draft().policy)[1]
     for trustee in LAWFUL:
-        memory = ServedElections((folder / f"{trustee}.served",))
+        memory = FileShareUsageLog((folder / f"{trustee}.served",))
         post_decryption_shares(folder, closing, shares[trustee], memory, world.clock.now)
     finish_tally(folder, lambda *_: None, signed=True)
     check()

@@ -6,7 +6,7 @@ import itertools
 import pytest
 
 from evote.errors import ParameterError, ProtocolError, StateError
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import verify_result
 from evote.record.tally import DecryptionShare
 from evote.tally.combine import open_sum
@@ -26,7 +26,7 @@ def world(tmp_path_factory) -> World:
 def shares(world, tmp_path_factory) -> dict[str, DecryptionShare]:
     folder, closing = tmp_path_factory.mktemp("served"), verify_closing(world.record.path)
     return {
-        trustee: decrypt_sums(closing, share, ServedElections((folder / trustee,)), CLOSES)[0]
+        trustee: decrypt_sums(closing, share, FileShareUsageLog((folder / trustee,)), CLOSES)[0]
         for trustee, share in world.shares.items()
     }
 

@@ -7,7 +7,7 @@ import pytest
 
 from evote.errors import StateError
 from evote.office.count.pipeline import machine_in_use
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import find_invalid_shares
 from evote.record.amendment_changes import HoursChange
 from evote.record.amendments import Amendment
@@ -37,14 +37,14 @@ def as_real(closing: VerifiedClosing) -> VerifiedClosing:
 
 
 def test_trustee_makes_one_valid_decryption_share_per_non_empty_sum(world, closing, tmp_path) -> None:
-    made = decrypt_sums(closing, world.shares["roux"], ServedElections((tmp_path / "m",)), 0)
+    made = decrypt_sums(closing, world.shares["roux"], FileShareUsageLog((tmp_path / "m",)), 0)
     assert {one.unit for one in made} == {unit for unit, total in closing.sums.items() if total.ballots}
     assert {one.trustee for one in made} == {"roux"}
     assert find_invalid_shares(world.election, closing.sums, made) == {}
 
 
 def test_decryption_share_is_deterministic_and_proof_is_randomized(world, closing, tmp_path) -> None:
-    memory = ServedElections((tmp_path / "m",))
+    memory = FileShareUsageLog((tmp_path / "m",))
     first, second = (decrypt_sums(closing, world.shares["roux"], memory, 0)[0] for _ in range(2))
     assert first.proven.share == second.proven.share
     assert first.proven.value_commitment != second.proven.value_commitment
@@ -54,7 +54,7 @@ def test_decryption_share_is_deterministic_and_proof_is_randomized(world, closin
 def test_trustee_cannot_decrypt_real_election_before_closing_time(
     world, closing, tmp_path, now, refused
 ) -> None:
-    memory = ServedElections((tmp_path / "m",))
+    memory = FileShareUsageLog((tmp_path / "m",))
     if refused:
         with pytest.raises(StateError) as caught:
             decrypt_sums(as_real(closing), world.shares["roux"], memory, now)
@@ -77,7 +77,7 @@ def test_trustee_cannot_decrypt_before_extended_closing_time(world, closing, tmp
     )
     signed = signed_by(act, real.election.keys, world.shares, LAWFUL)
     election = replace(real.election, amendments=(signed,))
-    later, memory = replace(real, election=election), ServedElections((tmp_path / "m",))
+    later, memory = replace(real, election=election), FileShareUsageLog((tmp_path / "m",))
     if refused:
         with pytest.raises(StateError) as caught:
             decrypt_sums(later, world.shares["roux"], memory, now)
@@ -87,7 +87,7 @@ def test_trustee_cannot_decrypt_before_extended_closing_time(world, closing, tmp
 
 
 def test_decryption_share_for_sum_without_ballots_is_invalid(world, closing, tmp_path) -> None:
-    share = decrypt_sums(closing, world.shares["roux"], ServedElections((tmp_path / "m",)), 0)[0]
+    share = decrypt_sums(closing, world.shares["roux"], FileShareUsageLog((tmp_path / "m",)), 0)[0]
     empty = closing.sums[share.unit].replace(ballots=0)
     invalid = find_invalid_shares(world.election, {**closing.sums, share.unit: empty}, [share])
     assert [error.check for error in invalid.values()] == ["SHR-1"]
@@ -119,7 +119,7 @@ def test_real_decryption_on_office_machine_requires_common_flag(tmp_path) -> Non
 
 
 def test_decryption_share_signature_covers_machine_field(closing, world, tmp_path) -> None:
-    made = decrypt_sums(closing, world.shares["roux"], ServedElections((tmp_path / "m",)), CLOSES, "common")
+    made = decrypt_sums(closing, world.shares["roux"], FileShareUsageLog((tmp_path / "m",)), CLOSES, "common")
     assert {one.machine for one in made} == {"common"}
     assert not find_invalid_shares(closing.election, closing.sums, made)
     lied = [one.replace(machine="own") for one in made]

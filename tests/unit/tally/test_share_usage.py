@@ -6,15 +6,15 @@ from pathlib import Path
 import pytest
 
 from evote.errors import StateError, StorageError
-from evote.office.count.share_usage import Served, ServedElections, state_folder
+from evote.office.count.share_usage import FileShareUsageLog, ShareUsage, state_folder
 
 KEYS, ELECTION, ROOT = b"k" * 32, b"e" * 32, b"r" * 32
 
 
 def test_share_usage_log_accepts_same_closing_root_repeatedly(tmp_path) -> None:
     for _ in range(3):
-        ServedElections((tmp_path / "a", tmp_path / "b")).bind(KEYS, ELECTION, ROOT)
-    assert Served.from_bytes((tmp_path / "a").read_bytes()) == Served.from_bytes(
+        FileShareUsageLog((tmp_path / "a", tmp_path / "b")).bind(KEYS, ELECTION, ROOT)
+    assert ShareUsage.from_bytes((tmp_path / "a").read_bytes()) == ShareUsage.from_bytes(
         (tmp_path / "b").read_bytes()
     )
 
@@ -24,10 +24,10 @@ def test_share_usage_log_accepts_same_closing_root_repeatedly(tmp_path) -> None:
 )
 @pytest.mark.parametrize("kept", ["a", "b"])
 def test_share_usage_log_rejects_different_keys_election_or_closing_root(tmp_path, other, kept) -> None:
-    ServedElections((tmp_path / kept,)).bind(KEYS, ELECTION, ROOT)
+    FileShareUsageLog((tmp_path / kept,)).bind(KEYS, ELECTION, ROOT)
     before = (tmp_path / kept).read_bytes()
     with pytest.raises(StateError) as caught:
-        ServedElections((tmp_path / "a", tmp_path / "b")).bind(*other)
+        FileShareUsageLog((tmp_path / "a", tmp_path / "b")).bind(*other)
     assert caught.value.check == "SHR-5"
     assert [path.name for path in tmp_path.iterdir() if path.suffix != ".lock"] == [kept]
     assert (tmp_path / kept).read_bytes() == before
@@ -35,39 +35,39 @@ def test_share_usage_log_rejects_different_keys_election_or_closing_root(tmp_pat
 
 def test_share_usage_log_needs_only_one_writable_location(tmp_path) -> None:
     (tmp_path / "file").write_bytes(b"")
-    ServedElections((tmp_path / "file" / "a", tmp_path / "deep" / "b")).bind(KEYS, ELECTION, ROOT)
+    FileShareUsageLog((tmp_path / "file" / "a", tmp_path / "deep" / "b")).bind(KEYS, ELECTION, ROOT)
     assert (tmp_path / "deep" / "b").exists()
 
 
 def test_share_usage_log_without_writable_location_raises_storage_error(tmp_path) -> None:
     (tmp_path / "file").write_bytes(b"")
     with pytest.raises(StorageError) as caught:
-        ServedElections((tmp_path / "file" / "a",)).bind(KEYS, ELECTION, ROOT)
+        FileShareUsageLog((tmp_path / "file" / "a",)).bind(KEYS, ELECTION, ROOT)
     assert caught.value.check == "SHR-5"
     with pytest.raises(StorageError):
-        ServedElections(()).bind(KEYS, ELECTION, ROOT)
+        FileShareUsageLog(()).bind(KEYS, ELECTION, ROOT)
 
 
 def test_damaged_share_usage_log_raises_state_error_and_is_not_overwritten(tmp_path) -> None:
     (tmp_path / "a").write_bytes(b"{}")
     with pytest.raises(StateError) as caught:
-        ServedElections((tmp_path / "a",)).bind(KEYS, ELECTION, ROOT)
+        FileShareUsageLog((tmp_path / "a",)).bind(KEYS, ELECTION, ROOT)
     assert caught.value.check == "SHR-5"
     assert str(tmp_path / "a") in str(caught.value)
     assert (tmp_path / "a").read_bytes() == b"{}"
     (tmp_path / "a").unlink()
-    ServedElections((tmp_path / "a",)).bind(KEYS, ELECTION, ROOT)
+    FileShareUsageLog((tmp_path / "a",)).bind(KEYS, ELECTION, ROOT)
 
 
 @pytest.mark.parametrize("damaged", ["a", "b"])
 def test_damaged_share_usage_log_is_repaired_from_second_copy(tmp_path, damaged) -> None:
     places = (tmp_path / "a", tmp_path / "b")
-    ServedElections(places).bind(KEYS, ELECTION, ROOT)
+    FileShareUsageLog(places).bind(KEYS, ELECTION, ROOT)
     (tmp_path / damaged).write_bytes(b"")
     with pytest.raises(StateError) as caught:
-        ServedElections(places).bind(KEYS, ELECTION, b"x" * 32)
+        FileShareUsageLog(places).bind(KEYS, ELECTION, b"x" * 32)
     assert caught.value.check == "SHR-5"
-    ServedElections(places).bind(KEYS, ELECTION, ROOT)
+    FileShareUsageLog(places).bind(KEYS, ELECTION, ROOT)
     assert (tmp_path / "a").read_bytes() == (tmp_path / "b").read_bytes()
 
 
@@ -84,7 +84,7 @@ def test_state_folder_prefers_evote_state_home_then_xdg_then_home(monkeypatch) -
 def test_share_usage_log_is_separate_for_each_key_and_trustee(tmp_path, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_STATE_HOME", str(tmp_path / "state"))
     for number, (trustee, keys) in enumerate([("moreau", KEYS), ("roux", KEYS), ("moreau", b"x" * 32)]):
-        memory = ServedElections.of_share_file(tmp_path / "usb" / f"{number}.share", trustee, keys)
+        memory = FileShareUsageLog.of_share_file(tmp_path / "usb" / f"{number}.share", trustee, keys)
         memory.bind(keys, bytes([number]) * 32, ROOT)
     assert len(list((tmp_path / "state" / "served").glob("*.json"))) == 3
     assert len(list((tmp_path / "usb").glob("*.served"))) == 3
@@ -95,7 +95,7 @@ def test_share_usage_log_accepts_only_one_of_concurrent_closing_roots(tmp_path) 
     from concurrent.futures import ThreadPoolExecutor
 
     for attempt in range(5):
-        memory = ServedElections((tmp_path / f"{attempt}.a", tmp_path / f"{attempt}.b"))
+        memory = FileShareUsageLog((tmp_path / f"{attempt}.a", tmp_path / f"{attempt}.b"))
 
         def bind(number: int, memory=memory) -> bool:
             try:

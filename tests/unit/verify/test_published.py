@@ -10,7 +10,7 @@ import pytest
 from evote.board.ballot_lookup import find_code_in
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, VerificationError
-from evote.office.ceremony.share_statements import state_destruction
+from evote.office.ceremony.share_statements import sign_destruction_statement
 from evote.record import layout
 from evote.record.acts import Closing, End, MinutesAct
 from evote.record.reference import short_code
@@ -63,7 +63,9 @@ def test_decryption_share_under_wrong_file_name_fails_audit(ended, tmp_path) -> 
 
 def test_key_share_destruction_statement_under_other_trustee_name_fails_audit(ended, tmp_path) -> None:
     world = ended.copy(tmp_path / "w")
-    statement = state_destruction(world.election, world.shares["roux"], CLOSES, "overwritten").to_bytes()
+    statement = sign_destruction_statement(
+        world.election, world.shares["roux"], CLOSES, "overwritten"
+    ).to_bytes()
     world.write(layout.destruction_path("roux"), statement)
     assert found(lambda step: audit_destructions(world.record, world.election, step)) == []
     world.write(layout.destruction_path("petit"), statement)
@@ -72,7 +74,7 @@ def test_key_share_destruction_statement_under_other_trustee_name_fails_audit(en
 
 def test_trustee_statement_signed_for_other_election_is_rejected(ended) -> None:
     keys, election, key = ended.election.keys, ended.election.id, ended.shares["roux"].signing_key
-    bare = state_destruction(ended.election, ended.shares["roux"], CLOSES, "overwritten").replace(
+    bare = sign_destruction_statement(ended.election, ended.shares["roux"], CLOSES, "overwritten").replace(
         signature=b""
     )
     verify_statement(keys, election, sign_statement(bare, key), check="KEY-12")

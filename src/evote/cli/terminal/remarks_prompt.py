@@ -14,7 +14,7 @@ import click
 from evote.cli.terminal.keyboard import keyboard
 from evote.cli.terminal.prompts import ask_path, press_enter
 from evote.cli.terminal.secret_input import read_text
-from evote.office.count.remarks import Remarks, publishable, tidy_remarks
+from evote.office.count.remarks import Remarks, publishable_remarks, tidy_remarks
 from evote.phrases import Phrase
 from evote.wizard.prompts import BACK, Way, choose, confirm, tell, tell_each
 from evote.wizard.runner import LATER, attempt, leave
@@ -22,7 +22,7 @@ from evote.wizard.runner import LATER, attempt, leave
 
 def write_observations(remarks: Remarks) -> str:
     """Let the bureau edit its observations until it confirms them, and return the text."""
-    if remarks.is_begun():
+    if remarks.has_draft():
         tell("These observations were saved earlier; they are not in the minutes yet.")
     elif not remarks.proposed():
         _type(remarks)
@@ -30,7 +30,10 @@ def write_observations(remarks: Remarks) -> str:
         lines = _lines(remarks)
         tell("The observations, as they will be published:" if lines else "There are no observations.")
         tell_each(f"({number}) {line}" for number, line in enumerate(lines, 1))
-        complete: Way = (Phrase("They are complete and correct"), partial(publishable, "\n".join(lines)))
+        complete: Way = (
+            Phrase("They are complete and correct"),
+            partial(publishable_remarks, "\n".join(lines)),
+        )
         ways: list[Way] = [
             complete,
             (Phrase("Type or paste more"), partial(_type, remarks)),
@@ -48,10 +51,10 @@ def write_observations(remarks: Remarks) -> str:
 
 
 def _lines(remarks: Remarks) -> list[str]:
-    text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.take_up().splitlines())))
+    text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.load_draft().splitlines())))
     for line in faulty:
         tell("Line {line} held a character that cannot be published; it was replaced by a space.", line=line)
-    remarks.keep(text)
+    remarks.save_draft(text)
     return list(filter(str.strip, text.splitlines()))
 
 
@@ -60,12 +63,12 @@ def _type(remarks: Remarks) -> None:
     tell("Type or paste them; finish with an empty line. You can then use a file or an editor.")
     with keyboard() as keys:
         if keys is not None:
-            keys.text("> ", lambda typed: remarks.keep("\n".join([*lines, typed])))
+            keys.text("> ", lambda typed: remarks.save_draft("\n".join([*lines, typed])))
 
 
 def _add_file(remarks: Remarks) -> None:
     lines = _lines(remarks)
-    remarks.keep("\n".join([*lines, read_text(ask_path("Text file:"))]))
+    remarks.save_draft("\n".join([*lines, read_text(ask_path("Text file:"))]))
 
 
 def _remove(remarks: Remarks) -> None:
@@ -74,7 +77,7 @@ def _remove(remarks: Remarks) -> None:
         "Which one?", [*(Phrase("{text}", text=shorten(one, 70, placeholder="…")) for one in lines), BACK]
     )
     if chosen < len(lines) and confirm(Phrase("Remove '{line}'?", line=lines[chosen])):
-        remarks.keep("\n".join([*lines[:chosen], *lines[chosen + 1 :]]))
+        remarks.save_draft("\n".join([*lines[:chosen], *lines[chosen + 1 :]]))
 
 
 def _edit(remarks: Remarks) -> None:

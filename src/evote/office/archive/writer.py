@@ -37,7 +37,7 @@ from evote.errors import (
     WrongFile,
     storage_error,
 )
-from evote.office.trustee_file_checks import PostedFiles
+from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
 from evote.record import layout
 from evote.record.acts import Closing
@@ -197,7 +197,7 @@ def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Location 
     for name in (DRAFT_FILE, *(f"ceremony/{name}" for name in CEREMONY_FILES)):
         if is_file(directory / name):
             found[f"election/{name}"] = directory / name
-    files = PostedFiles.of(directory)
+    files = InboxValidator.of(directory)
     for trustee in premises.election.keys.trustees:
         for name in (CHECKED, DESTROYED):
             statement = files.posted(directory, trustee.id, name)

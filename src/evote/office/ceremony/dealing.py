@@ -22,29 +22,23 @@ from evote.board.ceremony_folder import (
 )
 from evote.board.operations_journal import SERVICE, Journal
 from evote.board.record_folder import ElectionFolder
-from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder, post
+from evote.board.trustee_inbox import INBOX
 from evote.clock import Clock, system_clock
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost
 from evote.errors import (
-    EncodingError,
     ParameterError,
     StateError,
     VerificationError,
 )
 from evote.keys.activation_codes import random_code, verify_new_code
 from evote.keys.dealer import Deal, deal_keys
-from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.share_encryption import seal_key_share
-from evote.manifest import Draft, Member
-from evote.office.ceremony.drill_progress import DrillProgress, is_right, read_drill_progress
-from evote.office.ceremony.trustee_check import verify_same_holders
-from evote.protocol.drill import remember_valid, verify_drill
-from evote.protocol.keys import verify_circle, verify_key_record
+from evote.manifest import Draft, Election, Member
+from evote.phrases import Phrase
+from evote.protocol.keys import verify_circle, verify_key_record, verify_made_for
 from evote.record import layout
 from evote.record.events import Operation
-from evote.record.key_share import KeyShare
-from evote.record.keys import CircleRecord, Drill, KeyRecord, KeyShareFile
-from evote.record.quorum import names_at
+from evote.record.keys import CircleRecord, KeyRecord, KeyShareFile
 from evote.storage.files import (
     exists,
     is_file,
@@ -65,10 +59,41 @@ _MAX_SUPERSEDED: Final = 1 << 20
 def read_verified_keys(directory: Location, draft: Draft) -> KeyRecord:
     """Read the dealt key record (KEY-8) and verify it against the draft (KEY, MOD), with its circle (DKG-9)."""
     keys = read_keys(directory)
-    verify_same_holders(directory, keys, draft)
+    verify_same_trustees(directory, keys, draft)
     verify_key_record(keys, draft)
     read_circle(directory, keys)
     return keys
+
+
+def describe_trustee_change(keys: KeyRecord, plan: Election) -> Phrase | None:
+    """Return why a key no longer fits this election, or None if it still does."""
+    before = {(one.id, one.name, one.role) for one in keys.trustees}
+    now = {(one.id, one.name, one.role) for _, one in plan.policy.members}
+    if before != now:
+        gone, new = (
+            ", ".join(sorted(name for _, name, _ in some)) or "–" for some in (before - now, now - before)
+        )
+        return Phrase(
+            "The trustees have changed since the key was dealt (before: {gone}; now: {new}).",
+            gone=gone,
+            new=new,
+        )
+    try:
+        verify_made_for(keys, plan)
+    except VerificationError as error:
+        return error.phrase
+    return None
+
+
+def verify_same_trustees(directory: Location, keys: KeyRecord, plan: Election) -> None:
+    """Raise `VerificationError` if a key of this mode was dealt for other trustees (KEY-8)."""
+    if keys.mode == plan.mode and (change := describe_trustee_change(keys, plan)):
+        raise VerificationError(
+            "{change} Restore manifest.json, or deal a new key: evote ceremony deal {directory} --out SHARES --again",
+            change=change,
+            directory=directory,
+            check="KEY-8",
+        )
 
 
 def read_circle(directory: Location, keys: KeyRecord) -> CircleRecord | None:
@@ -88,7 +113,7 @@ def read_circle(directory: Location, keys: KeyRecord) -> CircleRecord | None:
     return circle
 
 
-def verify_code_of(
+def verify_trustee_code(
     member: Member,
     code: str,
     others: Mapping[str, str],
@@ -130,7 +155,7 @@ def verify_dealable(directory: Location, *, again: bool) -> None:
 
 
 @contextmanager
-def dealing(directory: Location, *, again: bool) -> Iterator[None]:
+def dealing_lock(directory: Location, *, again: bool) -> Iterator[None]:
     """Lock the folder for a deal; raise `StateError` if one is under way or none is allowed (KEY-8)."""
     verify_dealable(directory, again=again)  # before anything is written
     make_folder(ceremony_folder(directory))
@@ -185,7 +210,7 @@ def _sealed(dealt: Deal, codes: Mapping[str, str], cost: SealingCost) -> SealedD
     return SealedDeal(dealt.record, files)
 
 
-def keep_deal(
+def save_deal(
     directory: Location,
     record: KeyRecord,
     *,
@@ -202,7 +227,7 @@ def keep_deal(
 
     Spec: KEY-P7, EVT-2
     """
-    _note(directory, "key-dealt", record, actor, clock())
+    record_key_operation(directory, "key-dealt", record, actor, clock())
     folder = ceremony_folder(directory)
     if is_key_dealt(directory) and (before := read_keys(directory)) != record:
         known = {*superseded_keys(directory), before.digest().hex()} - {record.digest().hex()}
@@ -222,73 +247,9 @@ def superseded_keys(directory: Location) -> frozenset[str]:
     return frozenset(read_bounded(path, _MAX_SUPERSEDED).decode().split()) if is_file(path) else frozenset()
 
 
-def take_part_in_drill(
-    directory: Location,
-    keys: KeyRecord,
-    share: KeyShare,
-    progress: DrillProgress,
-    out: Location | None = None,
-) -> tuple[bool, bool]:
-    """Post a trustee's drill contribution, then their shares once everyone has contributed.
-
-    Args:
-        keys: Already verified.
-        share: Opened and checked; secret.
-        progress: Freshly read for this key.
-        out: Where to post if `directory` is a read-only copy.
-
-    Returns:
-        Whether this call posted the contribution, and whether it posted the shares.
-
-    Spec: DRL-P1, DRL-P2, DKG-9
-    """
-    read_circle(directory, keys)  # a caller may have opened the share with a key record of its own
-    place = (share.position.group, share.position.member)
-    contributed = place not in progress.contributions
-    if contributed:
-        post(out or directory, share.trustee.id, DRILL_CONTRIBUTION, contribute_to_drill(keys, share))
-        progress = read_drill_progress(directory, keys, out)
-    mine = progress.shares.get(place)
-    due = not progress.without_contribution and (mine is None or not is_right(keys, mine))
-    if due:
-        shares = make_drill_shares(keys, share, progress.ordered)
-        post(out or directory, share.trustee.id, DRILL_SHARES, shares)
-    return contributed, due
-
-
-def hold_drill(
-    directory: Location, keys: KeyRecord, *, actor: str = SERVICE, clock: Clock = system_clock
-) -> Drill:
-    """Open the drill's values with every required quorum of a verified key, and save the transcript.
-
-    Raises:
-        StateError: A position has not posted (DRL-1, DRL-3), or the log of operations is damaged or full (EVT-1).
-        FaultyTrustee: A share's proof fails (DEC); `subject` is its position, "group.member".
-        ProtocolError: Every share is valid but decryption fails (DRL-4, DRL-5).
-
-    Spec: DRL-P3, EVT-2
-    """
-    progress = read_drill_progress(directory, keys)
-    if progress.without_contribution:
-        raise StateError(
-            "The drill lacks the contribution of {names}; each must run: evote ceremony check",
-            names=names_at(keys, progress.without_contribution),
-            check="DRL-1",
-        )
-    if progress.without_shares:
-        raise StateError(
-            "The drill lacks the shares of {names}; each must run: evote ceremony check",
-            names=names_at(keys, progress.without_shares),
-            check="DRL-3",
-        )
-    transcript = finish_drill(keys, progress.ordered, list(progress.shares.values()))
-    remember_valid(transcript)  # `progress` has every position, in order, and `finish_drill` checked the rest
-    _note(directory, "drill-passed", keys, actor, clock())
-    write_durably(ceremony_folder(directory) / DRILL_FILE, transcript.to_bytes())
-    return transcript
-
-
-def _note(directory: Location, operation: Operation, keys: KeyRecord, actor: str, now: float) -> None:
+def record_key_operation(
+    directory: Location, operation: Operation, keys: KeyRecord, actor: str, now: float
+) -> None:
     """Record a key operation once in the office's journal; do nothing in a copy of the folder.
 
     Spec: EVT-2
@@ -297,27 +258,3 @@ def _note(directory: Location, operation: Operation, keys: KeyRecord, actor: str
     if is_folder(private):
         detail = f"Key {keys.digest().hex()[:16]}."
         Journal(private).record(operation, actor=actor, now=now, detail=detail, once=True)
-
-
-def forget_drill_shares(directory: Location, keys: KeyRecord, position: str) -> None:
-    """Remove the drill shares of a position ("group.member") so that its trustee posts them again.
-
-    Spec: DRL-P2
-    """
-    for trustee in keys.trustees:
-        place, _ = keys.trustee(trustee.id)
-        if f"{place.group}.{place.member}" == position:
-            remove_file(inbox_folder(directory, trustee.id) / DRILL_SHARES)
-
-
-def is_drilled(directory: Location, keys: KeyRecord) -> bool:
-    """Tell whether the folder holds a valid drill transcript for this key."""
-    path = ceremony_folder(directory) / DRILL_FILE
-    if not is_file(path):
-        return False
-    try:
-        drill = read_document(path, Drill)
-        verify_drill(keys, drill, trusting=True)
-    except (EncodingError, VerificationError):
-        return False
-    return True

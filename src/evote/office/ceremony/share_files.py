@@ -123,7 +123,7 @@ def destroy_share_file(path: Location) -> int:
                 doomed = one.with_name(f".{path.name}.{secrets.token_hex(8)}{_DESTROYED}")
                 move(one, doomed)
             if one in (path, doomed) and is_file(_pending(path)):
-                move(_pending(path), kept_statement(path))
+                move(_pending(path), staged_statement_path(path))
             _overwrite(doomed)
             nameless = _nameless(path)
             move(doomed, nameless)
@@ -167,9 +167,9 @@ def finish_destruction(path: Location, directory: Location) -> Location:
     Spec: KEY-12
     """
     destroy_share_file(path)
-    if not is_file(kept_statement(path)) or exists(path):
+    if not is_file(staged_statement_path(path)) or exists(path):
         raise _gone(path)
-    statement = read_document(kept_statement(path), ShareDestruction)
+    statement = read_document(staged_statement_path(path), ShareDestruction)
     try:
         posted = post(directory, statement.trustee, DESTROYED, statement)
     except StorageError as error:
@@ -180,7 +180,7 @@ def finish_destruction(path: Location, directory: Location) -> Location:
         ) from None
     for copy in paths_in(path.parent, f"{escape(PurePosixPath(path.name).stem)}[ (]*", leftovers=True):
         notice("{path} may be a copy of this share; it was left alone.", path=printable(copy))
-    remove_file(kept_statement(path))
+    remove_file(staged_statement_path(path))
     return posted
 
 
@@ -212,7 +212,7 @@ def _copies_of(path: Location) -> Sequence[Location]:
     ]
 
 
-def kept_statement(path: Location) -> Location:
+def staged_statement_path(path: Location) -> Location:
     """Return the statement's path on the share's medium while destruction is under way."""
     return path.with_name(f".{path.name}.statement")
 
@@ -221,7 +221,9 @@ def is_half_destroyed(path: Location) -> bool:
     """Tell whether a destruction of this file was interrupted after it had begun."""
     if exists(path):
         return False
-    return is_file(kept_statement(path)) or any(one.name.endswith(_DESTROYED) for one in _copies_of(path))
+    return is_file(staged_statement_path(path)) or any(
+        one.name.endswith(_DESTROYED) for one in _copies_of(path)
+    )
 
 
 def _overwrite(path: Location) -> None:

@@ -14,7 +14,7 @@ from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
 from evote.manifest import Draft
 from evote.notices import notice
-from evote.office.ceremony.dealing import SealedDeal, keep_deal
+from evote.office.ceremony.dealing import SealedDeal, save_deal
 from evote.office.ceremony.share_files import create_share_file, destroy_share_file
 from evote.phrases import printable
 from evote.record.keys import KeyShareFile
@@ -36,7 +36,7 @@ _NOTE: Final = "shares-folders"
 _MOST_BYTES: Final = 1 << 20
 
 
-def note_common_folder(directory: Location, folder: Location) -> None:
+def record_common_folder(directory: Location, folder: Location) -> None:
     """Remember a folder into which all share files are about to be written."""
     if not isinstance(folder, Path):  # only a path can be found again by a later process
         return
@@ -51,20 +51,20 @@ def common_folders(directory: Location) -> list[Path]:
     return [Path(os.fsdecode(name)) for name in names if name]
 
 
-def share_files(folder: AnyLocation) -> Iterator[tuple[AnyLocation, KeyShareFile]]:
+def read_share_files(folder: AnyLocation) -> Iterator[tuple[AnyLocation, KeyShareFile]]:
     """Read the share files in a folder, skipping other files."""
     for path in paths_in(folder, "*.share", leftovers=True):
         with suppress(*REFUSALS):
             yield path, read_document(path, KeyShareFile)
 
 
-def not_handed_over(directory: Location) -> dict[Path, KeyShareFile]:
+def unclaimed_share_files(directory: Location) -> dict[Path, KeyShareFile]:
     """Return the current key's share files that are still in a common folder this user can read."""
     found: dict[Path, KeyShareFile] = {}
     for folder in common_folders(directory) if is_key_dealt(directory) else ():
         try:
             keys = read_keys(directory).digest()
-            found |= {path: file for path, file in share_files(folder) if file.header.keys == keys}
+            found |= {path: file for path, file in read_share_files(folder) if file.header.keys == keys}
         except EvoteError as error:  # another user's folder must not stop the election
             notice("Could not check whether the share files are still in one folder: {reason}", reason=error)
     return found
@@ -106,13 +106,13 @@ def hand_out_together(
 ) -> None:
     """Write all share files, then save the deal. If it is not saved, the files are removed."""
     make_folder(shares)
-    note_common_folder(directory, shares)
+    record_common_folder(directory, shares)
     written = []
     try:
         for trustee, file in dealt.files.items():
             create_share_file(shares / f"{trustee}.share", file)
             written.append(shares / f"{trustee}.share")
-        keep_deal(directory, dealt.record, actor=actor, clock=clock)
+        save_deal(directory, dealt.record, actor=actor, clock=clock)
     except BaseException:
         if not is_key_dealt(directory) or read_keys(directory) != dealt.record:
             for path in written:
@@ -120,7 +120,7 @@ def hand_out_together(
         raise
 
 
-def verify_free(draft: Draft, shares: Location) -> None:
+def verify_no_share_files(draft: Draft, shares: Location) -> None:
     """Refuse a folder that holds share files: those of another key would be lost."""
     for _, member in draft.policy.members:
         if exists(path := shares / f"{member.id}.share"):

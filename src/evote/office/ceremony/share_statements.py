@@ -25,7 +25,7 @@ from evote.verify.log import Progress
 from evote.verify.options import Means
 
 
-def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> ShareCheck:
+def sign_share_check(election: PublicElection, share: KeyShare, now: float) -> ShareCheck:
     """Sign a statement that a share, just opened and checked, works. It must belong to this election (KEY-8).
 
     Spec: KEY-10
@@ -35,7 +35,7 @@ def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> 
     return sign_statement(bare, share.signing_key)
 
 
-def verify_not_needed(
+def verify_share_not_needed(
     directory: Location,
     election: PublicElection,
     share: KeyShare,
@@ -100,10 +100,10 @@ def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
             yield folder.read(MINUTES, MinutesAct)
 
 
-def state_destruction(
+def sign_destruction_statement(
     election: PublicElection, share: KeyShare, now: float, method: Literal["overwritten", "by-hand"]
 ) -> ShareDestruction:
-    """Sign the statement of destruction, after `verify_not_needed` and before the share is destroyed.
+    """Sign the statement of destruction, after `verify_share_not_needed` and before the share is destroyed.
 
     Spec: KEY-12
     """

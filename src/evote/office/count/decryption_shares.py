@@ -30,7 +30,7 @@ def posted_trustees(directory: Location, closing: VerifiedClosing) -> list[str]:
     ]
 
 
-def trustees_with_right_shares(
+def trustees_with_valid_shares(
     directory: Location, closing: VerifiedClosing
 ) -> tuple[tuple[str, ...], list[Phrase]]:
     """Return the trustees who posted a valid share of every sum, and a message for each invalid file.

@@ -29,11 +29,11 @@ from evote.notices import notice
 from evote.office.count.decryption_shares import logged_shares, read_posted_shares
 from evote.office.count.minutes import adopt_minutes
 from evote.office.count.share_destruction import read_destructions
-from evote.office.count.share_usage import ServedElections
+from evote.office.count.share_usage import FileShareUsageLog
 from evote.office.count.ties import decide_contests
 from evote.phrases import Joined, Phrase
 from evote.protocol.counts import count_contests, opened_in_full, verify_counters
-from evote.protocol.minutes import Course, derive_minutes, key_holders
+from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.sums import VerifiedClosing, needs_opening
 from evote.record import layout
 from evote.record.acts import End
@@ -209,7 +209,7 @@ def post_decryption_shares(
     directory: Location,
     closing: VerifiedClosing,
     share: KeyShare,
-    memory: ServedElections,
+    memory: FileShareUsageLog,
     now: float,
     *,
     common: bool = False,
@@ -365,7 +365,7 @@ def _derive(
     for unit, total in closing.sums.items():
         outcome.results[unit] = open_sum(election, total, [share for share in shares if share.unit == unit])
     holders = key_holders(election, shares)
-    course = Course(closing.opening, closing.closing, closing.point, holders)
+    course = MinutesContext(closing.opening, closing.closing, closing.point, holders)
     for group in opened_in_full(election, closing.sums, outcome.results):
         verify_counters(election, group, outcome.results)
     counts = count_contests(election, closing.sums, outcome.results)

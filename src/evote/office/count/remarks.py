@@ -29,7 +29,7 @@ from evote.storage.files import (
 )
 from evote.storage.location import Location
 
-MOST_CHARACTERS: Final = 100_000
+MAX_REMARKS_CHARACTERS: Final = 100_000
 _MOST_BYTES: Final = 16 << 20
 
 
@@ -42,18 +42,18 @@ def tidy_remarks(text: str) -> tuple[str, list[int]]:
     return "\n".join(lines), faulty
 
 
-def publishable(text: str) -> str:
+def publishable_remarks(text: str) -> str:
     """Tidy remarks for publication; raise `EncodingError` for excess length or a control character (ENC-5)."""
     tidy, faulty = tidy_remarks(text)
     if faulty:
         raise EncodingError(
             "Line {line} of the observations holds a control character.", line=faulty[0], check="ENC-5"
         )
-    if len(tidy) > MOST_CHARACTERS:
+    if len(tidy) > MAX_REMARKS_CHARACTERS:
         raise EncodingError(
             "The observations have {number} characters (limit {most}); put the longest in a paper annex.",
             number=len(tidy),
-            most=MOST_CHARACTERS,
+            most=MAX_REMARKS_CHARACTERS,
             check="ENC-5",
         )
     return tidy
@@ -89,9 +89,9 @@ class Remarks:
             acts.has(MINUTES) and not acts.look(MINUTES, acts.record.election().keys).need
         )
 
-    def changed_to(self, text: str | None) -> str | None:
+    def validated_change(self, text: str | None) -> str | None:
         """Return the tidied remarks, or None if unchanged; raise `StateError` for a change to final minutes (ACT-8)."""
-        if text is None or publishable(text) == publishable(self.proposed()):
+        if text is None or publishable_remarks(text) == publishable_remarks(self.proposed()):
             return None
         if self.are_final():
             raise StateError(
@@ -99,19 +99,19 @@ class Remarks:
                 "sign it by hand.",
                 check="ACT-8",
             )
-        return publishable(text)
+        return publishable_remarks(text)
 
-    def pass_on(self) -> None:
+    def save_for_next_proposal(self) -> None:
         """Save the remarks of the pending minutes for the next proposal."""
         _write(self._withdrawn, self.proposed())
 
-    def is_begun(self) -> bool:
+    def has_draft(self) -> bool:
         """Tell whether the bureau has an unfinished draft."""
         return is_file(self.file)
 
-    def verify_none_waits(self) -> None:
+    def verify_no_draft(self) -> None:
         """Raise `StateError` if the bureau has typed remarks that are not yet in the minutes (MIN-2)."""
-        if self.is_begun():
+        if self.has_draft():
             raise StateError(
                 "Some observations are not in the minutes yet; first run: evote tally {directory}",
                 directory=self._acts.directory,
@@ -119,7 +119,7 @@ class Remarks:
             )
 
     @contextmanager
-    def writing(self) -> Iterator[None]:
+    def editing(self) -> Iterator[None]:
         """Lock the remarks for editing; raise `StateError` if somebody else is editing them (MIN-2)."""
         make_folder(self._folder, mode=0o700)
         with try_lock(self._folder / "writing.lock") as alone:
@@ -130,29 +130,29 @@ class Remarks:
                 )
             yield
 
-    def take_up(self) -> str:
+    def load_draft(self) -> str:
         """Return the bureau's draft, merged with any remarks added to the minutes from elsewhere."""
         text = proposed = self.proposed()
-        if self.is_begun():
+        if self.has_draft():
             lines = _read(self.file).splitlines()
             known = {*lines, *_read(self._known).splitlines()}
             text = "\n".join([*lines, *(line for line in proposed.splitlines() if line not in known)])
-        self.keep(text)
+        self.save_draft(text)
         _write(self._known, proposed)
         return text
 
-    def keep(self, text: str) -> None:
+    def save_draft(self, text: str) -> None:
         """Save the bureau's draft."""
         _write(self.file, text)
 
-    def set_aside(self) -> None:
+    def move_draft_to_annex(self) -> None:
         """Move remarks that came too late for the minutes into the annex."""
         known = set(_read(self._known).splitlines())
         if lines := [line for line in _read(self.file).splitlines() if line not in known]:
             _write(self.late, "\n".join([*_read(self.late).splitlines(), *lines]))
-        self.finish()
+        self.discard_draft()
 
-    def finish(self) -> None:
+    def discard_draft(self) -> None:
         """Remove the draft once the minutes contain it."""
         remove_file(self.file)
         remove_file(self._known)

@@ -18,7 +18,7 @@ from evote.storage.location import Location
 from evote.verify.parallel.cache import state_folder
 
 
-class Served(Document):
+class ShareUsage(Document):
     """The election and closing root for which a key has been used."""
 
     type: Literal["evote/served"] = "evote/served"
@@ -28,14 +28,14 @@ class Served(Document):
     closing_root: Digest
 
 
-class ServedElections:
+class FileShareUsageLog:
     """A share's usage history, kept in several files. All are checked, and one successful write is enough."""
 
     def __init__(self, places: Sequence[Location]) -> None:
         self._places = tuple(places)
 
     @classmethod
-    def of_share_file(cls, share_file: Location, trustee: str, keys_digest: bytes) -> ServedElections:
+    def of_share_file(cls, share_file: Location, trustee: str, keys_digest: bytes) -> FileShareUsageLog:
         """Return a share's history, kept in the user's state folder and next to the share file."""
         key = keys_digest.hex()[:16]
         beside = share_file.with_name(f"{share_file.name}.{key}.served")
@@ -52,7 +52,7 @@ class ServedElections:
 
         Spec: SHR-5
         """
-        wanted = Served.make(keys=keys, election=election, closing_root=closing_root)
+        wanted = ShareUsage.make(keys=keys, election=election, closing_root=closing_root)
         with ExitStack() as locks:
             for place in self._places:  # two runs at once must not serve two boxes
                 with suppress(OSError):  # one of the places may be read-only
@@ -60,7 +60,7 @@ class ServedElections:
                     locks.enter_context(hold_lock(place.with_name(f"{place.name}.lock")))
             self._bind(wanted)
 
-    def _bind(self, wanted: Served) -> None:
+    def _bind(self, wanted: ShareUsage) -> None:
         for place in self._places:
             known = _recall(place)
             if known is not None and known != wanted:
@@ -90,10 +90,10 @@ class ServedElections:
             )
 
 
-def _recall(place: Location) -> Served | None:
+def _recall(place: Location) -> ShareUsage | None:
     """Read a history file; return None if it is missing or damaged."""
     try:
-        return read_document(place, Served)
+        return read_document(place, ShareUsage)
     except (WrongFile, EncodingError):
         return None
 

@@ -58,11 +58,11 @@ def open_ties(directory: Location, election: PublicElection) -> tuple[DrawingTab
 
     Spec: SEA-12, BOX-18
     """
-    tables = [DrawingTable(directory, one) for one in ties_called(directory, election).values()]
+    tables = [DrawingTable(directory, one) for one in tie_subjects(directory, election).values()]
     return tuple(table for table in tables if table.drawn() is None)
 
 
-def ties_called(directory: Location, election: PublicElection) -> dict[str, DrawingSubject]:
+def tie_subjects(directory: Location, election: PublicElection) -> dict[str, DrawingSubject]:
     """Return the subjects of the tie-break drawings, by the name of their question.
 
     Spec: SEA-12

@@ -16,7 +16,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
 from evote.manifest import Draft, Drawing, DrawingSubject, Option, Profession, Question, verify_election
 from evote.manifest.contests import AnyContest
-from evote.office.count.ties import ties_called
+from evote.office.count.ties import tie_subjects
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.record import layout
 from evote.storage.files import read_bounded, write_durably
@@ -176,7 +176,7 @@ def drawing_tables(
         subjects = lists_to_draw(directory, contests)
     else:
         election = record.election()
-        calls = ties_called(directory, election)
+        calls = tie_subjects(directory, election)
         contests = [election.manifest.question(one)[0] for one in contests]
         for contest in contests:
             if contest not in calls:

@@ -29,8 +29,7 @@ from evote.manifest.candidate_checks import (
 )
 from evote.manifest.draft_completion import complete_draft
 from evote.manifest.key_policy_validation import waived_rules
-from evote.office.ceremony.dealing import read_circle
-from evote.office.ceremony.trustee_check import verify_same_holders
+from evote.office.ceremony.dealing import read_circle, verify_same_trustees
 from evote.office.setup.first_round_winners import already_elected, verify_none_barred
 from evote.office.setup.validation import (
     build_manifest,
@@ -144,7 +143,7 @@ class _Ceremony:
 
     def _keys(self) -> KeyRecord:
         keys = read_ceremony(self.directory, KEYS_FILE, KeyRecord)
-        verify_same_holders(self.directory, keys, self.draft)
+        verify_same_trustees(self.directory, keys, self.draft)
         verify_key_record(keys, self.draft)
         return keys
 

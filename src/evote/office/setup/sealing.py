@@ -25,8 +25,7 @@ from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import StateError, StorageError
 from evote.manifest import Manifest
-from evote.office.ceremony.dealing import read_circle
-from evote.office.ceremony.trustee_check import verify_same_holders
+from evote.office.ceremony.dealing import read_circle, verify_same_trustees
 from evote.office.setup.resealing import (
     PROPOSED_KEYS,
     RESEALING_FILE,
@@ -132,7 +131,7 @@ def _prepare(premises: Premises) -> Prepared:
     directory, manifest = premises.directory, build_manifest(premises)
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)
-    verify_same_holders(directory, keys, manifest)
+    verify_same_trustees(directory, keys, manifest)
     verify_key_record(keys, manifest)
     verify_drill(keys, drill, trusting=True)
     professions = read_professions(directory, manifest)
