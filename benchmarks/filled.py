@@ -16,9 +16,9 @@ from benchmarks.synthetic import Machine, _made
 from sqlalchemy import Engine, insert, update
 
 from evote.board.record_folder import RecordFolder
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.publication import publication_slot
-from evote.box.stores.high_water_mark import HighWater
+from evote.box.stores.high_water_mark import HighWaterMark
 from evote.box.stores.interfaces import Attendance, SealedBallot
 from evote.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
 from evote.box.stores.sql_register import _RIGHTS, SqlRegister
@@ -71,13 +71,13 @@ class FilledBox:
         return f"v{next(self._waiting)}", self._machine.ballot(UNIT, random.randrange(LISTS + 1))
 
     def _fill(self, now: int, workers: int) -> None:
-        premises = Premises.enter(self.folder)
-        box, register = premises.urn.store, premises.register
+        context = BoxContext.open(self.folder)
+        box, register = context.ballots.store, context.register
         assert isinstance(box, SqlBox)
         assert isinstance(register, SqlRegister)
         try:
             first = 0
-            for sealed in self._sealed(premises, publication_slot(premises.election, now, -1), workers):
+            for sealed in self._sealed(context, publication_slot(context.election, now, -1), workers):
                 voters = [f"v{number}" for number in range(first, first + len(sealed))]
                 first += len(sealed)
                 marked = update(_RIGHTS).where(_RIGHTS.c.contest == CONTEST, _RIGHTS.c.voter.in_(voters))
@@ -87,15 +87,15 @@ class FilledBox:
                     )
                 with box.transaction() as connection:
                     connection.execute(insert(_SEALED), [_sealed_values(one) for one in sealed])
-            HighWater(premises.private).note(register.confirmed())
+            HighWaterMark(context.private).note(register.confirmed())
             for store in (register, box):
                 _let_rest(store.engine)
         finally:
-            premises.close()
+            context.close()
 
-    def _sealed(self, premises: Premises, slot: int, workers: int) -> Iterator[list[SealedBallot]]:
+    def _sealed(self, context: BoxContext, slot: int, workers: int) -> Iterator[list[SealedBallot]]:
         """Yield the ballots as they lie in the box until they are published."""
-        election, key = premises.election, premises.urn.keys.current()
+        election, key = context.election, context.ballots.keys.current()
         counts = [min(_CHUNK, self.ballots - start) for start in range(0, self.ballots, _CHUNK)]
         for chunk in _made(election, counts, LISTS + 1, workers):
             squares = (

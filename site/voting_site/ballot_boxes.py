@@ -22,7 +22,7 @@ from evote import BallotBox
 from evote.board.record_folder import RecordFolder
 from evote.box import ProofProcesses
 from evote.box.alerts import Alert, log_alert
-from evote.box.stores.operator_log import tell_operator
+from evote.box.stores.operator_log import log_for_operator
 from evote.errors import StorageError
 from evote.manifest.contests import AnyContest
 from evote.web import BureauOnly, NotSignedIn, create_app
@@ -64,7 +64,7 @@ class Place:
             try:
                 _ = self.box
             except StorageError as error:
-                tell_operator(error)
+                log_for_operator(error)
                 time.sleep(SECONDS_BETWEEN_TRIALS)
             else:
                 return

@@ -8,7 +8,7 @@ from typing import Any
 
 from psycopg import pq
 
-from evote.box.stores.postgresql import SILENCE, most_connections
+from evote.box.stores.postgresql import TIMEOUT_OPTIONS, pool_size
 
 
 def database_of(service: str) -> dict[str, Any]:
@@ -17,10 +17,10 @@ def database_of(service: str) -> dict[str, Any]:
         "ENGINE": "django.db.backends.postgresql",
         "CONN_HEALTH_CHECKS": True,  # a standby may have taken over
         "OPTIONS": {
-            **SILENCE,
+            **TIMEOUT_OPTIONS,
             **_settings_of(service),
             "service": service,
-            "pool": {"min_size": 1, "max_size": most_connections(), "timeout": 60},
+            "pool": {"min_size": 1, "max_size": pool_size(), "timeout": 60},
         },
     }
 
@@ -35,4 +35,4 @@ def _settings_of(service: str) -> dict[str, str]:
         del os.environ["PGSERVICE"]
         if before is not None:
             os.environ["PGSERVICE"] = before
-    return {name: found[name] for name in ("host", "port", *SILENCE) if name in found}
+    return {name: found[name] for name in ("host", "port", *TIMEOUT_OPTIONS) if name in found}

@@ -7,7 +7,7 @@ Their names are public, for annotations. Pass the objects on unchanged: their me
 from __future__ import annotations
 
 from evote.board.log_reader import Bundle, LogPrefix
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.cosignatures import WitnessKey
 from evote.crypto.signed_notes import NoteSigner
@@ -27,6 +27,7 @@ __all__ = [
     "Attendees",
     "BallotPlan",
     "BallotProof",
+    "BoxContext",
     "Bundle",
     "Certificate",
     "CertificateRecord",
@@ -42,7 +43,6 @@ __all__ = [
     "NoteSigner",
     "PartsDone",
     "Position",
-    "Premises",
     "PublicKey",
     "Revelation",
     "SelectionProof",

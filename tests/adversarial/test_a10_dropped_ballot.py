@@ -35,14 +35,14 @@ def dropped(tmp_path_factory):
             receipts[voter] = box.cast(voter, ballot.to_bytes())
             ballot.check_receipt(receipts[voter])
             last = ballot
-        premises = box._premises
-        key = premises.urn.keys.current()
+        context = box._context
+        key = context.ballots.keys.current()
         name = key.name(hashlib.sha256(last.to_bytes()).digest())
-        with premises.register.transaction() as connection:
+        with context.register.transaction() as connection:
             connection.exec_driver_sql(
                 "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = 'bea' AND contest = 'one'"
             )
-        with premises.urn.store.transaction() as connection:
+        with context.ballots.store.transaction() as connection:
             connection.exec_driver_sql("DELETE FROM sealed WHERE key = ?", (name,))
         (folder / "private" / "ballots.most").write_bytes(b"1")
     close_office(folder)

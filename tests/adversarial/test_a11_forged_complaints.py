@@ -92,14 +92,14 @@ def test_reference_check_detects_ballot_deleted_from_database(tmp_path) -> None:
     with enter(folder) as box:
         hers, his = encrypt(box, "ada", "one", "a"), encrypt(box, "bea", "one", "b")
         receipts = [box.cast("ada", hers.to_bytes()), box.cast("bea", his.to_bytes())]
-        urn = box._premises.urn
+        urn = box._context.ballots
         name = urn.keys.current().name(hashlib.sha256(hers.to_bytes()).digest())
         with sqlite3.connect(folder / "private" / "box.db") as stolen:
             stolen.execute("DELETE FROM sealed WHERE key = ?", (name,))
         stolen.close()
         (folder / "private" / "ballots.most").write_bytes(b"1")
         assert box.publish(forced=True) == 1
-        box._premises.clock.now = OPENS + 7200
+        box._context.clock.now = OPENS + 7200
         verdicts = [box.check_reference(str(one.reference)) for one in receipts]
     assert [(one.signature, one.presence) for one in verdicts] == [(True, "missing"), (True, "found")]
     run = CliRunner().invoke(main, ["check", str(receipts[0].reference), "--record", str(folder / "record")])

@@ -82,7 +82,7 @@ def voted(folder):
 
 
 def refuse_to_close(folder, box) -> None:
-    box._premises.clock.now = CLOSES
+    box._context.clock.now = CLOSES
     with pytest.raises(StateError) as caught:
         box.close_vote()
     assert caught.value.check == "ACT-4"
@@ -102,7 +102,7 @@ def test_box_refuses_to_close_with_stuffed_ballot_in_database(tmp_path) -> None:
     with enter(folder) as box:
         stuffed = encrypt(box, "cyd", "one", "a")
         number = stuffed.ballot.numbers(box.public.key)[0]
-        urn = box._premises.urn
+        urn = box._context.ballots
         square = square_digest(box.public, number)
         assert put(urn, stuffed.to_bytes(), square, CLOSES) == "stored"
         refuse_to_close(folder, box)
@@ -113,7 +113,7 @@ def test_box_refuses_to_close_with_ballot_deleted_from_database(tmp_path) -> Non
     folder = tmp_path / "e"
     ballots = voted(folder)
     with enter(folder) as box:
-        urn = box._premises.urn
+        urn = box._context.ballots
         name = urn.keys.current().name(hashlib.sha256(ballots["ada"].to_bytes()).digest())
         with sqlite3.connect(folder / "private" / "box.db") as stolen:
             stolen.execute("DELETE FROM sealed WHERE key = ?", (name,))

@@ -119,7 +119,7 @@ def test_box_rejects_malformed_ballot_and_stores_nothing(office, name, spoil, ch
         assert caught.value.check == check
         assert box.status("ada")["two"] == "in progress"
         assert box.turnout() == {"one": 0, "two": 0}
-        assert box._premises.urn.store.count() == 0
+        assert box._context.ballots.store.count() == 0
 
 
 def test_box_accepts_unmodified_ballot(tmp_path) -> None:

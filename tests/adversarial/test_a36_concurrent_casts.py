@@ -41,7 +41,7 @@ def test_concurrent_casts_by_one_voter_store_exactly_one_ballot(office, boxes) -
         verdicts = list(pool.map(cast, range(len(ballots))))
     assert verdicts.count("BOX-7") == len(ballots) - 1
     assert found[0].turnout()["one"] == 1
-    assert found[0]._premises.urn.store.count() == 1
+    assert found[0]._context.ballots.store.count() == 1
     for one in entered:
         one.__exit__(None, None, None)
     close_office(office)
@@ -54,7 +54,7 @@ def test_concurrent_casts_of_same_ballot_return_same_receipt(office) -> None:
             codes = set(pool.map(lambda _: attempt(box, ballot), range(6)))
         assert len(codes) == 1
         assert "BOX-7" not in codes
-        assert box._premises.urn.store.count() == 1
+        assert box._context.ballots.store.count() == 1
 
 
 def test_concurrent_casts_from_asyncio_threads_all_succeed(office) -> None:

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
 from evote.office.setup.roll_import import parse_roll
@@ -63,19 +63,19 @@ def evidence(
     folder: Path, voter: str
 ) -> tuple[PublicElection, Closing, AttendanceProof, list[AttendanceLine]]:
     """Return what the world sees, a voter's proof, and the bureau's list."""
-    premises = Premises.enter(folder)
+    context = BoxContext.open(folder)
     try:
-        proof = prove_attendance(premises, voter, "one")
-        data = export_attendance(premises, actor="bureau", reason="check")
-        election = premises.record.election()
+        proof = prove_attendance(context, voter, "one")
+        data = export_attendance(context, actor="bureau", reason="check")
+        election = context.record.election()
         return (
             election,
-            read_closing(premises.record, election),
+            read_closing(context.record, election),
             proof,
             list(read_attendance_list(data)),
         )
     finally:
-        premises.close()
+        context.close()
 
 
 def refused(check: str, call, *arguments: object) -> None:
@@ -132,9 +132,9 @@ def test_absence_proof_from_another_contest_or_election_is_rejected(crooked: Pat
     assert not elsewhere.present
     refused("ATT-4", verify_attendance, election, closing, elsewhere)
     refused("ATT-5", verify_attendance, election, closing, elsewhere.replace(election=election.id))
-    premises = Premises.enter(crooked)
-    two = prove_attendance(premises, ABSTAINER, "two")
-    premises.close()
+    context = BoxContext.open(crooked)
+    two = prove_attendance(context, ABSTAINER, "two")
+    context.close()
     verify_attendance(election, closing, two)
     assert not two.present
     refused("ATT-5", verify_attendance, election, closing, two.replace(contest="one", section="all"))

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.cli import main
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.share_encryption import seal_key_share
@@ -141,11 +141,11 @@ def write_shares(folder: Path, parameters: str = "toy-512", mode: Mode = "TEST")
 
 def seal_for_real(folder: Path) -> None:
     """Seal in mode REAL with toy keys, which `seal` refuses; no draft is left that would be refused too."""
-    premises = Premises.enter(folder)
+    context = BoxContext.open(folder)
     try:
-        seal_past_the_rules(premises)
+        seal_past_the_rules(context)
     finally:
-        premises.close()
+        context.close()
     (folder / "manifest.json").unlink()
 
 

@@ -380,8 +380,8 @@ def forged(folder: Path) -> Path:
 
 
 def test_proposed_seal_without_weights_must_be_proposed_again_before_signing(at, monkeypatch) -> None:
-    def of_version_1(premises):
-        made = build_manifest(premises)
+    def of_version_1(context):
+        made = build_manifest(context)
         return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
 
     folder = at("ready")

@@ -15,7 +15,7 @@ import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.crypto.merkle import leaf_hash, root_of
 from evote.crypto.transcript import framed_digest
 from support.honest_server import ROLL, encrypt
@@ -142,8 +142,8 @@ def test_exported_attendance_list_is_private_and_verifies_against_closing(at) ->
 def test_attendance_list_salts_and_entries_match_specification(at) -> None:
     """ATT-1, ATT-2"""
     folder = at("sealed")
-    with Premises.enter(folder) as premises:
-        roll_salt = premises.register.roll_salt()
+    with BoxContext.open(folder) as context:
+        roll_salt = context.register.roll_salt()
     entries = []
     for line in csv.DictReader(export(folder)[0].read_text(encoding="utf-8-sig").splitlines()):
         voter, salt = line["voter_id"].encode(), urlsafe_b64decode(line["salt"] + "=")

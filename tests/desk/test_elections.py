@@ -141,7 +141,7 @@ def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) 
 
 
 def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop, monkeypatch) -> None:
-    monkeypatch.setattr(transfer_file, "places_configured", lambda _: True)
+    monkeypatch.setattr(transfer_file, "has_stores_file", lambda _: True)
     with pytest.raises(Wrong, match="cannot travel"):
         transfer_file.send_away(dossier := noted(at, "one"))
     assert dossier.notes == Notes()

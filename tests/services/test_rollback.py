@@ -14,7 +14,7 @@ from sqlalchemy.engine import make_url
 
 from evote.box import BallotBox, rollback_detection
 from evote.box.alerts import AlertKind
-from evote.box.consistency import Numbers, count_beside_casts
+from evote.box.consistency import StoreCounts, count_during_casts
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
 from support.concurrent_voting import CONTEST, encrypted, name, polling_place, verify_kept
@@ -142,7 +142,7 @@ def test_rollback_check_uses_consistent_snapshot_during_concurrent_cast(
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
         box.cast(name(0), ballots[0])
         monkeypatch.setattr(SqlBox, "snapshot", slow)
-        assert count_beside_casts(box._premises) == Numbers(marks=1, ballots=1, most=1)
+        assert count_during_casts(box._context) == StoreCounts(marks=1, ballots=1, most=1)
         assert box.turnout() == {CONTEST: 2}
 
 
@@ -161,7 +161,7 @@ def test_ballot_insert_never_uses_generic_postgresql_query_plan(tmp_path, postgr
     """The server would keep the plan that it made for the empty table."""
     folder = polling_place(tmp_path / "e", 20, postgres.fresh_urls())
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
-        database = box._premises.urn.store
+        database = box._context.ballots.store
         with database.transaction() as connection:
             connection.exec_driver_sql("ANALYZE ballots")
         for number, ballot in enumerate(encrypted(folder, 20)):

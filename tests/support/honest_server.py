@@ -13,10 +13,10 @@ from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board.ceremony_folder import ceremony_folder
 from evote.board.draft_file import read_draft
 from evote.box import BallotBox
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.service_keys import create_service_keys
-from evote.box.stores.connect import save_places
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.connect import save_locations
+from evote.box.stores.sealed_ballots import SealedBallots
 from evote.manifest import Draft
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.setup import folder as setup
@@ -57,7 +57,7 @@ def set_up(
     plan = plan or two_contests()
     setup.create_election_folder(folder, plan)
     if any(stores):
-        save_places(folder / "private", *stores, spare="")
+        save_locations(folder / "private", *stores, spare="")
     (folder / "professions" / "a.txt").write_bytes(PROFESSION)
     setup.import_roll(folder, roll.encode())
     deal, _, drill = dealt(plan.parameters, plan.policy, plan.mode)
@@ -81,17 +81,17 @@ def open_office(
     return folder
 
 
-def seal_past_the_rules(premises: Premises, mode: str = "REAL", signers: tuple[str, ...] = LAWFUL) -> None:
+def seal_past_the_rules(context: BoxContext, mode: str = "REAL", signers: tuple[str, ...] = LAWFUL) -> None:
     """Seal in mode REAL with toy keys, which the rules of manifests forbid; signed by trustees."""
-    draft = read_draft(premises.directory)
+    draft = read_draft(context.directory)
     deal, shares, drill = dealt(draft.parameters, draft.policy, draft.mode)
-    manifest = validation.build_manifest(premises).replace(mode=mode)
+    manifest = validation.build_manifest(context).replace(mode=mode)
     prepared = sealing.Prepared(manifest, deal.record, drill, {}, None)
-    keys = create_service_keys(premises.private, manifest.origin)
-    sealing._write(premises.record, prepared)
-    premises.register.assign_units(manifest.counting.units)
+    keys = create_service_keys(context.private, manifest.origin)
+    sealing._write(context.record, prepared)
+    context.register.assign_units(manifest.counting.units)
     seal = signed_by(sealing._make_seal(keys, prepared, None), deal.record, shares, signers)
-    sealing._start_log(premises, keys, premises.record.write(layout.SEAL, seal))
+    sealing._start_log(context, keys, context.record.write(layout.SEAL, seal))
 
 
 @contextmanager
@@ -133,7 +133,7 @@ def copy(folder: Path, target: Path) -> Path:
     return target
 
 
-def put(urn: Urn, body: bytes, square: bytes, slot: int) -> str:
+def put(urn: SealedBallots, body: bytes, square: bytes, slot: int) -> str:
     """Put a ballot into the box, past every check of a cast."""
     key = urn.keys.current()
     return urn.put(key, key.seal(body, square, slot), body, square)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
 from evote.manifest.templates import demonstration
 from support import simulator
@@ -75,8 +75,8 @@ class World:
     def enter(self) -> BallotBox:
         return self._stack.enter_context(BallotBox.open(self.directory, clock=self.clock))
 
-    def premises(self) -> Premises:
-        found = Premises.enter(self.directory, None, self.clock)
+    def context(self) -> BoxContext:
+        found = BoxContext.open(self.directory, None, self.clock)
         self._stack.callback(found.close)
         return found
 

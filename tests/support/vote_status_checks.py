@@ -52,7 +52,7 @@ CLAIMS: dict[str, Callable[[Facts], bool]] = {
 
 def holds(box: BallotBox, ballot: bytes) -> bool:
     """Look into the store itself, whatever the register and the web API say."""
-    return box._premises.urn.get(hashlib.sha256(ballot).digest()) is not None
+    return box._context.ballots.get(hashlib.sha256(ballot).digest()) is not None
 
 
 def check_sentences(said: str, facts: Facts) -> None:

@@ -13,7 +13,7 @@ import pytest
 from evote.board import write_durably
 from evote.board.ceremony_folder import ceremony_folder
 from evote.box import BallotBox
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.keys.dealer import Deal
 from evote.office.setup import folder
 from evote.office.setup.sealing import seal_election
@@ -64,11 +64,11 @@ def sealed_for_real(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> 
     """Seal in mode REAL with toy keys, which `seal_election` refuses: for the hours alone."""
     directory = tmp_path_factory.mktemp("real") / "election"
     shutil.copytree(drafted, directory)
-    premises = Premises.enter(directory, None, Clock(OPENS - 60))
+    context = BoxContext.open(directory, None, Clock(OPENS - 60))
     try:
-        seal_past_the_rules(premises)
+        seal_past_the_rules(context)
     finally:
-        premises.close()
+        context.close()
     (directory / "manifest.json").unlink()  # the draft is in mode TEST
     return directory
 

@@ -49,16 +49,16 @@ def test_create_app_rejects_host_with_path() -> None:
 
 
 def test_only_file_descriptor_exhaustion_is_logged_without_traceback(monkeypatch, caplog) -> None:
-    monkeypatch.setattr(file_limit_logging, "tell_operator", told := Mock())
+    monkeypatch.setattr(file_limit_logging, "log_for_operator", told := Mock())
 
     async def fail() -> None:
         loop = asyncio.get_running_loop()
-        with file_limit_logging.told_once():
+        with file_limit_logging.logging_file_limit():
             for number in (errno.EMFILE, errno.ENFILE, errno.EPIPE):
                 loop.call_exception_handler({"message": "failed", "exception": OSError(number, "")})
         assert loop.get_exception_handler() is None
         loop.set_exception_handler(own := Mock())
-        with file_limit_logging.told_once():
+        with file_limit_logging.logging_file_limit():
             assert loop.get_exception_handler() is own
         assert loop.get_exception_handler() is own
 

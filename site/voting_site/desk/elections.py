@@ -19,7 +19,7 @@ from django.urls import reverse
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import ElectionFolder
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.crypto.signed_notes import NoteSigner
 from evote.encoding.text import plain_words
 from evote.errors import WrongFile
@@ -122,8 +122,8 @@ class Dossier:
     @property
     def has_votes_in_progress(self) -> bool:
         """Whether some voters have a ballot open, which prevents a closing in the grace period."""
-        with Premises.enter(self.folder) as premises:
-            return premises.register.connected() > 0
+        with BoxContext.open(self.folder) as context:
+            return context.register.connected() > 0
 
     @property
     def election(self) -> Election:

@@ -28,7 +28,7 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.board.record_folder import ElectionFolder
-from evote.box.stores.locations import PLACES_FILE, places_configured
+from evote.box.stores.locations import STORES_FILE, has_stores_file
 from evote.crypto.password_encryption import (
     STANDARD_COST,
     TOY_COST,
@@ -50,7 +50,7 @@ _PIECE: Final = 1 << 20
 _LONGEST: Final = _PIECE + 4096
 _NAME: Final = re.compile(r"(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}/){0,12}[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}")
 _STAYS: Final = re.compile(
-    rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-folders|private/{PLACES_FILE}"
+    rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-folders|private/{STORES_FILE}"
 )
 _BINARY: Final = ("salt", "nonce", "ciphertext")
 
@@ -67,7 +67,7 @@ def _plain(password: str) -> str:
 
 def send_away(dossier: Dossier) -> None:
     """Stop working on an election here; from now on its parcel can be downloaded."""
-    if places_configured(ElectionFolder(dossier.folder).private):
+    if has_stores_file(ElectionFolder(dossier.folder).private):
         raise Wrong(_("This election is kept in PostgreSQL, so it cannot travel as a file."))
     notes = dossier.notes
     dossier.note(id=notes.id or secrets.token_hex(16), journey=notes.journey + 1, away=True)

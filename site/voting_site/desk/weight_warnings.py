@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.office.setup.folder import count_roll
 from voting_site.desk.elections import Dossier
 
@@ -14,8 +14,8 @@ def weights_of(dossier: Dossier) -> dict[str, Counter[int]]:
     """Return how many electors have each weight, by contest."""
     found: dict[str, Counter[int]] = {}
     if count_roll(dossier.folder):
-        with Premises.enter(dossier.folder) as premises:
-            for slot in (one for voter in premises.register.voters() for one in voter.slots):
+        with BoxContext.open(dossier.folder) as context:
+            for slot in (one for voter in context.register.voters() for one in voter.slots):
                 found.setdefault(slot.contest, Counter())[slot.weight] += 1
     return found
 

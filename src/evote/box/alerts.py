@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import LiteralString
 
-from evote.box.stores.operator_log import tell_operator
+from evote.box.stores.operator_log import log_for_operator
 from evote.phrases import Phrase
 
 
@@ -67,7 +67,7 @@ def make_alert(kind: AlertKind, subject: str, sentence: LiteralString, /, **valu
 
 def log_alert(alert: Alert) -> None:
     """Log only the kind of an alert; its message is restricted to the bureau."""
-    tell_operator(f"Alert: {alert.kind.value}. See what evote integrity says.")
+    log_for_operator(f"Alert: {alert.kind.value}. See what evote integrity says.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from evote.box import locks
-from evote.box.context import Premises
-from evote.box.operations_log import note_operation
+from evote.box.context import BoxContext
+from evote.box.operations_log import record_operation
 from evote.box.phase import Phase
-from evote.box.roll_proofs import is_closed, mark_path, roll_place, sealed_trees
+from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
 from evote.box.stores.interfaces import Attendance
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.record import layout
@@ -23,16 +23,16 @@ from evote.record.roll import Roll
 from evote.verify.claims.attendance import verify_attendance
 
 
-def prove_attendance(premises: Premises, voter: str, contest: str) -> AttendanceProof:
+def prove_attendance(context: BoxContext, voter: str, contest: str) -> AttendanceProof:
     """Return a voter's proof, checked against the closing; see `BallotBox.prove_attendance`.
 
     Spec: ATT-4 to ATT-6, ATT-11
     """
-    right = premises.entitlement(voter, contest)
-    if not is_closed(premises):
+    right = context.entitlement(voter, contest)
+    if not is_closed(context):
         raise StateError("Proofs are available once the vote is closed.", check="ATT-11", subject=contest)
-    election, present = premises.election, right.state == Attendance.VOTED
-    place, salt, roll_path = roll_place(premises, contest, voter)
+    election, present = context.election, right.state == Attendance.VOTED
+    place, salt, roll_path = prove_roll_entry(context, contest, voter)
     unit = election.manifest.unit_of(contest, right.slot.section).id
     mark = attendance_mark(election.id, unit, voter, salt, voted=present)
     proof = AttendanceProof.make(
@@ -45,13 +45,13 @@ def prove_attendance(premises: Premises, voter: str, contest: str) -> Attendance
         salt=salt,
         place=place,
         roll_path=roll_path,
-        attendance_path=mark_path(premises, unit, place, mark),
+        attendance_path=prove_mark(context, unit, place, mark),
     )
-    verify_attendance(election, premises.record.read(layout.CLOSE, Closing), proof)
+    verify_attendance(election, context.record.read(layout.CLOSE, Closing), proof)
     return proof
 
 
-def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
+def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
     """Log the export, then return the secret list with every salt; see `BallotBox.export_attendance`.
 
     Spec: ATT-7, ATT-11
@@ -60,13 +60,13 @@ def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
         raise ParameterError(
             "Give a reason for exporting the attendance list.", check="ATT-7", subject="reason"
         )
-    premises.verify_sealed()
-    with locks.sequencing(premises.private):  # stops the vote from opening meanwhile
-        if premises.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
+    context.verify_sealed()
+    with locks.sequencer_lock(context.private):  # stops the vote from opening meanwhile
+        if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
-        note_operation(premises, "attendance-exported", actor=actor, reason=reason)
-        trees = sealed_trees(premises)
-    order = {contest.id: place for place, contest in enumerate(premises.manifest.contests)}
+        record_operation(context, "attendance-exported", actor=actor, reason=reason)
+        trees = build_unit_trees(context)
+    order = {contest.id: place for place, contest in enumerate(context.manifest.contests)}
     lines = [line for one in trees.values() for line in one.lines]
     lines.sort(key=lambda line: (order[line.contest], line.voter))
     return write_attendance_list(lines)

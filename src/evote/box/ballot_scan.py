@@ -12,10 +12,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 
 from evote.board import Kind, LogWriter
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.sealed_ballots import SealedBallots
 
 
-class Census:
+class BallotScan:
     """The ballots read so far. The caller holds `sequencing`, so nothing is published meanwhile.
 
     Attributes:
@@ -23,7 +23,7 @@ class Census:
         sealed: Digests of the others; after an interrupted publication a ballot can be in both sets.
     """
 
-    def __init__(self, urn: Urn) -> None:
+    def __init__(self, urn: SealedBallots) -> None:
         self._urn = urn
         self._names: set[bytes] = set()
         self._found: defaultdict[str, Counter[int]] = defaultdict(Counter)

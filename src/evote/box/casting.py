@@ -13,7 +13,7 @@ from typing import Final
 from evote.board import Entry, Kind
 from evote.box import locks
 from evote.box.alerts import AlertKind, make_alert
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.phase import Phase
 from evote.box.proof_pool import verify_proof
 from evote.box.publication import publication_slot
@@ -45,7 +45,7 @@ class _Unsettled(Exception):
     """Nothing was recorded, because other work must be settled before the cast is tried again."""
 
 
-def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
+def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
     """Cast a ballot, as `BallotBox.cast` describes.
 
     Spec: BOX-6, BOX-7, BOX-8
@@ -58,78 +58,78 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
     except REFUSALS as error:
         raise _invalid(error) from None
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
-    right = _settled_right(premises, voter, ballot.contest)
-    verify_has_candidates(premises, ballot.contest)
+    right = _settled_right(context, voter, ballot.contest)
+    verify_has_candidates(context, ballot.contest)
     if right.state == Attendance.VOTED:
-        return _receipt_again(premises, data)
+        return _receipt_again(context, data)
     # 4. Voting hours.
-    _verify_taken_now(premises, ballot.contest, right)
+    _verify_taken_now(context, ballot.contest, right)
     # 5. Unit and weight. 6. The proof, verified without holding a lock.
-    square = _verify_ballot(premises, ballot, data, right.slot)
+    square = _verify_ballot(context, ballot, data, right.slot)
     # Store the mark and the ballot.
     for _ in range(_ATTEMPTS):
         with suppress(_Unsettled):
-            slot = _record(premises, voter, ballot.contest, data, square)
-            return sign_receipt(premises, ballot.contest, data, slot)
-        if _settle(premises, voter, ballot.contest).state == Attendance.VOTED:
-            return _receipt_again(premises, data)
+            slot = _record(context, voter, ballot.contest, data, square)
+            return sign_receipt(context, ballot.contest, data, slot)
+        if _settle(context, voter, ballot.contest).state == Attendance.VOTED:
+            return _receipt_again(context, data)
     raise CouldNotCheck("The box is busy; cast the same ballot again.", check="BOX-6")
 
 
-def _settled_right(premises: Premises, voter: str, contest: str) -> Entitlement:
+def _settled_right(context: BoxContext, voter: str, contest: str) -> Entitlement:
     """Return a voter's entitlement, marked as voted only if their ballot is in the box."""
-    right = premises.entitlement(voter, contest)
-    return _settle(premises, voter, contest) if right.in_flight else right
+    right = context.entitlement(voter, contest)
+    return _settle(context, voter, contest) if right.in_flight else right
 
 
-def certain_state(premises: Premises, voter: str, contest: str, right: Entitlement) -> Attendance:
+def settled_state(context: BoxContext, voter: str, contest: str, right: Entitlement) -> Attendance:
     """Return the state of a voter's entitlement; a mark counts only once its ballot is known to be in the box."""
     if right.in_flight:
         with suppress(StorageError):  # unsettled, it reads as in progress and never as voted
-            right = _settle(premises, voter, contest)
+            right = _settle(context, voter, contest)
     return Attendance.IN_PROGRESS if right.in_flight else right.state
 
 
-def _settle(premises: Premises, voter: str, contest: str) -> Entitlement:
+def _settle(context: BoxContext, voter: str, contest: str) -> Entitlement:
     """Wait for running casts, settle interrupted ones, and return the voter's entitlement afterwards."""
-    with premises.alone():
-        return premises.entitlement(voter, contest)
+    with context.exclusive_lock():
+        return context.entitlement(voter, contest)
 
 
-def _record(premises: Premises, voter: str, contest: str, data: bytes, square: bytes) -> int:
+def _record(context: BoxContext, voter: str, contest: str, data: bytes, square: bytes) -> int:
     """Make mark and ballot durable; return the ballot's publication slot, or raise `_Unsettled`.
 
     Spec: BOX-6
     """
-    register, urn = premises.register, premises.urn
-    with locks.beside_others(premises.private):
-        _verify_taken_now(premises, contest, premises.entitlement(voter, contest))
-        premises.signer(REFERENCE_KEY)  # accept no ballot unless its receipt can be signed
-        premises.restores.verify_periodically()
-        now, key = premises.clock(), urn.keys.find()
+    register, urn = context.register, context.ballots
+    with locks.shared_lock(context.private):
+        _verify_taken_now(context, contest, context.entitlement(voter, contest))
+        context.signer(REFERENCE_KEY)  # accept no ballot unless its receipt can be signed
+        context.rollback_detector.verify_periodically()
+        now, key = context.clock(), urn.keys.find()
         if key is None:
             raise _Unsettled("the replacement of the slot key was interrupted")
-        slot = publication_slot(premises.election, now, urn.store.state().closed_until)
+        slot = publication_slot(context.election, now, urn.store.state().closed_until)
         ballot = key.seal(data, square, slot)
         ticket = key.ticket(ballot.head)
-        if not register.reserve(voter, contest, ticket, minute(now)):
+        if not register.reserve(voter, contest, ticket, floor_to_minute(now)):
             raise _Unsettled("another cast holds this voter's mark")
         stored = urn.put(key, ballot, data, square)
         if stored == "stored":
             register.confirm(voter, contest, ticket)
             with suppress(OSError):  # the ballot is accepted regardless
-                premises.high_water.add()
+                context.high_water.add()
             return slot
         register.release(voter, contest, ticket)
     if stored == "stale":
         raise _Unsettled("the box expects another slot key")
-    premises.alert(make_alert(AlertKind.COPY_REFUSED, contest, "A ballot already in the box was cast again."))
+    context.alert(make_alert(AlertKind.COPY_REFUSED, contest, "A ballot already in the box was cast again."))
     raise InvalidBallot(
         "The box holds a copy of this ballot; encrypt the choice afresh and cast that.", check="BAL-4"
     )
 
 
-def minute(now: float) -> int:
+def floor_to_minute(now: float) -> int:
     """Round a time down to the minute, as the register keeps it."""
     return int(now) // _MINUTE * _MINUTE
 
@@ -138,40 +138,40 @@ def _invalid(error: EvoteError) -> InvalidBallot:
     return InvalidBallot("The ballot is refused: {error}", error=error, check=error.check)
 
 
-def _verify_voting_hours(premises: Premises) -> Phase:
+def _verify_voting_hours(context: BoxContext) -> Phase:
     """Return the phase, OPEN or GRACE; raise `NotOpen` outside voting hours.
 
     Spec: BOX-8
     """
-    phase = premises.phase
+    phase = context.phase
     if phase not in (Phase.OPEN, Phase.GRACE):
         waiting = phase in (Phase.DRAFT, Phase.SEALED)
         raise NotOpen("The vote is not open yet." if waiting else "The vote is closed.", check="BOX-8")
-    hours, now = premises.election.timetable, premises.clock()
+    hours, now = context.election.timetable, context.clock()
     if now > hours.grace_ends:
         raise NotOpen("The vote is over.", check="BOX-8")
-    if now < hours.opens and premises.manifest.mode == "REAL":
+    if now < hours.opens and context.manifest.mode == "REAL":
         raise NotOpen("The vote is not open yet.", check="BOX-8")
     return phase
 
 
-def verify_has_candidates(premises: Premises, contest: str) -> None:
+def verify_has_candidates(context: BoxContext, contest: str) -> None:
     """Raise `NotOpen` if nobody stands in the contest.
 
     Spec: BOX-7
     """
-    if not premises.manifest.contest(contest).has_candidates:
+    if not context.manifest.contest(contest).has_candidates:
         raise NotOpen(
             "This contest has no candidates, so there is no vote in it.", check="BOX-7", subject=contest
         )
 
 
-def verify_not_suspended(premises: Premises, contest: str) -> None:
+def verify_not_suspended(context: BoxContext, contest: str) -> None:
     """Raise `NotOpen` if the bureau has suspended the contest.
 
     Spec: BOX-16
     """
-    election = premises.election
+    election = context.election
     if election.is_suspended(contest):
         raise NotOpen(
             "The bureau has suspended this contest. Reason: {reason}",
@@ -181,38 +181,38 @@ def verify_not_suspended(premises: Premises, contest: str) -> None:
         )
 
 
-def _verify_taken_now(premises: Premises, contest: str, right: Entitlement) -> None:
+def _verify_taken_now(context: BoxContext, contest: str, right: Entitlement) -> None:
     """Raise `NotOpen` unless this voter may cast a ballot now.
 
     Spec: BOX-8, BOX-16
     """
-    if _verify_voting_hours(premises) == Phase.GRACE and right.state == Attendance.NONE:
+    if _verify_voting_hours(context) == Phase.GRACE and right.state == Attendance.NONE:
         raise NotOpen(
             "The vote is over; only voters who were connected before the closing time may finish.",
             check="BOX-8",
         )
-    verify_not_suspended(premises, contest)
+    verify_not_suspended(context, contest)
 
 
-def _verify_ballot(premises: Premises, ballot: Ballot, data: bytes, slot: Slot) -> bytes:
+def _verify_ballot(context: BoxContext, ballot: Ballot, data: bytes, slot: Slot) -> bytes:
     """Check a ballot's election, unit, weight and proof; return the digest of its square.
 
     Spec: BAL-2, BAL-3, SEL
     """
-    if ballot.election != premises.election.id:
+    if ballot.election != context.election.id:
         raise InvalidBallot("The ballot belongs to another election.", check="BAL-2")
     if (ballot.unit, ballot.weight) != (slot.unit, slot.weight):
         raise InvalidBallot("The ballot's unit or weight does not match the voter's.", check="BAL-3")
     try:
-        return verify_proof(premises.record, premises.election, data, premises.proofs)
+        return verify_proof(context.record, context.election, data, context.proofs)
     except (EncodingError, ParameterError, VerificationError) as error:
         raise _invalid(error) from None
 
 
-def _receipt_again(premises: Premises, data: bytes) -> Receipt:
+def _receipt_again(context: BoxContext, data: bytes) -> Receipt:
     """Return the receipt of a ballot that is in the box; refuse any other."""
     try:
-        return find_receipt(premises, data)
+        return find_receipt(context, data)
     except StateError as error:
         if error.check != "BOX-6":  # the ballot may still be in the box
             raise
@@ -221,7 +221,7 @@ def _receipt_again(premises: Premises, data: bytes) -> Receipt:
         ) from None
 
 
-def find_receipt(premises: Premises, data: bytes) -> Receipt:
+def find_receipt(context: BoxContext, data: bytes) -> Receipt:
     """Return the receipt of a ballot in the box to whoever holds its bytes, until the vote is closed.
 
     Raises:
@@ -230,22 +230,22 @@ def find_receipt(premises: Premises, data: bytes) -> Receipt:
 
     Spec: BOX-6
     """
-    with locks.beside_others(premises.private):  # stops the slot key from being replaced meanwhile
-        stored = premises.urn.get(hashlib.sha256(data).digest())
+    with locks.shared_lock(context.private):  # stops the slot key from being replaced meanwhile
+        stored = context.ballots.get(hashlib.sha256(data).digest())
     if stored is None:
         raise StateError("This ballot is not in the box.", check="BOX-6")
     if stored.slot == 0:
         raise StateError("The vote is closed; look the ballot up in the published record.", check="BOX-6")
-    return sign_receipt(premises, Ballot.from_bytes(data).contest, data, stored.slot)
+    return sign_receipt(context, Ballot.from_bytes(data).contest, data, stored.slot)
 
 
-def sign_receipt(premises: Premises, contest: str, data: bytes, slot: int) -> Receipt:
+def sign_receipt(context: BoxContext, contest: str, data: bytes, slot: int) -> Receipt:
     """Sign the receipt of a stored ballot; it depends only on the ballot and its publication slot.
 
     Spec: REF-1
     """
-    election = premises.election
+    election = context.election
     leaf = leaf_hash(Entry.of(Kind.BALLOT, data).to_bytes())
     publish_by = slot + election.manifest.publication.delay
-    reference = sign_reference(election, premises.signer(REFERENCE_KEY), contest, leaf, publish_by)
+    reference = sign_reference(election, context.signer(REFERENCE_KEY), contest, leaf, publish_by)
     return Receipt(reference, short_code(election.id, leaf))

@@ -15,11 +15,11 @@ from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.box import locks
 from evote.box.ballot_scan import logged_ballots
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.phase import log_phase
-from evote.box.stores.high_water_mark import restored, verify_not_fewer
+from evote.box.stores.high_water_mark import rollback_error, verify_not_fewer
 from evote.box.stores.interfaces import CopiedStore, SnapshotStore
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.sealed_ballots import SealedBallots
 from evote.errors import StateError
 from evote.manifest import Draft, Manifest
 from evote.manifest.counting_plan import keeps_plan
@@ -34,7 +34,7 @@ from evote.storage.location import Location
 
 
 @dataclass(frozen=True, slots=True)
-class Numbers:
+class StoreCounts:
     """Simultaneous counts of marks and ballots (sealed and published); `most` is the high-water mark."""
 
     marks: int
@@ -42,25 +42,25 @@ class Numbers:
     most: int
 
 
-def count_stores(premises: Premises) -> Numbers:
+def count_stores(context: BoxContext) -> StoreCounts:
     """Count what register and box hold; the caller holds `alone`."""
-    most = premises.high_water.read()
-    return Numbers(premises.register.confirmed(), premises.urn.store.count(), most)
+    most = context.high_water.read()
+    return StoreCounts(context.register.confirmed(), context.ballots.store.count(), most)
 
 
-def count_beside_casts(premises: Premises) -> Numbers:
+def count_during_casts(context: BoxContext) -> StoreCounts:
     """Count both stores as of one moment. Casts continue with a database server, but wait with SQLite."""
-    register, box = premises.register, premises.urn.store
+    register, box = context.register, context.ballots.store
     with ExitStack() as held:
-        with premises.alone():
+        with context.exclusive_lock():
             if not (isinstance(register, SnapshotStore) and isinstance(box, SnapshotStore)):
-                return count_stores(premises)
-            most = premises.high_water.read()
+                return count_stores(context)
+            most = context.high_water.read()
             marks, ballots = held.enter_context(register.snapshot()), held.enter_context(box.snapshot())
-        return Numbers(marks(), ballots(), most)
+        return StoreCounts(marks(), ballots(), most)
 
 
-def verify_at_start(premises: Premises) -> None:
+def verify_at_start(context: BoxContext) -> None:
     """Recover from a crash and compare the stores before accepting ballots; raise `StateError` on a loss.
 
     This does not wait for a running publication or integrity check, which can take minutes while no other process
@@ -68,31 +68,31 @@ def verify_at_start(premises: Premises) -> None:
 
     Spec: BOX-4
     """
-    for store in (premises.register, premises.urn.store):
+    for store in (context.register, context.ballots.store):
         if isinstance(store, CopiedStore):
             store.wait_for_copy()  # trigger the server's first count before casts are blocked
-    with locks.sequencing_soon(premises.private) as sequences:
-        premises.settle()
+    with locks.try_sequencer_lock(context.private) as sequences:
+        context.settle()
         if sequences:
-            verify_stores(premises, beside_casts=True)
+            verify_stores(context, beside_casts=True)
         else:
-            premises.restores.verify_now()
+            context.rollback_detector.verify_now()
 
 
-def _keep_pace(premises: Premises) -> bool:
+def _keep_pace(context: BoxContext) -> bool:
     """Tell whether SQLite stores hold the expected numbers, allowing for ballots cast during the count.
 
     An exact count would block those casts. A database server can count exactly without blocking.
     """
-    if premises.register.role() and premises.urn.store.role():
+    if context.register.role() and context.ballots.store.role():
         return False
-    before = premises.high_water.read()
-    counts = premises.register.confirmed(), premises.urn.store.count()
-    with premises.alone():
-        return before <= min(counts) <= max(counts) <= premises.high_water.read()
+    before = context.high_water.read()
+    counts = context.register.confirmed(), context.ballots.store.count()
+    with context.exclusive_lock():
+        return before <= min(counts) <= max(counts) <= context.high_water.read()
 
 
-def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
+def verify_stores(context: BoxContext, *, beside_casts: bool = False) -> None:
     """Raise `StateError` unless log, register and box agree: a restored backup would let people vote twice.
 
     The caller holds `sequencing`, and `alone` too unless `beside_casts` is set. Ballots are read only if the log is
@@ -100,23 +100,23 @@ def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
 
     Spec: BOX-4
     """
-    phase, urn = log_phase(premises.private), premises.urn
+    phase, urn = log_phase(context.private), context.ballots
     if phase in (LogPhase.CLOSED, LogPhase.ENDED) and not urn.store.state().slot_key:
         urn.keys.destroy()  # a crash or an unavailable spare folder may have left one
     if phase != LogPhase.VOTING:
         return
     if not urn.store.state().slot_key:
-        raise restored(Phrase("the box was never opened, but the log was"))
-    with premises.log() as log:
+        raise rollback_error(Phrase("the box was never opened, but the log was"))
+    with context.log() as log:
         lost, twice = _compare_newest(urn, log)
     if lost:
         raise _lost(lost)
-    if beside_casts and not twice and _keep_pace(premises):
+    if beside_casts and not twice and _keep_pace(context):
         return
-    numbers = count_beside_casts(premises) if beside_casts else count_stores(premises)
+    numbers = count_during_casts(context) if beside_casts else count_stores(context)
     ballots = numbers.ballots - twice
     if numbers.marks != ballots:
-        raise restored(
+        raise rollback_error(
             Phrase(
                 "the register holds {marks}, the box {ballots}",
                 marks=marks_in_words(numbers.marks),
@@ -124,20 +124,20 @@ def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
             )
         )
     verify_not_fewer(numbers.most, ballots)
-    premises.high_water.note(ballots)  # a crash may have left a ballot uncounted
+    context.high_water.note(ballots)  # a crash may have left a ballot uncounted
 
 
-def verify_log_is_held(premises: Premises, stored: AbstractSet[bytes]) -> None:
+def verify_logged_ballots_stored(context: BoxContext, stored: AbstractSet[bytes]) -> None:
     """Raise `StateError` unless every logged ballot's digest is in `stored`; the caller holds `sequencing`.
 
     Spec: BOX-4
     """
-    with premises.log() as log:
+    with context.log() as log:
         if lost := sum(digest not in stored for digest in logged_ballots(log)):
             raise _lost(lost)
 
 
-def _compare_newest(urn: Urn, log: LogWriter) -> tuple[int, int]:
+def _compare_newest(urn: SealedBallots, log: LogWriter) -> tuple[int, int]:
     """Count the ballots logged since the box's last checkpoint that are (missing, both sealed and published)."""
     digests = set(logged_ballots(log, urn.store.state().log_size))
     if not digests:
@@ -147,7 +147,7 @@ def _compare_newest(urn: Urn, log: LogWriter) -> tuple[int, int]:
 
 
 def _lost(ballots: int) -> StateError:
-    return restored(
+    return rollback_error(
         Phrase("the log holds {ballots} that the box does not", ballots=ballots_in_words(ballots))
     )
 
@@ -157,7 +157,7 @@ def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
     return all(getattr(draft, name) == getattr(manifest, name) for name in names)
 
 
-def verify_as_sealed(directory: Location, sealed: PublicElection) -> None:
+def verify_unchanged_since_sealing(directory: Location, sealed: PublicElection) -> None:
     """Raise `StateError` if draft, key or software changed after sealing, to avoid opening the wrong election.
 
     Spec: ACT-2

@@ -25,15 +25,15 @@ from evote.board.witness.collector import CosignResult, cosign_published, verify
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
-from evote.box.log_repair import mend_end, mend_tree
+from evote.box.log_repair import repair_last_bundles, repair_tiles
 from evote.box.phase import Phase, log_phase, phase_of
-from evote.box.proof_pool import lasting
-from evote.box.rollback_detection import RestoreWatch
+from evote.box.proof_pool import with_restarts
+from evote.box.rollback_detection import RollbackDetector
 from evote.box.service_keys import REFERENCE_KEY, load_service_key
-from evote.box.stores.high_water_mark import HighWater, restored
+from evote.box.stores.high_water_mark import HighWaterMark, rollback_error
 from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
-from evote.box.stores.locations import Places, private_folder
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.locations import StoreLocations, private_folder
+from evote.box.stores.sealed_ballots import SealedBallots
 from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
 from evote.clock import Clock, system_clock
 from evote.crypto.signed_notes import NoteSigner
@@ -67,7 +67,7 @@ def _is_hostile(voter: str) -> bool:
 
 
 @dataclass(slots=True)
-class Premises:
+class BoxContext:
     """The resources of the voting service.
 
     Attributes:
@@ -79,40 +79,40 @@ class Premises:
 
     directory: Location
     register: RegisterStore
-    urn: Urn
+    ballots: SealedBallots
     clock: Clock = system_clock
     proofs: Executor | None = None
     alert: Callable[[Alert], object] = log_alert
     _opened: PublicElection | None = field(default=None, init=False, repr=False)
     cosigned: CosignResult | None = field(default=None, init=False, repr=False)
     _asked_at: float = field(default=float("-inf"), init=False, repr=False)
-    restores: RestoreWatch = field(init=False, repr=False)
+    rollback_detector: RollbackDetector = field(init=False, repr=False)
 
     def __post_init__(self) -> None:
-        self.restores = RestoreWatch(self.private, self.register, self.urn.store, self.alert)
+        self.rollback_detector = RollbackDetector(self.private, self.register, self.ballots.store, self.alert)
 
     @classmethod
-    def enter(
+    def open(
         cls,
         directory: Location,
-        places: Places | None = None,
+        places: StoreLocations | None = None,
         clock: Clock = system_clock,
         proofs: Executor | None = None,
         alert: Callable[[Alert], object] = log_alert,
-    ) -> Premises:
-        """Open the two stores (BOX-2); `read_places` checks `places` and fills in the defaults."""
-        from evote.box.stores.connect import open_stores, read_places  # loads SQLAlchemy
+    ) -> BoxContext:
+        """Open the two stores (BOX-2); `resolve_locations` checks `places` and fills in the defaults."""
+        from evote.box.stores.connect import open_stores, resolve_locations  # loads SQLAlchemy
 
         private = private_folder(directory)
         mend_acts(directory)
-        known = read_places(private, places or Places())
+        known = resolve_locations(private, places or StoreLocations())
         create = log_phase(private) == LogPhase.EMPTY
         if known.spare and create:
             mark_spare(Path(known.spare))
         register, box = open_stores(private, known, create=create)
         keys = SlotKeyFiles(private, Path(known.spare) if known.spare else None)
-        urn = Urn(box, keys, partial(locks.let_pass, private))
-        return cls(directory, register, urn, clock, lasting(proofs), alert)
+        ballots = SealedBallots(box, keys, partial(locks.yield_to_casts, private))
+        return cls(directory, register, ballots, clock, with_restarts(proofs), alert)
 
     def __enter__(self) -> Self:
         return self
@@ -122,9 +122,9 @@ class Premises:
 
     def close(self) -> None:
         """Close the two stores."""
-        self.restores.join()  # a running count would reconnect
+        self.rollback_detector.join()  # a running count would reconnect
         self.register.close()
-        self.urn.store.close()
+        self.ballots.store.close()
 
     @property
     def private(self) -> Location:
@@ -132,9 +132,9 @@ class Premises:
         return ElectionFolder(self.directory).private
 
     @property
-    def high_water(self) -> HighWater:
+    def high_water(self) -> HighWaterMark:
         """The highest number of ballots so far."""
-        return HighWater(self.private)
+        return HighWaterMark(self.private)
 
     @property
     def record(self) -> RecordFolder:
@@ -188,21 +188,21 @@ class Premises:
         return phase
 
     @contextmanager
-    def alone(self) -> Iterator[None]:
+    def exclusive_lock(self) -> Iterator[None]:
         """Lock the box and the register exclusively, after settling any interrupted casts.
 
         Spec: BOX-6
         """
         while True:
-            with locks.alone(self.private), self.register.alone():
+            with locks.exclusive_lock(self.private), self.register.alone():
                 self.register.wait_for_others()
-                self.urn.store.wait_for_others()
-                self.urn.settle()
+                self.ballots.store.wait_for_others()
+                self.ballots.settle()
                 waiting = self.register.in_flight()
                 if not waiting:
                     yield
                     return
-                if not self.urn.store.state().slot_key:
+                if not self.ballots.store.state().slot_key:
                     raise StateError(
                         "The box has no slot key, but the register has unfinished casts.", check="BOX-15"
                     )
@@ -214,7 +214,7 @@ class Premises:
 
     def settle(self) -> None:
         """Wait for running casts, and finish or undo whatever a crash or a full disk interrupted."""
-        with self.alone():
+        with self.exclusive_lock():
             pass
 
     def _settle_casts(self, waiting: Sequence[InFlight]) -> None:
@@ -224,8 +224,8 @@ class Premises:
         """
         with suppress(StateError, StorageError):  # a damaged journal must not stop the vote
             Journal(self.private).record("settled", actor="service", now=self.clock())
-        self.restores.verify_now()  # against a restored box, valid marks would be undone
-        stored = self.urn.tickets()
+        self.rollback_detector.verify_now()  # against a restored box, valid marks would be undone
+        stored = self.ballots.tickets()
         for one in waiting:
             settle = self.register.confirm if one.ticket in stored else self.register.release
             settle(one.voter, one.contest, one.ticket)
@@ -269,18 +269,18 @@ class Premises:
             except REFUSALS as error:
                 if error.check == "BRD-17":  # another writer has the log
                     raise
-                mend_tree(self.record.path, self.signer(LOG_KEY))
+                repair_tiles(self.record.path, self.signer(LOG_KEY))
                 log = opened.enter_context(self._writer())
             with suppress(*REFUSALS):  # appending to a damaged bundle fails later
-                mend_end(log, self.urn)
+                repair_last_bundles(log, self.ballots)
             opened.pop_all()
         return log
 
     def _writer(self) -> LogWriter:
         """Refuse a log that does not extend the box's checkpoint: its key would sign two histories (BOX-4)."""
-        state = self.urn.store.state()
+        state = self.ballots.store.state()
         if state.log_size and not self._log_extends(state.log_size, state.log_root):
-            raise restored(
+            raise rollback_error(
                 Phrase("the box refers to a different log, of {size} entries", size=state.log_size)
             )
         return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))

@@ -15,11 +15,11 @@ from evote.board.damage_check import EVIDENCE
 from evote.board.pending_acts import amendment_name
 from evote.box import locks
 from evote.box.alerts import Alert, AlertKind, IntegrityReport, make_alert
-from evote.box.ballot_scan import Census, logged_ballots
-from evote.box.consistency import count_beside_casts
-from evote.box.context import Premises
-from evote.box.log_repair import mend_all
-from evote.box.operations_log import note_operation, publish_operations
+from evote.box.ballot_scan import BallotScan, logged_ballots
+from evote.box.consistency import count_during_casts
+from evote.box.context import BoxContext
+from evote.box.log_repair import repair_log
+from evote.box.operations_log import publish_operations, record_operation
 from evote.box.phase import Phase
 from evote.box.publication import last_slot
 from evote.box.service_keys import KEY_FILES
@@ -48,39 +48,39 @@ _STAGES: Final[dict[Phase, Stage]] = {
 }
 
 
-def check_integrity(premises: Premises, *, actor: str, reason: str) -> IntegrityReport:
+def check_integrity(context: BoxContext, *, actor: str, reason: str) -> IntegrityReport:
     """Run every check while casts continue, and log the findings; see `BallotBox.check_integrity`.
 
     Spec: BOX-13
     """
-    premises.verify_sealed()
-    with locks.sequencing(premises.private):
-        time, alerts = int(premises.clock()), _look(premises)
+    context.verify_sealed()
+    with locks.sequencer_lock(context.private):
+        time, alerts = int(context.clock()), _look(context)
         try:
-            _note(premises, alerts, actor, reason)
+            _note(context, alerts, actor, reason)
         except StateError as error:
             alerts.append(Alert(AlertKind.CHECK_NOT_NOTED, "events", error.phrase))
-    premises.ask_witnesses()  # the check added entries to the log
+    context.ask_witnesses()  # the check added entries to the log
     return IntegrityReport(time, tuple(alerts))
 
 
-def _note(premises: Premises, alerts: list[Alert], actor: str, reason: str) -> None:
-    if premises.phase != Phase.TALLIED:
-        note_operation(premises, "integrity-checked", actor=actor, reason=reason)
+def _note(context: BoxContext, alerts: list[Alert], actor: str, reason: str) -> None:
+    if context.phase != Phase.TALLIED:
+        record_operation(context, "integrity-checked", actor=actor, reason=reason)
         for kind in dict.fromkeys(alert.kind for alert in alerts):
-            note_operation(premises, "alert", detail=kind.value)
+            record_operation(context, "alert", detail=kind.value)
 
 
-def _look(premises: Premises) -> list[Alert]:
+def _look(context: BoxContext) -> list[Alert]:
     """Run every check. One that cannot be completed does not hide the findings of the others."""
     with suppress(*REFUSALS):  # unrepaired damage is reported below
-        with premises.log() as log:
-            mend_all(log, premises.urn)
-        publish_operations(premises)
+        with context.log() as log:
+            repair_log(log, context.ballots)
+        publish_operations(context)
     alerts, unchecked = list[Alert](), list[CouldNotCheck]()
     for look in (_look_at_stores, _look_at_record, _look_at_witnesses, _look_at_keys, _look_at_machine):
         try:
-            alerts.extend(look(premises))
+            alerts.extend(look(context))
         except CouldNotCheck as error:
             unchecked.append(error)
     if unchecked and not alerts:
@@ -90,70 +90,69 @@ def _look(premises: Premises) -> list[Alert]:
     return alerts
 
 
-def _look_at_machine(premises: Premises) -> Iterator[Alert]:
-    if software() != premises.election.software:
+def _look_at_machine(context: BoxContext) -> Iterator[Alert]:
+    if software() != context.election.software:
         yield make_alert(
             AlertKind.SOFTWARE_CHANGED,
             "software",
             "The software here is neither the sealed version nor one approved by the bureau.",
         )
-    role = premises.register.role()
-    if role and role == premises.urn.store.role():
+    role = context.register.role()
+    if role and role == context.ballots.store.role():
         yield make_alert(AlertKind.STORES_SHARE_A_ROLE, role, "One role can read both register and box.")
-    if premises.urn.keys.spare_is_away:
+    if context.ballots.keys.spare_is_away:
         yield make_alert(
             AlertKind.SPARE_AWAY, "spare", "The spare folder is missing: it may hold an old slot key."
         )
-    voting = premises.phase in (Phase.OPEN, Phase.GRACE)
-    if voting and premises.urn.store.state().published_until > premises.clock():
+    voting = context.phase in (Phase.OPEN, Phase.GRACE)
+    if voting and context.ballots.store.state().published_until > context.clock():
         yield make_alert(
             AlertKind.CLOCK_WENT_BACK, "clock", "A future publication is marked as done: the clock was wrong."
         )
 
 
-def _verify_no_act_is_half_done(premises: Premises) -> None:
+def _verify_no_act_is_half_done(context: BoxContext) -> None:
     """Refuse to judge a record in which an act's file is written but its later steps are not.
 
     Spec: ANS-1
     """
-    record, amendments = premises.record, len(premises.election.amendments)
-    with premises.log() as log:
+    record, amendments = context.record, len(context.election.amendments)
+    with context.log() as log:
         logged = [entry.kind for entry in log.acts()]
     half_done = {
         "open": record.has(layout.OPEN) and Kind.OPEN not in logged and record.read(layout.OPEN, Opening),
-        "amend apply": amendments > logged.count(Kind.AMEND)
-        and premises.acts.has(amendment_name(amendments)),
+        "amend apply": amendments > logged.count(Kind.AMEND) and context.acts.has(amendment_name(amendments)),
         "close": record.has(layout.CLOSE)
         and not record.has(layout.CLOSING_CHECKPOINT)
-        and premises.urn.store.state().slot_key
+        and context.ballots.store.state().slot_key
         and record.read(layout.CLOSE, Closing),
     }
     if command := next(filter(half_done.get, half_done), ""):
         raise CouldNotCheck(
             "An act is only partly recorded. If its command was interrupted, run it again: evote {command} {folder}",
             command=command,
-            folder=premises.directory,
+            folder=context.directory,
             check="ANS-1",
         )
 
 
-def _look_at_keys(premises: Premises) -> Iterator[Alert]:
-    protect(premises.private)
-    if is_exposed(premises.private):
+def _look_at_keys(context: BoxContext) -> Iterator[Alert]:
+    protect(context.private)
+    if is_exposed(context.private):
         yield make_alert(AlertKind.SECRETS_EXPOSED, "private", "Others on this machine can read the secrets.")
     for file in KEY_FILES:
         try:
-            premises.signer(file)
+            context.signer(file)
         except REFUSALS as error:
             yield make_alert(AlertKind.SERVICE_KEY_MISSING, file, "{error} Restore it.", error=error)
 
 
-def _look_at_stores(premises: Premises) -> Iterator[Alert]:
+def _look_at_stores(context: BoxContext) -> Iterator[Alert]:
     """Compare register, box and log, blocking casts only while counting."""
-    census = Census(premises.urn)
+    census = BallotScan(context.ballots)
     try:
-        most = premises.high_water.read()
-        premises.settle()
+        most = context.high_water.read()
+        context.settle()
         if altered := census.read_published():
             yield make_alert(
                 AlertKind.BALLOT_ALTERED,
@@ -162,20 +161,20 @@ def _look_at_stores(premises: Premises) -> Iterator[Alert]:
                 number=altered,
             )
             return
-        yield from _compare_counts(premises, census)
-        yield from _compare_log(premises, census, most)
+        yield from _compare_counts(context, census)
+        yield from _compare_log(context, census, most)
     except StateError as error:
         kind = _KINDS.get(error.check, AlertKind.RECORD_WRONG)
         yield Alert(kind, error.subject, error.phrase)
 
 
-def _compare_counts(premises: Premises, census: Census) -> Iterator[Alert]:
+def _compare_counts(context: BoxContext, census: BallotScan) -> Iterator[Alert]:
     """Compare each unit's marks and ballots while voting continues; on a mismatch, recount with casts blocked."""
-    if any(_fits(premises, census) for _ in range(_LOOKS)):
+    if any(_fits(context, census) for _ in range(_LOOKS)):
         return
-    with premises.alone():
+    with context.exclusive_lock():
         census.read_sealed()
-        marks = marks_by_unit(premises.manifest, premises.register.marks())
+        marks = marks_by_unit(context.manifest, context.register.marks())
     for unit, one in marks.items():
         ballots = _ballots(census, unit)
         if one != ballots:
@@ -190,12 +189,12 @@ def _compare_counts(premises: Premises, census: Census) -> Iterator[Alert]:
             )
 
 
-def _fits(premises: Premises, census: Census) -> bool:
+def _fits(context: BoxContext, census: BallotScan) -> bool:
     """Tell whether the totals agree, and each unit's ballots fall between two counts of its marks."""
-    numbers = count_beside_casts(premises)
-    before = marks_by_unit(premises.manifest, premises.register.marks())
+    numbers = count_during_casts(context)
+    before = marks_by_unit(context.manifest, context.register.marks())
     census.read_sealed()
-    after = marks_by_unit(premises.manifest, premises.register.marks())
+    after = marks_by_unit(context.manifest, context.register.marks())
     return numbers.marks == numbers.ballots - census.twice and all(
         before[unit].voters <= ballots.voters <= after[unit].voters
         and before[unit].weight <= ballots.weight <= after[unit].weight
@@ -203,14 +202,14 @@ def _fits(premises: Premises, census: Census) -> bool:
     )
 
 
-def _ballots(census: Census, unit: str) -> Marks:
+def _ballots(census: BallotScan, unit: str) -> Marks:
     weights = census.of_unit(unit)
     return Marks(weights.total(), total_weight(weights))
 
 
-def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Alert]:
+def _compare_log(context: BoxContext, census: BallotScan, most: int) -> Iterator[Alert]:
     """Compare the log's ballots with the box's, and check for an overdue publication."""
-    with premises.log() as log:
+    with context.log() as log:
         logged = set(logged_ballots(log))
     if lost := logged - census.published - census.sealed:
         yield make_alert(
@@ -234,17 +233,17 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
             "Ballots that the box wrongly marks as published: {number}.",
             number=len(strange),
         )
-    if premises.phase in (Phase.OPEN, Phase.GRACE):
-        state, delay = premises.urn.store.state(), premises.manifest.publication.delay
-        if (slot := last_slot(premises.election, premises.clock() - delay)) > state.published_until:
+    if context.phase in (Phase.OPEN, Phase.GRACE):
+        state, delay = context.ballots.store.state(), context.manifest.publication.delay
+        if (slot := last_slot(context.election, context.clock() - delay)) > state.published_until:
             yield make_alert(
                 AlertKind.LATE_PUBLICATION, utc(slot), "This publication is overdue: publish now."
             )
 
 
-def _look_at_record(premises: Premises) -> Iterator[Alert]:
+def _look_at_record(context: BoxContext) -> Iterator[Alert]:
     """Verify the record up to the current phase, and report evidence of altered files."""
-    if paths_in(premises.private / EVIDENCE):
+    if paths_in(context.private / EVIDENCE):
         yield make_alert(
             AlertKind.RECORD_WRONG,
             f"private/{EVIDENCE}",
@@ -252,8 +251,8 @@ def _look_at_record(premises: Premises) -> Iterator[Alert]:
             "elsewhere once the cause is known.",
         )
     with suppress(*REFUSALS):  # a malformed act is reported below
-        _verify_no_act_is_half_done(premises)
-    report = audit_record(premises.record.path, until=_STAGES[premises.phase])
+        _verify_no_act_is_half_done(context)
+    report = audit_record(context.record.path, until=_STAGES[context.phase])
     for finding in report.failures:
         yield make_alert(
             AlertKind.RECORD_WRONG,
@@ -264,11 +263,11 @@ def _look_at_record(premises: Premises) -> Iterator[Alert]:
         )
 
 
-def _look_at_witnesses(premises: Premises) -> Iterator[Alert]:
+def _look_at_witnesses(context: BoxContext) -> Iterator[Alert]:
     """Check the witnesses' cosignatures once the vote has opened."""
-    if premises.phase == Phase.SEALED:
+    if context.phase == Phase.SEALED:
         return
-    asked = premises.ask_witnesses()
+    asked = context.ask_witnesses()
     for name in asked.others:
         yield make_alert(
             AlertKind.OTHER_HISTORY, name, "It claims to have cosigned more, or another history."

@@ -26,8 +26,8 @@ _SOON: Final = 2.0  # seconds
 _LOOK: Final = 0.002  # seconds
 
 
-def sequencing(private: Location) -> AbstractContextManager[None]:
-    """Lock the log for writing while casts continue. Take it before `alone`, never inside it.
+def sequencer_lock(private: Location) -> AbstractContextManager[None]:
+    """Lock the log for writing while casts continue. Take it before `exclusive_lock`, never inside it.
 
     Spec: BRD-17
     """
@@ -35,38 +35,38 @@ def sequencing(private: Location) -> AbstractContextManager[None]:
 
 
 @contextmanager
-def sequencing_soon(private: Location) -> Iterator[bool]:
-    """Try for two seconds to take `sequencing`; yield whether that succeeded."""
+def try_sequencer_lock(private: Location) -> Iterator[bool]:
+    """Try for two seconds to take `sequencer_lock`; yield whether that succeeded."""
     with lock_file(private / _SEQUENCER) as take:
         yield _lock_within(take, _SOON)
 
 
-def beside_others(private: Location) -> AbstractContextManager[None]:
+def shared_lock(private: Location) -> AbstractContextManager[None]:
     """Take the box lock in shared mode."""
     return _holding(private, shared=True)
 
 
-def alone(private: Location) -> AbstractContextManager[None]:
+def exclusive_lock(private: Location) -> AbstractContextManager[None]:
     """Take the box lock exclusively among this machine's threads and processes, waiting if necessary."""
     return _holding(private, shared=False)
 
 
 @contextmanager
-def exclusive(private: Location) -> Iterator[None]:
-    """Take `sequencing` and `alone`, in the right order."""
-    with sequencing(private), alone(private):
+def all_locks(private: Location) -> Iterator[None]:
+    """Take `sequencer_lock` and `exclusive_lock`, in the right order."""
+    with sequencer_lock(private), exclusive_lock(private):
         yield
 
 
 @contextmanager
-def passing(private: Location) -> Iterator[None]:
-    """Signal to `let_pass` that a cast is running; this blocks nobody."""
+def cast_in_progress(private: Location) -> Iterator[None]:
+    """Signal to `yield_to_casts` that a cast is running; this blocks nobody."""
     with lock_file(private / _PASSING) as take:
         take(shared=True)
         yield
 
 
-def let_pass(private: Location, seconds: float) -> None:
+def yield_to_casts(private: Location, seconds: float) -> None:
     """Pause, then wait for running casts, but only a few times as long: they may never stop arriving."""
     time.sleep(seconds)
     with lock_file(private / _PASSING) as take:

@@ -17,7 +17,7 @@ from evote.board.log_reader import LogReader, read_checkpoint
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.sealed_ballots import SealedBallots
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
@@ -45,15 +45,15 @@ from evote.storage.files import checkpoint_lock, exists, read_bounded, read_docu
 from evote.storage.location import Location
 
 
-def mend_end(log: LogWriter, urn: Urn) -> None:
+def repair_last_bundles(log: LogWriter, urn: SealedBallots) -> None:
     """Repair the last, partial bundles; raise `StateError` if they cannot be recovered (ANS-4)."""
     if log.size % TILE_WIDTH:
         _mend(log, urn, log.size // TILE_WIDTH)
 
 
-def mend_all(log: LogWriter, urn: Urn) -> None:
+def repair_log(log: LogWriter, urn: SealedBallots) -> None:
     """Repair every tile, bundle, act and operation; raise `StateError` if a bundle cannot be recovered (ANS-4)."""
-    mend_tree(log.folder, log.signer)
+    repair_tiles(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
         _mend(log, urn, number)
     mend_acts(log.folder.parent)
@@ -64,7 +64,7 @@ def mend_all(log: LogWriter, urn: Urn) -> None:
                 write_again(log.folder, layout.event_path(event.number), data)
 
 
-def mend_tree(record: Location, signer: NoteSigner) -> None:
+def repair_tiles(record: Location, signer: NoteSigner) -> None:
     """Repair tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
     private = ElectionFolder(record.parent).private
     with suppress(*REFUSALS):  # there is nothing reliable to repair from
@@ -97,7 +97,7 @@ def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]
     return edge.root(), {tile.path: tile.data for tile in (*tiles, *edge.partial_tiles())}
 
 
-def _mend(log: LogWriter, urn: Urn, number: int) -> None:
+def _mend(log: LogWriter, urn: SealedBallots, number: int) -> None:
     width = min(TILE_WIDTH, log.size - number * TILE_WIDTH)
     tile = log.folder / tile_path(0, number, width)
     leaves = split_hashes(read_bounded(tile, TILE_BYTES))
@@ -120,7 +120,7 @@ def _mend(log: LogWriter, urn: Urn, number: int) -> None:
         write_again(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, ballots)))
 
 
-def _entries_again(log: LogWriter, urn: Urn, number: int, leaves: Sequence[bytes]) -> list[Entry]:
+def _entries_again(log: LogWriter, urn: SealedBallots, number: int, leaves: Sequence[bytes]) -> list[Entry]:
     name, wanted = entries_path(number, len(leaves)), set(leaves)
     possible = _possible_entries(RecordFolder(log.folder), urn)
     found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
@@ -131,7 +131,7 @@ def _entries_again(log: LogWriter, urn: Urn, number: int, leaves: Sequence[bytes
     return entries
 
 
-def _possible_entries(record: RecordFolder, urn: Urn) -> Iterator[Entry]:
+def _possible_entries(record: RecordFolder, urn: SealedBallots) -> Iterator[Entry]:
     yield from (Entry(Kind.BALLOT, digest) for digest in urn.store.digests())
     yield from (Entry(Kind.BALLOT, ballot.digest) for _, ballot in urn.sealed())
     for name in record.files():
@@ -140,7 +140,7 @@ def _possible_entries(record: RecordFolder, urn: Urn) -> Iterator[Entry]:
             yield from (Entry(kind, digest) for kind in Kind)
 
 
-def _ballot(urn: Urn, digest: bytes, bundle: Location) -> bytes:
+def _ballot(urn: SealedBallots, digest: bytes, bundle: Location) -> bytes:
     stored = urn.get(digest)
     if stored is None or hashlib.sha256(stored.body).digest() != digest:
         raise damaged(bundle)

@@ -30,7 +30,7 @@ from evote.storage.location import Location
 TREES: Final = "trees"
 
 
-class KeptTree:
+class CachedTree:
     """A tree in an open file: its entries of 32 bytes, then every level of complete subtrees above them."""
 
     def __init__(self, path: Location, file: BinaryIO, root: bytes, size: int) -> None:
@@ -92,7 +92,7 @@ class KeptTree:
             return self._file.read(count * HASH_BYTES)
 
 
-def keep_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None:
+def cache_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None:
     """Write a tree of 32-byte entries, readable only by its owner."""
     path = _path(private, root)
     with storing(path):
@@ -100,7 +100,7 @@ def keep_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None:
     write_durably(path, _pack(entries), mode=0o600)
 
 
-def keep_only(private: Location, roots: Collection[bytes]) -> set[bytes]:
+def prune_cache(private: Location, roots: Collection[bytes]) -> set[bytes]:
     """Remove all cached files except the trees of these roots; return the roots that have no tree yet."""
     folder = private / TREES
     names = {one.name for one in entries_of(folder, leftovers=True) if one.kind == "file"}

@@ -7,19 +7,19 @@ Spec: EVT-2, EVT-3
 from __future__ import annotations
 
 from evote.board.operations_journal import SERVICE, Journal, publish_events
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.phase import log_phase
 from evote.record.events import Operation
 from evote.record.log_entry import LogPhase
 
 
-def name_election(election_id: bytes) -> str:
+def election_detail(election_id: bytes) -> str:
     """Return the event detail that identifies an election, so that an act is recorded once per election."""
     return f"Election {election_id.hex()[:16]}."
 
 
-def note_operation(
-    premises: Premises,
+def record_operation(
+    context: BoxContext,
     operation: Operation,
     *,
     actor: str = SERVICE,
@@ -36,17 +36,17 @@ def note_operation(
 
     Spec: EVT-2, EVT-3
     """
-    journal = Journal(premises.private)
-    now = premises.clock()
+    journal = Journal(context.private)
+    now = context.clock()
     journal.record(operation, actor=actor, now=now, reason=reason, detail=detail, once=once)
-    publish_operations(premises)
+    publish_operations(context)
 
 
-def publish_operations(premises: Premises) -> None:
+def publish_operations(context: BoxContext) -> None:
     """Append new events to the log if it is open; raise `StateError` for a damaged or foreign journal (EVT-1).
 
     Spec: EVT-3
     """
-    if log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.ENDED):
-        with premises.log() as log:
-            publish_events(premises.record, Journal(premises.private), log)
+    if log_phase(context.private) not in (LogPhase.EMPTY, LogPhase.ENDED):
+        with context.log() as log:
+            publish_events(context.record, Journal(context.private), log)

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.record_folder import RecordFolder
-from evote.box.stores.operator_log import tell_operator
+from evote.box.stores.operator_log import log_for_operator
 from evote.crypto.fixed_base import service_power
 from evote.errors import CouldNotCheck, EncodingError, InvalidProof, ParameterError, VerificationError
 from evote.phrases import Phrase
@@ -72,7 +72,7 @@ class ProofProcesses(Processes):
         super().__init__(count, lost=self._tell_loss, first=first)
 
     def _tell_loss(self) -> None:
-        tell_operator(self._why_lost)
+        log_for_operator(self._why_lost)
         self._spared_until, self._started, self._why_lost = {}, set(), _KILLED
 
     def _answer(self, call: Callable[[], _Verdict]) -> _Verdict:
@@ -112,7 +112,7 @@ def _with_process_id(call: Callable[[], _Verdict]) -> tuple[int, _Verdict]:
     return os.getpid(), call()
 
 
-def lasting(proofs: Executor | None) -> Executor | None:
+def with_restarts(proofs: Executor | None) -> Executor | None:
     """Wrap a `ProcessPoolExecutor` so that it survives the loss of a process; return other executors unchanged."""
     if isinstance(proofs, ProcessPoolExecutor):
         return ProofProcesses(getattr(proofs, "_max_workers", 2), first=proofs)

@@ -14,10 +14,10 @@ from itertools import islice
 from evote.board import Entry, Kind
 from evote.box import locks
 from evote.box.ballot_scan import logged_ballots
-from evote.box.context import Premises
-from evote.box.operations_log import note_operation, publish_operations
+from evote.box.context import BoxContext
+from evote.box.operations_log import publish_operations, record_operation
 from evote.box.phase import Phase
-from evote.box.stores.sealed_ballots import sharing_python
+from evote.box.stores.sealed_ballots import short_gil_interval
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
 from evote.record.checkpoint import Checkpoint
@@ -44,75 +44,75 @@ def last_slot(election: PublicElection, now: float) -> int:
     return max((moment for moment in election.publication_times if moment <= now), default=-1)
 
 
-def publish_due(premises: Premises, *, forced: bool = False) -> int:
+def publish_due(context: BoxContext, *, forced: bool = False) -> int:
     """Publish the ballots that are due, as `BallotBox.publish` describes.
 
     Spec: BOX-9
     """
-    if not premises.urn.is_settled():
-        premises.settle()
-    if not _is_due(premises, forced=forced):
-        premises.ask_witnesses_again()
+    if not context.ballots.is_settled():
+        context.settle()
+    if not _is_due(context, forced=forced):
+        context.ask_witnesses_again()
         return 0  # without taking a lock
-    if forced and premises.manifest.mode != "TEST":
+    if forced and context.manifest.mode != "TEST":
         raise StateError("Only a test election can publish before the sealed time.", check="BOX-9")
-    with locks.sequencing(premises.private), sharing_python():
-        if not _is_due(premises, forced=forced):
+    with locks.sequencer_lock(context.private), short_gil_interval():
+        if not _is_due(context, forced=forced):
             return 0
-        publish_operations(premises)  # events that a crash left unpublished
-        done = last_slot(premises.election, premises.clock())
-        until = premises.election.timetable.grace_ends if forced else done
-        with premises.alone():
-            premises.urn.close_slots(done)
-        due = premises.urn.due(until)
+        publish_operations(context)  # events that a crash left unpublished
+        done = last_slot(context.election, context.clock())
+        until = context.election.timetable.grace_ends if forced else done
+        with context.exclusive_lock():
+            context.ballots.close_slots(done)
+        due = context.ballots.due(until)
         if due and not forced:
             detail = f"{len(due)} ballots, due {datetime.fromtimestamp(done, tz=UTC):%Y-%m-%dT%H:%M:%SZ}."
-            note_operation(premises, "published", detail=detail, once=True)
-        count, head = _append(premises, due)
+            record_operation(context, "published", detail=detail, once=True)
+        count, head = _append(context, due)
         if due and forced:
             detail = f"{len(due)} ballots, before the sealed time (mode TEST)."
             resumed = not count  # an interrupted publication is recorded only once (EVT-2)
-            note_operation(premises, "published", detail=detail, once=resumed)
-        _forget(premises, frozenset(due.values()), done, head)
-    premises.ask_witnesses()
+            record_operation(context, "published", detail=detail, once=resumed)
+        _forget(context, frozenset(due.values()), done, head)
+    context.ask_witnesses()
     return count
 
 
-def _forget(premises: Premises, published: AbstractSet[bytes], done: int, head: Checkpoint) -> None:
+def _forget(context: BoxContext, published: AbstractSet[bytes], done: int, head: Checkpoint) -> None:
     """Remove the sealed copies of published ballots, then block casts only to replace the slot key.
 
     Spec: BOX-9
     """
-    urn = premises.urn
+    urn = context.ballots
     if published:
-        premises.settle()  # the casts of these ballots must be final first
+        context.settle()  # the casts of these ballots must be final first
         urn.forget(published)
     ready = urn.reseal(published)
-    with premises.alone():
+    with context.exclusive_lock():
         urn.turn(published, done, head, ready)
 
 
-def _is_due(premises: Premises, *, forced: bool) -> bool:
-    if premises.phase not in (Phase.OPEN, Phase.GRACE):
+def _is_due(context: BoxContext, *, forced: bool) -> bool:
+    if context.phase not in (Phase.OPEN, Phase.GRACE):
         return False
-    slot = last_slot(premises.election, premises.clock())
-    return forced or slot > premises.urn.store.state().published_until
+    slot = last_slot(context.election, context.clock())
+    return forced or slot > context.ballots.store.state().published_until
 
 
-def publish_rest(premises: Premises) -> None:
+def publish_rest(context: BoxContext) -> None:
     """Publish every ballot that is left, at closing; the caller holds `sequencing` and `alone`.
 
     Spec: BOX-9
     """
-    until = premises.election.timetable.grace_ends
-    premises.urn.close_slots(until)
-    due = premises.urn.due(until, pausing=False)
-    _, head = _append(premises, due, pausing=False)
-    premises.urn.turn(frozenset(due.values()), until, head)
+    until = context.election.timetable.grace_ends
+    context.ballots.close_slots(until)
+    due = context.ballots.due(until, pausing=False)
+    _, head = _append(context, due, pausing=False)
+    context.ballots.turn(frozenset(due.values()), until, head)
 
 
 def _append(
-    premises: Premises, due: Mapping[bytes, bytes], *, pausing: bool = True
+    context: BoxContext, due: Mapping[bytes, bytes], *, pausing: bool = True
 ) -> tuple[int, Checkpoint]:
     """Append due ballots to the log in leaf hash order, and store them as published. Safe to repeat after a crash.
 
@@ -120,8 +120,8 @@ def _append(
 
     Spec: BOX-9
     """
-    urn = premises.urn
-    with premises.log() as log:
+    urn = context.ballots
+    with context.log() as log:
         known = urn.store.state().log_size  # later entries come from an interrupted publication
         there = set(logged_ballots(log, known))
         new = (leaf_hash(Entry(Kind.BALLOT, one).to_bytes()) + one for one in due if one not in there)

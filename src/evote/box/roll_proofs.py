@@ -12,8 +12,8 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final, NamedTuple, TypeVar
 
-from evote.box.context import Premises
-from evote.box.merkle_cache import TREES, KeptTree, keep_only, keep_tree
+from evote.box.context import BoxContext
+from evote.box.merkle_cache import TREES, CachedTree, cache_tree, prune_cache
 from evote.box.phase import Phase
 from evote.encoding import encode_base64url
 from evote.errors import (
@@ -36,7 +36,7 @@ _LOCK: Final = "trees.lock"
 _ATTEMPTS: Final = 2
 
 
-class RollPlace(NamedTuple):
+class RollProof(NamedTuple):
     """A voter's index, 32-byte salt and inclusion proof on their unit's sealed roll; private to that voter."""
 
     place: int
@@ -44,7 +44,7 @@ class RollPlace(NamedTuple):
     path: tuple[bytes, ...]
 
 
-def roll_place(premises: Premises, contest: str, voter: str) -> RollPlace:
+def prove_roll_entry(context: BoxContext, contest: str, voter: str) -> RollProof:
     """Return an authenticated voter's position on the roll, checked against the seal. Show it only to them.
 
     Raises:
@@ -53,26 +53,26 @@ def roll_place(premises: Premises, contest: str, voter: str) -> RollPlace:
 
     Spec: ATT-2, BOX-3
     """
-    slot = premises.entitlement(voter, contest).slot
-    unit = premises.manifest.unit_of(contest, slot.section).id
-    salt = voter_salt(premises.register.roll_salt(), contest, voter)
+    slot = context.entitlement(voter, contest).slot
+    unit = context.manifest.unit_of(contest, slot.section).id
+    salt = voter_salt(context.register.roll_salt(), contest, voter)
     entry = roll_entry(unit, voter, slot.section, slot.weight, salt)
 
-    def read(tree: KeptTree) -> RollPlace:
+    def read(tree: CachedTree) -> RollProof:
         place = tree.find(entry)
-        return RollPlace(place, salt, tree.prove(place, entry))
+        return RollProof(place, salt, tree.prove(place, entry))
 
-    return _read(premises, _sealed_roll(premises, unit).root, unit, read, _other_roll(unit))
+    return _read(context, _sealed_roll(context, unit).root, unit, read, _other_roll(unit))
 
 
-def shown_slot(premises: Premises, slot: Slot, voter: str) -> Slot:
-    """Add an authenticated voter's `roll_place` (ATT-3) to their slot if weights are sealed. Show it only to them.
+def slot_with_proof(context: BoxContext, slot: Slot, voter: str) -> Slot:
+    """Add an authenticated voter's `prove_roll_entry` (ATT-3) to their slot if weights are sealed. Show it only to them.
 
     Spec: WGT-4
     """
-    if not premises.manifest.seals_weights:
+    if not context.manifest.seals_weights:
         return slot
-    place, salt, path = roll_place(premises, slot.contest, voter)
+    place, salt, path = prove_roll_entry(context, slot.contest, voter)
     return replace(
         slot,
         voter=voter,
@@ -82,15 +82,15 @@ def shown_slot(premises: Premises, slot: Slot, voter: str) -> Slot:
     )
 
 
-def mark_path(premises: Premises, unit: str, place: int, mark: bytes) -> tuple[bytes, ...]:
+def prove_mark(context: BoxContext, unit: str, place: int, mark: bytes) -> tuple[bytes, ...]:
     """Return the inclusion proof of a voter's mark; raise `VerificationError` if the closing disagrees (ATT-6).
 
     Spec: ATT-3, BOX-3
     """
-    return _read(premises, _marks(premises)[unit], unit, lambda tree: tree.prove(place, mark), _changed(unit))
+    return _read(context, _marks(context)[unit], unit, lambda tree: tree.prove(place, mark), _changed(unit))
 
 
-def keep_trees(premises: Premises) -> None:
+def cache_missing_trees(context: BoxContext) -> None:
     """Write the missing trees: the roll's after sealing, the marks' after closing.
 
     One process builds them, without blocking casts.
@@ -101,49 +101,49 @@ def keep_trees(premises: Premises) -> None:
 
     Spec: BOX-3
     """
-    election, private = premises.election, premises.private
+    election, private = context.election, context.private
     with hold_lock(private / _LOCK):
-        marks = _marks(premises)  # read under the lock: the vote may just have closed
-        missing = keep_only(private, {*marks.values(), *(one.root for one in election.manifest.roll)})
-        for unit, trees in sealed_trees(premises).items() if missing else ():
+        marks = _marks(context)  # read under the lock: the vote may just have closed
+        missing = prune_cache(private, {*marks.values(), *(one.root for one in election.manifest.roll)})
+        for unit, trees in build_unit_trees(context).items() if missing else ():
             if trees.roll_root in missing:
-                keep_tree(private, trees.roll_root, trees.entries)
+                cache_tree(private, trees.roll_root, trees.entries)
             if marks.get(unit) in missing:
                 if trees.attendance_root(election.id) != marks[unit]:
                     raise _changed(unit)
-                keep_tree(private, marks[unit], trees.marks(election.id))
+                cache_tree(private, marks[unit], trees.marks(election.id))
 
 
-def sealed_trees(premises: Premises) -> dict[str, UnitTrees]:
+def build_unit_trees(context: BoxContext) -> dict[str, UnitTrees]:
     """Build each unit's trees with the current marks; raise `StateError` if the roll is not the sealed one.
 
     Spec: ATT-2, ATT-3
     """
-    register, manifest = premises.register, premises.manifest
+    register, manifest = context.register, context.manifest
     minutes = {
         (one.id, found.voter): found.minute
         for one in manifest.contests
         for found in register.attendance(one.id)
     }
-    trees = unit_trees(manifest, premises.roll(manifest).lines(register.roll_salt(), minutes))
+    trees = unit_trees(manifest, context.roll(manifest).lines(register.roll_salt(), minutes))
     for sealed in manifest.roll:
         if trees[sealed.unit].roll_root != sealed.root:
             raise _other_roll(sealed.unit)
     return trees
 
 
-def is_closed(premises: Premises) -> bool:
+def is_closed(context: BoxContext) -> bool:
     """Tell whether the vote is closed."""
-    return premises.phase in (Phase.CLOSED, Phase.TALLIED)
+    return context.phase in (Phase.CLOSED, Phase.TALLIED)
 
 
 def _read(
-    premises: Premises, root: bytes, unit: str, read: Callable[[KeptTree], Found], refusal: EvoteError
+    context: BoxContext, root: bytes, unit: str, read: Callable[[CachedTree], Found], refusal: EvoteError
 ) -> Found:
     """Read from a tree, rebuilding it if it is missing or damaged; raise `refusal` if it lacks the entry."""
-    size = _sealed_roll(premises, unit).voters
+    size = _sealed_roll(context, unit).voters
     for _ in range(_ATTEMPTS):
-        with KeptTree.open(premises.private, root, size) as tree:
+        with CachedTree.open(context.private, root, size) as tree:
             if tree is not None:
                 try:
                     return read(tree)
@@ -151,19 +151,19 @@ def _read(
                     if tree.is_whole():
                         raise refusal from None
                     tree.remove()
-        keep_trees(premises)
+        cache_missing_trees(context)
     raise CouldNotCheck("The trees in private/{folder} keep changing after being written.", folder=TREES)
 
 
-def _marks(premises: Premises) -> dict[str, bytes]:
+def _marks(context: BoxContext) -> dict[str, bytes]:
     """Return the root of each unit's marks; nothing before the closing."""
-    if not is_closed(premises):
+    if not is_closed(context):
         return {}
-    return {one.unit: one.root for one in premises.record.read(layout.CLOSE, Closing).marks}
+    return {one.unit: one.root for one in context.record.read(layout.CLOSE, Closing).marks}
 
 
-def _sealed_roll(premises: Premises, unit: str) -> RollCommitment:
-    return next(one for one in premises.manifest.roll if one.unit == unit)
+def _sealed_roll(context: BoxContext, unit: str) -> RollCommitment:
+    return next(one for one in context.manifest.roll if one.unit == unit)
 
 
 def _other_roll(unit: str) -> StateError:

@@ -14,7 +14,7 @@ from typing import Final, Protocol, runtime_checkable
 
 from evote.box.alerts import Alert, AlertKind
 from evote.box.phase import log_phase
-from evote.box.stores.high_water_mark import HighWater
+from evote.box.stores.high_water_mark import HighWaterMark
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.errors import StateError
 from evote.record.log_entry import LogPhase
@@ -34,7 +34,7 @@ class GuardedStore(Protocol):
         """After such a write, call `verify` with a counting function before the next change; it may raise."""
 
 
-class RestoreWatch:
+class RollbackDetector:
     """Checks that the stores never hold fewer marks or ballots than they once did.
 
     A `GuardedStore` also runs the check itself, whenever its database may have been restored.
@@ -43,7 +43,7 @@ class RestoreWatch:
     def __init__(
         self, private: Location, register: RegisterStore, box: BoxStore, alert: Callable[[Alert], object]
     ) -> None:
-        self._private, self._high_water = private, HighWater(private)
+        self._private, self._high_water = private, HighWaterMark(private)
         self._register, self._box = register, box
         self._alert = alert
         self._counted_at = self._alerted_at = float("-inf")  # on the monotonic clock

@@ -20,14 +20,14 @@ from evote.box import casting, locks, open_close, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
 from evote.box.attendance import export_attendance, prove_attendance
 from evote.box.consistency import verify_at_start
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.integrity import check_integrity
 from evote.box.phase import Phase
-from evote.box.roll_proofs import keep_trees, shown_slot
+from evote.box.roll_proofs import cache_missing_trees, slot_with_proof
 from evote.box.service_keys import REGISTER_KEY
 from evote.box.stores.interfaces import Attendance, BoxStore, RegisterStore
-from evote.box.stores.locations import Places
-from evote.box.stores.sealed_ballots import sharing_python
+from evote.box.stores.locations import StoreLocations
+from evote.box.stores.sealed_ballots import short_gil_interval
 from evote.box.turnout import turnout_by_contest, turnout_by_hour
 from evote.clock import Clock, system_clock
 from evote.errors import EvoteError, NotEligible, StateError, verify_type
@@ -57,13 +57,13 @@ class BallotBox:
     asyncio.to_thread(box.cast, …)`). You authenticate voters, and pass their ids as they appear on the roll.
     """
 
-    def __init__(self, premises: Premises) -> None:
-        self._opened = premises
+    def __init__(self, context: BoxContext) -> None:
+        self._opened = context
         self._is_closed = False
         self._known_log = KnownLog()
 
     @property
-    def _premises(self) -> Premises:
+    def _context(self) -> BoxContext:
         if self._is_closed:  # the databases would silently reconnect, and never be closed again
             raise StateError("This BallotBox was closed; open another with BallotBox.open.", check="BOX-12")
         return self._opened
@@ -99,18 +99,18 @@ class BallotBox:
             ParameterError: A database URL is not supported, or is needed and missing (BOX-2).
             StorageError: A file cannot be opened.
         """
-        premises = Premises.enter(
-            as_location(folder), Places(register, box, str(spare)), clock, proofs, on_alert
+        context = BoxContext.open(
+            as_location(folder), StoreLocations(register, box, str(spare)), clock, proofs, on_alert
         )
         try:
-            premises.verify_newest()
-            verify_at_start(premises)
+            context.verify_newest()
+            verify_at_start(context)
             with suppress(EvoteError):  # the error is raised again when the trees are needed
-                keep_trees(premises)
+                cache_missing_trees(context)
         except BaseException:
-            premises.close()
+            context.close()
             raise
-        return cls(premises)
+        return cls(context)
 
     def __enter__(self) -> Self:
         return self
@@ -171,12 +171,12 @@ class BallotBox:
 
         Spec: BOX-8, BOX-16, WGT-4
         """
-        right = self._premises.entitlement(voter, contest)
-        casting.verify_has_candidates(self._premises, contest)
-        casting.verify_not_suspended(self._premises, contest)
+        right = self._context.entitlement(voter, contest)
+        casting.verify_has_candidates(self._context, contest)
+        casting.verify_not_suspended(self._context, contest)
         if right.state == Attendance.NONE and self.phase == Phase.OPEN:
-            self._premises.register.connect(voter, contest, casting.minute(self._premises.clock()))
-        return shown_slot(self._premises, right.slot, voter)
+            self._context.register.connect(voter, contest, casting.floor_to_minute(self._context.clock()))
+        return slot_with_proof(self._context, right.slot, voter)
 
     def cast(self, voter: str, ballot: bytes) -> Receipt:
         """Record a voter's ballot and attendance together, or neither. A cast ballot is final.
@@ -198,8 +198,8 @@ class BallotBox:
 
         Spec: BOX-6, BOX-7, BOX-8
         """
-        with locks.passing(self._premises.private):
-            return casting.cast_ballot(self._premises, voter, ballot)
+        with locks.cast_in_progress(self._context.private):
+            return casting.cast_ballot(self._context, voter, ballot)
 
     def receipt(self, ballot: bytes) -> Receipt:
         """Return the receipt of a cast ballot, given its bytes. Available until the vote is closed.
@@ -210,7 +210,7 @@ class BallotBox:
         Spec: BOX-6
         """
         verify_type("ballot", ballot, bytes, bytearray, memoryview)
-        return casting.find_receipt(self._premises, ballot)
+        return casting.find_receipt(self._context, ballot)
 
     def status(self, voter: str) -> dict[str, VoterStatus]:
         """Return a voter's status in each contest in which they may vote; one without candidates is left out.
@@ -220,12 +220,12 @@ class BallotBox:
         Raises:
             NotEligible: On no roll (BOX-7).
         """
-        found = self._premises.rights(voter)
+        found = self._context.rights(voter)
         if not found:
             raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
         empty = self._empty_contests()
         return {
-            contest: _STATUS[casting.certain_state(self._premises, voter, contest, right)]
+            contest: _STATUS[casting.settled_state(self._context, voter, contest, right)]
             for contest, right in found.items()
             if contest not in empty
         }
@@ -236,7 +236,7 @@ class BallotBox:
         Spec: BOX-7
         """
         empty = self._empty_contests()
-        rights = self._premises.rights(voter) if empty else {}
+        rights = self._context.rights(voter) if empty else {}
         return tuple(contest for contest in empty if contest in rights)
 
     def _empty_contests(self) -> list[str]:
@@ -253,13 +253,13 @@ class BallotBox:
 
         Spec: ATT-12
         """
-        right = self._premises.entitlement(voter, contest)
+        right = self._context.entitlement(voter, contest)
         if right.state != Attendance.VOTED or right.in_flight:
             raise StateError(
                 "This voter has no attendance mark in this contest.", check="BOX-7", subject=contest
             )
         note = AttendanceNote.make(contest=contest, voter=voter, minute=right.voted_at)
-        return note.sign(self.public, self._premises.signer(REGISTER_KEY))
+        return note.sign(self.public, self._context.signer(REGISTER_KEY))
 
     def attendance_proof(self, voter: str, contest: str) -> bytes:
         """The earlier name of `attendance_note`; not to be confused with `prove_attendance`."""
@@ -276,7 +276,7 @@ class BallotBox:
         Spec: REF-4
         """
         verify_type("text", text, str, Reference)
-        here = self._premises
+        here = self._context
         return here.record.while_still(
             lambda: check_reference_in(here.record, self.public, str(text), here.clock(), self._known_log)
         )
@@ -289,13 +289,13 @@ class BallotBox:
 
         Spec: REF-5
         """
-        record = self._premises.record
+        record = self._context.record
         return record.while_still(lambda: find_code_in(record, self.public, code, self._known_log))
 
     def follow_log(self) -> None:
         """Read newly published entries in advance, so that `check_reference` stays fast."""
-        with suppress(EvoteError), sharing_python():  # `check_reference` reports the error
-            self._known_log.acts(self._premises.record.log(self.public))
+        with suppress(EvoteError), short_gil_interval():  # `check_reference` reports the error
+            self._known_log.acts(self._context.record.log(self.public))
 
     # The bureau
 
@@ -304,14 +304,14 @@ class BallotBox:
 
         Spec: BOX-11
         """
-        return turnout_by_contest(self.public.manifest, self._premises.register.marks())
+        return turnout_by_contest(self.public.manifest, self._context.register.marks())
 
     def turnout_by_hour(self) -> dict[str, dict[int, int]]:
         """Return turnout by hour (its start, POSIX seconds); hours below the sealed minimum are left out.
 
         Spec: BOX-11
         """
-        return turnout_by_hour(self.public.manifest, self._premises.register.marks())
+        return turnout_by_hour(self.public.manifest, self._context.register.marks())
 
     def publish(self, *, forced: bool = False) -> int:
         """Publish the ballots that are due, and return how many were added to the log.
@@ -324,7 +324,7 @@ class BallotBox:
 
         Spec: BOX-9
         """
-        return publication.publish_due(self._premises, forced=forced)
+        return publication.publish_due(self._context, forced=forced)
 
     def check_integrity(self, *, actor: str = "service", reason: str = "") -> IntegrityReport:
         """Cross-check stores, log, record, software and witnesses. `actor` and `reason` are published.
@@ -335,7 +335,7 @@ class BallotBox:
 
         Spec: BOX-13
         """
-        return check_integrity(self._premises, actor=actor, reason=reason)
+        return check_integrity(self._context, actor=actor, reason=reason)
 
     def prove_attendance(self, voter: str, contest: str) -> AttendanceProof:
         """Return a proof that the closing records a voter as having voted, or not. Give it only to that voter.
@@ -348,7 +348,7 @@ class BallotBox:
 
         Spec: ATT-4 to ATT-6, ATT-11
         """
-        return prove_attendance(self._premises, voter, contest)
+        return prove_attendance(self._context, voter, contest)
 
     def export_attendance(self, *, actor: str, reason: str) -> bytes:
         """Return the whole roll as CSV, with who voted and when. It is secret; `actor` and `reason` are published.
@@ -360,7 +360,7 @@ class BallotBox:
 
         Spec: ATT-7, ATT-11
         """
-        return export_attendance(self._premises, actor=actor, reason=reason)
+        return export_attendance(self._context, actor=actor, reason=reason)
 
     def assert_empty(self) -> None:
         """Check that nobody has connected or voted and that the box holds no ballot.
@@ -370,7 +370,7 @@ class BallotBox:
 
         Spec: ACT-2
         """
-        open_close.verify_empty(self._premises)
+        open_close.verify_empty(self._context)
 
     def open_vote(self, *, actor: str = "service", signed: bool = False) -> Opening:
         """Open the vote, and return the act published as `open.json`. Safe to repeat after an interruption.
@@ -388,7 +388,7 @@ class BallotBox:
 
         Spec: ACT-2, ACT-8
         """
-        return open_close.open_vote(self._premises, actor=actor, signed=signed)
+        return open_close.open_vote(self._context, actor=actor, signed=signed)
 
     def propose_opening(self) -> Opening:
         """Propose the opening for the bureau to sign, and return it with its signatures so far.
@@ -399,7 +399,7 @@ class BallotBox:
 
         Spec: ACT-2, ACT-8
         """
-        return open_close.propose_opening(self._premises)
+        return open_close.propose_opening(self._context)
 
     def close_vote(self, *, actor: str = "service", signed: bool = False) -> Closing:
         """Close the vote, and return the act published as `close.json`. Safe to repeat after an interruption.
@@ -418,7 +418,7 @@ class BallotBox:
 
         Spec: ACT-3 to ACT-5, ACT-8
         """
-        return open_close.close_vote(self._premises, actor=actor, signed=signed)
+        return open_close.close_vote(self._context, actor=actor, signed=signed)
 
     def propose_closing(self) -> Closing:
         """Stop accepting ballots, propose the closing for the bureau to sign, and return it with its signatures so far.
@@ -428,4 +428,4 @@ class BallotBox:
 
         Spec: ACT-3, ACT-8
         """
-        return open_close.propose_closing(self._premises)
+        return open_close.propose_closing(self._context)

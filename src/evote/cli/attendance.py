@@ -10,7 +10,7 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.cli.terminal.console import moment, say, say_digest, say_json
 from evote.cli.terminal.i18n import Misuse
 from evote.cli.terminal.options import (
@@ -59,8 +59,8 @@ def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
 
     Example: evote attendance prove election --voter 1003 --contest cspm-2 --out 1003.json
     """
-    with Premises.enter(directory) as premises:
-        data = prove_attendance(premises, voter, contest).to_bytes()
+    with BoxContext.open(directory) as context:
+        data = prove_attendance(context, voter, contest).to_bytes()
     if out is None:
         click.echo(data)
         return
@@ -139,8 +139,8 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
 
     Example: evote attendance export election --out attendance.csv --reason "check of the closing"
     """
-    with Premises.enter(directory) as premises:
-        data = export_attendance(premises, actor=actor, reason=reason)
+    with BoxContext.open(directory) as context:
+        data = export_attendance(context, actor=actor, reason=reason)
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable only by you.", path=printable(out))
     say("The log of operations records who exported it and why.")

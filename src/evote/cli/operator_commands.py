@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 
 from evote.box import BallotBox, Phase
-from evote.box.stores.operator_log import ClockWatch
+from evote.box.stores.operator_log import ClockJumpDetector
 from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.i18n import spoken_text
 from evote.cli.terminal.options import actor_option, folder_argument, json_option
@@ -39,7 +39,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
             raise StateError("The vote is closed; every ballot is published.", check="BOX-9")
         say("Ballots published: {ballots}.", ballots=box.publish(forced=forced))
         say_cosigned(box)
-        failed, clock = False, ClockWatch()
+        failed, clock = False, ClockJumpDetector()
         while watch and box.phase in (Phase.SEALED, Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             time.sleep(_LOOK_AGAIN)
             clock.look()

@@ -181,7 +181,7 @@ def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
 def _settle(folder: ElectionFolder) -> None:
     """Clean up the log after any crash, since the record may be copied and verified next."""
     if folder.is_office and is_file(private_folder(folder.path) / STATE_FILE):
-        with suppress(*REFUSALS), locks.sequencing(folder.private), open_log(folder.path) as log:
+        with suppress(*REFUSALS), locks.sequencer_lock(folder.private), open_log(folder.path) as log:
             publish_events(folder.record, Journal(folder.private), log)
 
 

@@ -13,8 +13,8 @@ from evote.board.operations_journal import SERVICE, Journal
 from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
-from evote.box.context import Premises
-from evote.box.open_close import is_closing_right
+from evote.box.context import BoxContext
+from evote.box.open_close import is_pending_closing_valid
 from evote.errors import StateError
 from evote.office.amendments import is_appliable
 from evote.office.count.remarks import Remarks
@@ -41,7 +41,7 @@ def withdraw_act(
     """
     folder, private = ActsFolder(directory), ElectionFolder(directory).private
     moment = time.time() if now is None else now
-    with locks.exclusive(private):
+    with locks.all_locks(private):
         detail = withdrawal(name, folder.read_any(name))
         if folder.is_in_force(name):
             raise StateError("The act {name} is in force and final.", name=name, check="ACT-8", subject=name)
@@ -93,8 +93,8 @@ def _can_be_put_into_force(directory: Location, name: str, now: float) -> bool:
         return is_appliable(directory, name, now)
     if name != CLOSE:
         return True
-    with Premises.enter(directory, clock=lambda: now) as premises:
-        return is_closing_right(premises)
+    with BoxContext.open(directory, clock=lambda: now) as context:
+        return is_pending_closing_valid(context)
 
 
 def office_command(name: str) -> str:

@@ -19,7 +19,7 @@ from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act
 from evote.board.record_folder import ElectionFolder, RecordFolder, counted_beside
 from evote.board.trustee_inbox import inbox_folder, share_name
 from evote.board.witness.quorum import count_cosignatures
-from evote.box.consistency import verify_as_sealed
+from evote.box.consistency import verify_unchanged_since_sealing
 from evote.box.phase import Phase, phase_of
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, StateError
@@ -220,7 +220,7 @@ def _before_the_opening(folder: ElectionFolder) -> Agenda:
     """Say that the vote can be opened, or why it must be sealed again first."""
     election = folder.election()
     try:
-        verify_as_sealed(folder.path, election)
+        verify_unchanged_since_sealing(folder.path, election)
         if election.manifest.seals_weights and roll_commitments(folder.path) != election.manifest.roll:
             raise StateError("The roll has changed since the sealing.", check="ACT-2")
     except REFUSALS as error:

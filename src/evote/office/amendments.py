@@ -84,7 +84,7 @@ def _propose(
     directory: Location, make: Callable[[PublicElection], Change], reason: str, now: float
 ) -> Amendment:
     private, record = private_folder(directory), ElectionFolder(directory).record
-    with locks.sequencing(private):
+    with locks.sequencer_lock(private):
         _verify_amendable(private)
         mend_acts(directory)
         election = record.election()
@@ -175,7 +175,7 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
     Spec: BOX-14, ACT-7, ACT-8, AMD
     """
     private, folder = private_folder(directory), ActsFolder(directory)
-    with locks.sequencing(private):
+    with locks.sequencer_lock(private):
         _verify_amendable(private)
         mend_acts(directory)
         election, record = folder.record.election(), folder.record
@@ -198,7 +198,7 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
                 _verify_appliable(private, before, act)
                 if not begun:  # an interrupted amendment may be finished at any time
                     _verify_in_time(folder, before, act.change, now)
-            with locks.alone(private):  # a cast sees all of it, or nothing
+            with locks.exclusive_lock(private):  # a cast sees all of it, or nothing
                 if act is not None:
                     data = record.write(layout.amendment_path(number), act)
                     _note(Journal(private), act, actor, now)

@@ -128,7 +128,9 @@ def export_election(directory: Location, folder: Location) -> Exported:
     Spec: EXC-4
     """
     home = ElectionFolder(directory)
-    with locks.sequencing(home.private) if home.is_office else nullcontext():  # never during a publication
+    with (
+        locks.sequencer_lock(home.private) if home.is_office else nullcontext()
+    ):  # never during a publication
         names = list(_exported_names(directory))
         _verify_target(directory, folder)
         _verify_no_damage(directory, folder, names)

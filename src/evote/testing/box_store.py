@@ -19,7 +19,7 @@ from evote.box.stores.interfaces import (
     PutResult,
     SealedBallot,
 )
-from evote.testing.requirements import at_once, require, require_equal
+from evote.testing.requirements import require, require_equal, run_concurrently
 
 _KEY: Final = b"slot-key"
 _STATE: Final = BoxState(_KEY, 11, 10, 2, b"r" * 32)
@@ -74,7 +74,7 @@ class BoxStoreSuite:
         require_equal(box.state(), _STATE, "What is refused changes nothing.")
         require(box.set_state(_STATE, newer), "The right old state is replaced.")
         tries = [partial(box.set_state, newer, replace(newer, published_until=i)) for i in range(20, 28)]
-        require_equal(sum(at_once(tries)), 1, "Of several at once exactly one replaces the state.")
+        require_equal(sum(run_concurrently(tries)), 1, "Of several at once exactly one replaces the state.")
 
     def test_a_ballot_is_put_once(self, box: BoxStore) -> None:
         """A duplicate key or square is refused."""
@@ -97,7 +97,7 @@ class BoxStoreSuite:
     def test_of_many_copies_at_once_one_is_put(self, box: BoxStore) -> None:
         """Threads stand in for concurrent processes."""
         box.set_state(BoxState(), _STATE)
-        results = at_once([partial(_put, box, "a") for _ in range(8)])
+        results = run_concurrently([partial(_put, box, "a") for _ in range(8)])
         require_equal(sorted(results), ["copy"] * 7 + ["stored"], "Exactly one copy is stored.")
 
     def test_published_ballots_are_added_and_copies_of_them_refused(self, box: BoxStore) -> None:

@@ -14,7 +14,7 @@ from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
-from evote.testing.requirements import at_once, require, require_equal, require_refusal
+from evote.testing.requirements import require, require_equal, require_refusal, run_concurrently
 
 _SALT: Final = bytes(range(32))
 _TICKET, _OTHER_TICKET = b"\x01" * 32, b"\x02" * 32
@@ -152,7 +152,9 @@ class RegisterStoreSuite:
         """Threads stand in for concurrent processes."""
         register.import_roll(_ROLL, _SALT)
         tries = [partial(register.reserve, "ada", "council", bytes([i]) * 32, _MINUTE) for i in range(8)]
-        require_equal(sum(at_once(tries)), 1, "Of several reservations at once exactly one succeeds.")
+        require_equal(
+            sum(run_concurrently(tries)), 1, "Of several reservations at once exactly one succeeds."
+        )
         require_equal(len(register.in_flight()), 1, "One ticket is there.")
 
     def test_marks_are_counted_by_contest_unit_and_hour(self, register: RegisterStore) -> None:

@@ -34,7 +34,7 @@ def require_refusal(action: Callable[[], object], error: type[EvoteError], check
     raise AssertionError(f"{error.__name__} ({check}) must be raised.")
 
 
-def at_once(actions: Sequence[Callable[[], T]]) -> list[T]:
+def run_concurrently(actions: Sequence[Callable[[], T]]) -> list[T]:
     """Run each action in its own thread, concurrently, and return the results."""
     with ThreadPoolExecutor(len(actions)) as pool:
         return [future.result() for future in [pool.submit(action) for action in actions]]

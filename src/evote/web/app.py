@@ -19,8 +19,8 @@ from evote.errors import EvoteError
 from evote.record.ballot import Ballot
 from evote.storage.location import LocationLike, as_location
 from evote.web import file_routes, public_routes, voter_routes
-from evote.web.errors import answer_error, answer_http, answer_invalid
-from evote.web.middleware import BodyLimits, Guard
+from evote.web.errors import handle_http_error, handle_library_error, handle_validation_error
+from evote.web.middleware import BodyLimits, ResponseGuard
 from evote.web.publisher import publishing
 from evote.web.service import Hook, Service
 
@@ -96,13 +96,13 @@ def create_app(
 
 def _add_border(app: FastAPI, body_seconds: float) -> None:
     """Add the request limits and uniform error responses."""
-    app.add_exception_handler(EvoteError, answer_error)
-    app.add_exception_handler(HTTPException, answer_http)
-    app.add_exception_handler(RequestValidationError, answer_invalid)
+    app.add_exception_handler(EvoteError, handle_library_error)
+    app.add_exception_handler(HTTPException, handle_http_error)
+    app.add_exception_handler(RequestValidationError, handle_validation_error)
     app.add_middleware(
         BodyLimits,
         default=_SMALL_BODY,
         longer=dict.fromkeys(_BALLOT_PATHS, Ballot.max_bytes),
         seconds=body_seconds,
     )
-    app.add_middleware(Guard)  # outermost
+    app.add_middleware(ResponseGuard)  # outermost

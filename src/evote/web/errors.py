@@ -135,7 +135,7 @@ _OF_STATUS: Final = {
 }
 
 
-def answer(error: EvoteError) -> JSONResponse:
+def error_response(error: EvoteError) -> JSONResponse:
     """Return the JSON response for an error; an unexpected one becomes `ServiceFailed`.
 
     Spec: WEB-6
@@ -145,7 +145,7 @@ def answer(error: EvoteError) -> JSONResponse:
     for kind, status in _STATUSES:
         if isinstance(error, kind):
             return _response(error, kind, status, {})  # clients do not know the names of subclasses
-    return answer(ServiceFailed())
+    return error_response(ServiceFailed())
 
 
 def _response(
@@ -155,24 +155,24 @@ def _response(
     return JSONResponse(content, status, headers)
 
 
-async def answer_error(_: Request, error: Exception) -> JSONResponse:
+async def handle_library_error(_: Request, error: Exception) -> JSONResponse:
     """Handle an error of this library."""
-    return answer(error if isinstance(error, EvoteError) else ServiceFailed())
+    return error_response(error if isinstance(error, EvoteError) else ServiceFailed())
 
 
-async def answer_http(_: Request, error: Exception) -> JSONResponse:
+async def handle_http_error(_: Request, error: Exception) -> JSONResponse:
     """Handle an HTTP error from the framework or a hook, keeping its status and headers but not its text."""
     if not isinstance(error, HTTPException):
-        return answer(ServiceFailed())
+        return error_response(ServiceFailed())
     status = HTTPStatus(error.status_code)
     kind = _OF_STATUS.get(status)
     refused: EvoteError = kind() if kind else RequestRefused(f"{status.phrase}.")
-    found = answer(refused)
+    found = error_response(refused)
     found.status_code = status
     found.headers.update(error.headers or {})
     return found
 
 
-async def answer_invalid(_: Request, __: Exception) -> JSONResponse:
+async def handle_validation_error(_: Request, __: Exception) -> JSONResponse:
     """Handle a request that failed the framework's validation."""
-    return answer(RequestRefused())
+    return error_response(RequestRefused())

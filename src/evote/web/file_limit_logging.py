@@ -12,11 +12,11 @@ from contextlib import contextmanager
 from errno import EMFILE, ENFILE
 from typing import Any
 
-from evote.box.stores.operator_log import tell_operator
+from evote.box.stores.operator_log import log_for_operator
 
 
 @contextmanager
-def told_once() -> Iterator[None]:
+def logging_file_limit() -> Iterator[None]:
     """Install the exception handler, unless the loop already has one or is not an asyncio loop."""
     try:
         loop = asyncio.get_running_loop()
@@ -35,7 +35,7 @@ def told_once() -> Iterator[None]:
 def _handle(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
     error = context.get("exception")
     if isinstance(error, OSError) and error.errno in (EMFILE, ENFILE):
-        tell_operator(
+        log_for_operator(
             "No file descriptor is left, so voters wait. Raise the limit of the service (systemd: LimitNOFILE), "
             "and limit connections in the proxy."
         )

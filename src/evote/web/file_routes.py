@@ -26,7 +26,7 @@ from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web.errors import NotFound
 from evote.web.schemas import refusals
-from evote.web.service import Here
+from evote.web.service import CurrentService
 
 router = APIRouter(tags=["files"])
 RecordName = Annotated[str, Path(max_length=200, examples=["checkpoint", "tile/0/000"])]
@@ -50,19 +50,19 @@ _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
 
 
 @router.get("/seal.json", responses=_DEVICE_FILE, response_class=Response)
-async def seal(service: Here, request: Request) -> Response:
+async def seal(service: CurrentService, request: Request) -> Response:
     """Return the seal; its SHA-256 is the election id."""
     return _document(request, (await service.election()).seal)
 
 
 @router.get("/manifest.json", responses=_DEVICE_FILE, response_class=Response)
-async def manifest(service: Here, request: Request) -> Response:
+async def manifest(service: CurrentService, request: Request) -> Response:
     """Return the sealed manifest; the seal names its SHA-256."""
     return _document(request, (await service.election()).manifest)
 
 
 @router.get("/keys.json", responses=_DEVICE_FILE, response_class=Response)
-async def keys(service: Here, request: Request) -> Response:
+async def keys(service: CurrentService, request: Request) -> Response:
     """Return the key record; the seal names its SHA-256."""
     return _document(request, (await service.election()).keys)
 
@@ -91,7 +91,7 @@ def _document(request: Request, document: Document) -> Response:
     },
     response_class=Response,
 )
-async def record_file(service: Here, request: Request, name: RecordName) -> Response:
+async def record_file(service: CurrentService, request: Request, name: RecordName) -> Response:
     """Return a file of the record.
 
     Sealed files and amendments are public. The rest is limited to the sealed audience until the vote is closed.

@@ -14,7 +14,7 @@ import anyio
 from starlette.datastructures import Headers, MutableHeaders
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from evote.web.errors import BodyTooLarge, BodyTooSlow, RequestRefused, ServiceFailed, answer
+from evote.web.errors import BodyTooLarge, BodyTooSlow, RequestRefused, ServiceFailed, error_response
 
 log = logging.getLogger("evote.web")
 _LINGER_SECONDS: Final = 2.0
@@ -26,7 +26,7 @@ _HEADERS: Final = {
 }
 
 
-class Guard:
+class ResponseGuard:
     """Adds the headers of WEB-7, and handles unexpected exceptions.
 
     Only the class of such an exception is logged, because its message could contain a voter's id.
@@ -58,7 +58,7 @@ class Guard:
         except Exception as error:  # noqa: BLE001 - whatever it is, its text must not get into a log
             log.error("A request failed: %s.", type(error).__name__)  # noqa: TRY400 - no traceback
             if not started:
-                await answer(ServiceFailed())(scope, receive, send_on)
+                await error_response(ServiceFailed())(scope, receive, send_on)
 
 
 class BodyLimits:
@@ -124,7 +124,7 @@ class BodyLimits:
 
 async def _refuse(error: RequestRefused, scope: Scope, receive: Receive, send: Send) -> None:
     """Respond at once, then drain the request: a client cut off while sending would miss the response."""
-    found = answer(error)
+    found = error_response(error)
     await send({"type": "http.response.start", "status": found.status_code, "headers": found.raw_headers})
     await send({"type": "http.response.body", "body": bytes(found.body), "more_body": True})
     if "expect" not in Headers(scope=scope):  # a client waiting for 100 Continue sends no body

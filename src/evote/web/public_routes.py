@@ -28,7 +28,7 @@ from evote.web.schemas import (
     question,
     refusals,
 )
-from evote.web.service import Body, Here
+from evote.web.service import Body, CurrentService
 from evote.web.voter_routes import receipt_answer
 
 router = APIRouter(tags=["everybody"])
@@ -36,7 +36,7 @@ CodeText = Annotated[str, Path(max_length=40, examples=["DJJK-XMZX-XEQE"])]
 
 
 @router.get("/election", responses=refusals())
-async def election(service: Here) -> ElectionAnswer:
+async def election(service: CurrentService) -> ElectionAnswer:
     """Return the election's phase, current timetable and suspended contests."""
     public = await service.election()
     manifest, hours = public.manifest, public.timetable
@@ -56,14 +56,14 @@ async def election(service: Here) -> ElectionAnswer:
 
 
 @router.post("/receipt", responses=refusals(404, 415), openapi_extra=ballot_body())
-async def receipt(service: Here, body: Body) -> ReceiptAnswer:
+async def receipt(service: CurrentService, body: Body) -> ReceiptAnswer:
     """Return the receipt of a ballot in the box to whoever holds its bytes, signed in or not, until closing."""
     found = await service.ask(service.box.receipt, body, absent="BOX-6")
     return receipt_answer(found, service.host)
 
 
 @router.post("/reference", responses=refusals(400, 415), openapi_extra=question(ReferenceQuestion))
-async def check_reference(service: Here, body: Body) -> ReferenceAnswer:
+async def check_reference(service: CurrentService, body: Body) -> ReferenceAnswer:
     """Check a reference's signature and its ballot's presence. It is sent in the body to stay out of access logs."""
     text = ReferenceQuestion.from_edited_text(body).reference
     verdict = await service.look_up(service.box.check_reference, text)
@@ -77,7 +77,7 @@ async def check_reference(service: Here, body: Body) -> ReferenceAnswer:
 
 
 @router.get("/code/{code}", responses=refusals(400))
-async def find_code(service: Here, code: CodeText) -> CodeAnswer:
+async def find_code(service: CurrentService, code: CodeText) -> CodeAnswer:
     """Return every published ballot with a short code; a code is a label, never evidence."""
     wanted = parse_code(code)
     ballots = await service.look_up(service.box.find, wanted)
@@ -87,7 +87,7 @@ async def find_code(service: Here, code: CodeText) -> CodeAnswer:
 
 
 @router.get("/turnout", responses=refusals(401, 403))
-async def turnout(service: Here, request: Request) -> TurnoutAnswer:
+async def turnout(service: CurrentService, request: Request) -> TurnoutAnswer:
     """Return the turnout: to the bureau, and to everybody once the vote is closed."""
     if not await service.is_public(record=False):
         await service.verify_bureau(request)

@@ -15,9 +15,9 @@ import anyio
 from anyio.to_thread import run_sync
 
 from evote.box import BallotBox
-from evote.box.stores.operator_log import ClockWatch, tell_operator, told_after
+from evote.box.stores.operator_log import ClockJumpDetector, log_for_operator, log_if_slow
 from evote.errors import EvoteError, StorageError
-from evote.web.file_limit_logging import told_once
+from evote.web.file_limit_logging import logging_file_limit
 
 log = logging.getLogger("evote.web")
 _SLOW_SECONDS: Final = 120.0
@@ -35,7 +35,7 @@ async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[No
 
     Spec: WEB-8
     """
-    with told_once():
+    with logging_file_limit():
         async with anyio.create_task_group() as group:
             group.start_soon(_publish, box, every)
             try:
@@ -46,18 +46,18 @@ async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[No
 
 async def _publish(box: BallotBox, every: float) -> None:
     """Publish due ballots in a loop, logging an error only when it appears or changes."""
-    said, clock = "", ClockWatch()
+    said, clock = "", ClockJumpDetector()
     while True:
         clock.look()
         trouble = ""
         try:
-            with told_after(_SLOW_SECONDS, "The box does not answer. Does a database hang, or a disk?"):
+            with log_if_slow(_SLOW_SECONDS, "The box does not answer. Does a database hang, or a disk?"):
                 await run_sync(box.publish)
                 await run_sync(box.follow_log)
         except EvoteError as error:  # logged, and tried again
             trouble = f"{type(error).__name__} {error.check}".rstrip()
             if isinstance(error, StorageError):
-                tell_operator(error)
+                log_for_operator(error)
         except Exception as error:  # noqa: BLE001 - the service goes on; its text may hold anything
             trouble = type(error).__name__
         if trouble and trouble != said:

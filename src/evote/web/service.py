@@ -21,7 +21,7 @@ from starlette.requests import Request
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
-from evote.box.stores.operator_log import tell_operator
+from evote.box.stores.operator_log import log_for_operator
 from evote.errors import EncodingError, EvoteError, StateError, StorageError, VerificationError
 from evote.record.election import PublicElection
 from evote.storage.location import Location
@@ -92,7 +92,7 @@ class Service:
                 raise NotFound(str(error), check=absent) from None
             log.error("The box could not answer: %s %s.", type(error).__name__, error.check)  # noqa: TRY400
             if isinstance(error, StorageError):
-                tell_operator(error)
+                log_for_operator(error)
             raise Unavailable(check=error.check) from None
         except (OSError, MemoryError) as error:
             log.error("The box could not answer: %s.", type(error).__name__)  # noqa: TRY400
@@ -134,7 +134,7 @@ class Service:
                 found = await found
         if found and not isinstance(found, str):  # no coercion: 401 or True would become a voter
             sentence = f"A sign-in hook returned {type(found).__name__}; return the id as text: str(user.id)."
-            tell_operator(sentence)
+            log_for_operator(sentence)
             raise ServiceFailed(sentence) if nobody is NotSignedIn else nobody
         if not isinstance(found, str) or not found:
             raise nobody
@@ -152,7 +152,7 @@ def _service(request: Request) -> Service:
     return found
 
 
-Here = Annotated[Service, Depends(_service)]
+CurrentService = Annotated[Service, Depends(_service)]
 
 
 def verify_same_voter(voter: str, named: str | None) -> None:
@@ -173,7 +173,7 @@ def verify_same_voter(voter: str, named: str | None) -> None:
 
 async def _voter(
     request: Request,
-    service: Here,
+    service: CurrentService,
     evote_voter: Annotated[
         str | None, Header(description="For whom the page was made: the voter's id, percent-encoded.")
     ] = None,

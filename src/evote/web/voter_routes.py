@@ -24,14 +24,14 @@ from evote.web.schemas import (
     refusals,
     text_answer,
 )
-from evote.web.service import Body, Here, Voter
+from evote.web.service import Body, CurrentService, Voter
 
 router = APIRouter(tags=["voters"])
 ContestId = Annotated[str, Path(pattern=r"^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$", examples=["cspm-2"])]
 
 
 @router.get("/voter", responses=refusals(400, 401, 403, 412))
-async def status(service: Here, voter: Voter) -> VoterAnswer:
+async def status(service: CurrentService, voter: Voter) -> VoterAnswer:
     """Return the voter's state in each of their contests: not voted, in progress, voted."""
     return VoterAnswer.make(contests=await service.ask(service.box.status, voter))
 
@@ -42,7 +42,7 @@ async def status(service: Here, voter: Voter) -> VoterAnswer:
     openapi_extra=question(SlotQuestion),
     response_model_exclude_none=True,
 )
-async def slot(service: Here, voter: Voter, body: Body) -> SlotAnswer:
+async def slot(service: CurrentService, voter: Voter, body: Body) -> SlotAnswer:
     """Return the unit and weight of the voter's ballot, with their proof.
 
     While the vote is open, this marks the voter as «in progress».
@@ -53,7 +53,7 @@ async def slot(service: Here, voter: Voter, body: Body) -> SlotAnswer:
 
 
 @router.post("/ballot", responses=refusals(400, 401, 403, 409, 412, 415, 422), openapi_extra=ballot_body())
-async def cast(service: Here, voter: Voter, body: Body) -> ReceiptAnswer:
+async def cast(service: CurrentService, voter: Voter, body: Body) -> ReceiptAnswer:
     """Cast the voter's ballot, given as canonical bytes. The cast is atomic and final.
 
     The same bytes sent again give the same receipt.
@@ -73,7 +73,7 @@ async def cast(service: Here, voter: Voter, body: Body) -> ReceiptAnswer:
     },
     response_class=Response,
 )
-async def attendance(service: Here, voter: Voter, contest: ContestId) -> Response:
+async def attendance(service: CurrentService, voter: Voter, contest: ContestId) -> Response:
     """Return a note, signed by the register's key, that the voter has voted; it reveals nothing about the ballot."""
     note = await service.ask(service.box.attendance_note, voter, contest, absent="BOX-7")
     return PlainTextResponse(note)

@@ -13,10 +13,10 @@ from evote.board import Entry, Kind
 from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase, open_close
-from evote.box.attendance import sealed_trees
-from evote.box.casting import minute
-from evote.box.operations_log import note_operation
+from evote.box.casting import floor_to_minute
+from evote.box.operations_log import record_operation
 from evote.box.publication import publish_rest
+from evote.box.roll_proofs import build_unit_trees
 from evote.box.stores.interfaces import PublishedBallot
 from evote.crypto.signed_notes import NoteKey, open_note
 from evote.errors import EvoteError, NotOpen, StateError, StorageError
@@ -120,7 +120,7 @@ def test_vote_does_not_open_with_non_empty_ballot_box(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
-    world.premises().urn.store.add([PublishedBallot(b"d" * 32, b"s" * 32, 1, b"ballot")])
+    world.context().ballots.store.add([PublishedBallot(b"d" * 32, b"s" * 32, 1, b"ballot")])
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
@@ -128,7 +128,7 @@ def test_vote_does_not_open_with_non_empty_attendance_list(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
-    world.premises().register.connect("bea", "board", 60)
+    world.context().register.connect("bea", "board", 60)
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
@@ -151,7 +151,7 @@ def test_closing_publishes_ballots_commits_to_attendance_and_ends_casting(world:
         ("council-south", 1, 2),
         ("board", 1, 1),
     ]
-    trees = sealed_trees(world.premises())
+    trees = build_unit_trees(world.context())
     assert [one.root for one in act.marks] == [tree.attendance_root(box.public.id) for tree in trees.values()]
     assert (box.phase, act.early) == (Phase.CLOSED, False)
     assert audit_record(world.record, until="closed").verified
@@ -163,7 +163,7 @@ def test_closing_publishes_ballots_commits_to_attendance_and_ends_casting(world:
     assert "is closed" in str(caught.value)
     assert box.status("eve")["council"] == "not voted"
     with pytest.raises(StateError) as late:
-        box.receipt(next(world.premises().urn.store.bodies())[1])
+        box.receipt(next(world.context().ballots.store.bodies())[1])
     assert late.value.check == "BOX-6"
 
 
@@ -227,14 +227,14 @@ def test_closing_after_grace_period_ignores_voters_in_progress(
 def test_vote_does_not_close_if_attendance_marks_and_ballots_differ(world: World, fault: str) -> None:
     box = world.enter()
     _vote(box)
-    premises = world.premises()
+    context = world.context()
     if fault == "mark":
-        assert premises.register.reserve("dan", "council", b"t", OPENS)
-        premises.register.confirm("dan", "council", b"t")
+        assert context.register.reserve("dan", "council", b"t", OPENS)
+        context.register.confirm("dan", "council", b"t")
         numbers = ("2 attendance marks of weight 3", "1 ballot of weight 2")
     else:
         body = encrypt(box, "dan", "council").to_bytes()
-        assert put(premises.urn, body, b"s" * 32, 1) == "stored"
+        assert put(context.ballots, body, b"s" * 32, 1) == "stored"
         numbers = ("1 attendance mark of weight 2", "2 ballots of weight 3")
     before = world.files()
     sentence = _refused(box, "close_vote", StateError, "ACT-4")
@@ -247,37 +247,37 @@ def test_vote_does_not_close_if_attendance_marks_and_ballots_differ(world: World
 def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) -> None:
     box = world.enter()
     _vote(box)
-    premises = world.premises()
+    context = world.context()
     act = None
     if steps > 0:
-        with premises.log() as log:
-            ballots = sorted(premises.urn.sealed(), key=lambda one: one[1].digest)[:2]
+        with context.log() as log:
+            ballots = sorted(context.ballots.sealed(), key=lambda one: one[1].digest)[:2]
             log.append([(Entry(Kind.BALLOT, ballot.digest), ballot.body) for _, ballot in ballots])
     if steps > 1:
-        publish_rest(premises)
+        publish_rest(context)
     if steps > 2:
-        act = open_close._make_closing(premises, sealed_trees(premises), premises.clock())
-        premises.record.write(layout.CLOSE, act)
+        act = open_close._make_closing(context, build_unit_trees(context), context.clock())
+        context.record.write(layout.CLOSE, act)
         assert box.phase == Phase.CLOSED
     if steps > 3 and act:
-        with premises.log() as log:
+        with context.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
     if steps > 4 and act:
-        open_close._log_closing(premises, act, "service")
-        premises.urn.store.rebuild()
+        open_close._log_closing(context, act, "service")
+        context.ballots.store.rebuild()
     world.clock.now += 60
     closed = world.enter().close_vote()
     assert act in (None, closed)
-    assert premises.record.read(layout.CLOSE, Closing) == closed
+    assert context.record.read(layout.CLOSE, Closing) == closed
     assert audit_record(world.record, until="closed").verified
 
 
 def test_lost_closing_checkpoint_is_rebuilt_despite_later_log_entries(world: World) -> None:
-    box, premises = world.enter(), world.premises()
+    box, context = world.enter(), world.context()
     _vote(box)
     act = box.close_vote()
     (world.record / layout.CLOSING_CHECKPOINT).unlink()  # as if the process had died before it was kept
-    note_operation(premises, "integrity-checked")
+    record_operation(context, "integrity-checked")
     assert world.enter().close_vote() == act
     assert audit_record(world.record, until="closed").verified
 
@@ -285,10 +285,10 @@ def test_lost_closing_checkpoint_is_rebuilt_despite_later_log_entries(world: Wor
 def test_closing_does_not_count_cast_interrupted_before_ballot_was_stored(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "ada-lovelace", "board").to_bytes()
-    premises = world.premises()
-    key = premises.urn.keys.current()
+    context = world.context()
+    key = context.ballots.keys.current()
     ticket = key.ticket(key.seal(ballot, bytes(32), FIRST).head)
-    assert premises.register.reserve("ada-lovelace", "board", ticket, minute(world.clock.now))
+    assert context.register.reserve("ada-lovelace", "board", ticket, floor_to_minute(world.clock.now))
     assert sum(one.voters for one in box.close_vote().marks) == 0
 
 
@@ -328,7 +328,7 @@ def test_closing_act_contains_hourly_turnout(world: World) -> None:
 
 
 def test_stored_opening_act_has_time_of_opening(world: World) -> None:
-    assert world.premises().record.read(layout.OPEN, Opening).time == OPENS + 60
+    assert world.context().record.read(layout.OPEN, Opening).time == OPENS + 60
 
 
 def test_assert_empty_fails_once_voter_has_connected(world: World) -> None:
@@ -390,9 +390,9 @@ def test_vote_does_not_close_if_logged_ballot_was_replaced_in_database(world: Wo
 
 def test_proposed_closing_becomes_invalid_when_register_changes(world: World) -> None:
     world.enter().propose_closing()
-    premises = world.premises()
-    assert open_close.is_closing_right(premises)
+    context = world.context()
+    assert open_close.is_pending_closing_valid(context)
     with refused(StateError, "ATT-11"):
         world.enter().export_attendance(actor="anne", reason="too early")
-    premises.register.reserve("dan", "council", b"t", OPENS)
-    assert not open_close.is_closing_right(premises)
+    context.register.reserve("dan", "council", b"t", OPENS)
+    assert not open_close.is_pending_closing_valid(context)

@@ -12,7 +12,7 @@ import pytest
 from evote.board.operations_journal import Journal
 from evote.box import BallotBox
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.errors import EvoteError, NotEligible, ParameterError, StateError, VerificationError
 from evote.office.setup import folder
 from evote.office.setup.roll_import import parse_roll
@@ -30,18 +30,18 @@ VOTED = {("bea", "council"), ("cyd", "council"), ("ada-lovelace", "board")}
 REASON = {"actor": "anne", "reason": "check of the closing"}
 
 
-def _exports(premises: Premises) -> list[tuple[str, str]]:
+def _exports(context: BoxContext) -> list[tuple[str, str]]:
     """Return who exported a list and why, from the journal."""
-    events = Journal(premises.private).events()
+    events = Journal(context.private).events()
     return [(event.actor, event.reason) for event in events if event.operation == "attendance-exported"]
 
 
-def _close(world: World) -> tuple[BallotBox, Closing, Premises]:
+def _close(world: World) -> tuple[BallotBox, Closing, BoxContext]:
     box = world.enter()
     for voter, contest in sorted(VOTED):
         box.cast(voter, encrypt(box, voter, contest).to_bytes())
     world.clock.now = CLOSES
-    return box, box.close_vote(), world.premises()
+    return box, box.close_vote(), world.context()
 
 
 def _refused(kind: type[EvoteError], check: str, call: Callable[[], object]) -> None:
@@ -51,24 +51,24 @@ def _refused(kind: type[EvoteError], check: str, call: Callable[[], object]) -> 
 
 
 def test_every_voter_gets_valid_attendance_proof_for_each_eligible_contest(world: World) -> None:
-    box, act, premises = _close(world)
-    assert read_closing(premises.record, box.public) == act
-    rights = {(voter.id, slot.contest) for voter in premises.roll(box.public.manifest).entries for slot in voter.slots}  # fmt: skip
+    box, act, context = _close(world)
+    assert read_closing(context.record, box.public) == act
+    rights = {(voter.id, slot.contest) for voter in context.roll(box.public.manifest).entries for slot in voter.slots}  # fmt: skip
     assert len(rights) == 7
     for voter, contest in rights:
-        proof = prove_attendance(premises, voter, contest)
+        proof = prove_attendance(context, voter, contest)
         verify_attendance(box.public, act, proof)
         assert proof.present == ((voter, contest) in VOTED)
 
 
 def test_attendance_proof_for_ineligible_voter_raises_not_eligible(world: World) -> None:
-    _, _, premises = _close(world)
+    _, _, context = _close(world)
     for voter, contest in (("eve", "board"), ("zoe", "council"), ("bea", "senate"), ("\ud800", "board")):
-        _refused(NotEligible, "BOX-7", lambda v=voter, c=contest: prove_attendance(premises, v, c))
+        _refused(NotEligible, "BOX-7", lambda v=voter, c=contest: prove_attendance(context, v, c))
 
 
 def test_proving_attendance_before_closing_raises_state_error(world: World) -> None:
-    _refused(StateError, "ATT-11", lambda: prove_attendance(world.premises(), "bea", "council"))
+    _refused(StateError, "ATT-11", lambda: prove_attendance(world.context(), "bea", "council"))
 
 
 def _change(world: World, statement: str) -> None:
@@ -78,25 +78,25 @@ def _change(world: World, statement: str) -> None:
 
 
 def test_proving_attendance_fails_if_mark_was_erased_after_closing(world: World) -> None:
-    box, act, premises = _close(world)
+    box, act, context = _close(world)
     _change(world, "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = 'bea'")
-    _refused(VerificationError, "ATT-6", lambda: prove_attendance(premises, "bea", "council"))
-    verify_attendance(box.public, act, prove_attendance(premises, "eve", "council"))
+    _refused(VerificationError, "ATT-6", lambda: prove_attendance(context, "bea", "council"))
+    verify_attendance(box.public, act, prove_attendance(context, "eve", "council"))
 
 
 def test_proving_attendance_fails_if_roll_entry_changed_after_closing(world: World) -> None:
-    box, act, premises = _close(world)
+    box, act, context = _close(world)
     _change(world, "UPDATE entitlements SET weight = 4 WHERE voter = 'bea'")
     _change(world, "DELETE FROM entitlements WHERE voter = 'eve'")
-    _refused(StateError, "ATT-3", lambda: prove_attendance(premises, "bea", "council"))
-    _refused(NotEligible, "BOX-7", lambda: prove_attendance(premises, "eve", "council"))
-    verify_attendance(box.public, act, prove_attendance(premises, "cyd", "council"))
+    _refused(StateError, "ATT-3", lambda: prove_attendance(context, "bea", "council"))
+    _refused(NotEligible, "BOX-7", lambda: prove_attendance(context, "eve", "council"))
+    verify_attendance(box.public, act, prove_attendance(context, "cyd", "council"))
 
 
 def test_exported_attendance_list_covers_roll_and_verifies_against_closing(world: World) -> None:
-    box, act, premises = _close(world)
-    lines = read_attendance_list(export_attendance(premises, **REASON))
-    assert _exports(premises) == [(REASON["actor"], REASON["reason"])]
+    box, act, context = _close(world)
+    lines = read_attendance_list(export_attendance(context, **REASON))
+    assert _exports(context) == [(REASON["actor"], REASON["reason"])]
     assert [(line.contest, line.voter) for line in lines] == [
         *(("council", voter) for voter in ("ada-lovelace", "bea", "cyd", "dan", "eve")),
         *(("board", voter) for voter in ("ada-lovelace", "bea")),
@@ -121,7 +121,7 @@ def test_exported_attendance_list_covers_roll_and_verifies_against_closing(world
 def test_attendance_list_differing_from_roll_file_fails_verification(
     world_of: Callable[[Path], World], sealed: Path, old: str, new: str
 ) -> None:
-    lines = read_attendance_list(export_attendance(world_of(sealed).premises(), **REASON))
+    lines = read_attendance_list(export_attendance(world_of(sealed).context(), **REASON))
     assert old in ROLL
     roll = parse_roll(ROLL.replace(old, new).encode(), make_draft())
     _refused(VerificationError, "ATT-10", lambda: verify_roll_file(lines, roll))
@@ -131,12 +131,12 @@ def test_attendance_export_before_opening_is_roll_without_marks(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
-    premises = world.premises()
-    lines = read_attendance_list(export_attendance(premises, **REASON))
-    verify_roll(premises.manifest, lines)
+    context = world.context()
+    lines = read_attendance_list(export_attendance(context, **REASON))
+    verify_roll(context.manifest, lines)
     assert not any(line.voted for line in lines)
     folder.import_roll(world.directory, ROLL.encode())  # a new salt
-    _refused(StateError, "ATT-3", lambda: export_attendance(premises, **REASON))
+    _refused(StateError, "ATT-3", lambda: export_attendance(context, **REASON))
 
 
 def test_attendance_export_is_rejected_before_sealing_and_during_vote(
@@ -149,17 +149,17 @@ def test_attendance_export_is_rejected_before_sealing_and_during_vote(
     ):
         world = world_of(source)
         world.clock.now = now
-        premises = world.premises()
-        _refused(StateError, check, lambda p=premises: export_attendance(p, **REASON))
-        assert _exports(premises) == []
+        context = world.context()
+        _refused(StateError, check, lambda p=context: export_attendance(p, **REASON))
+        assert _exports(context) == []
 
 
 def test_attendance_export_is_rejected_without_reason_or_with_damaged_journal(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
-    premises = world_of(sealed).premises()
-    _refused(ParameterError, "ATT-7", lambda: export_attendance(premises, actor="a", reason=" "))
-    assert _exports(premises) == []
-    last = max((premises.private / "events").iterdir(), key=lambda path: int(path.stem))
+    context = world_of(sealed).context()
+    _refused(ParameterError, "ATT-7", lambda: export_attendance(context, actor="a", reason=" "))
+    assert _exports(context) == []
+    last = max((context.private / "events").iterdir(), key=lambda path: int(path.stem))
     last.write_bytes(b"{}")  # a journal that is damaged takes no event
-    _refused(StateError, "EVT-1", lambda: export_attendance(premises, **REASON))
+    _refused(StateError, "EVT-1", lambda: export_attendance(context, **REASON))

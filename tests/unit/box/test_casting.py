@@ -13,9 +13,9 @@ import pytest
 
 from evote.board.operations_journal import Journal
 from evote.box import BallotBox, Phase, casting
-from evote.box.casting import minute
-from evote.box.stores.high_water_mark import HighWater
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.casting import floor_to_minute
+from evote.box.stores.high_water_mark import HighWaterMark
+from evote.box.stores.sealed_ballots import SealedBallots
 from evote.errors import (
     AlreadyVoted,
     CouldNotCheck,
@@ -98,7 +98,7 @@ def test_cast_by_ineligible_voter_raises_not_eligible(world: World, voter: str) 
 
 
 def _mutations(ballot: Ballot, world: World) -> dict[str, tuple[bytes, str]]:
-    key = world.premises().election.key
+    key = world.context().election.key
     proof, (c, _) = ballot.proof, ballot.numbers(key)
     n2 = key.square
 
@@ -153,7 +153,7 @@ def test_tampered_ballot_is_rejected_and_not_stored(world: World, name: str) -> 
         box.cast("ada-lovelace", data)
     assert caught.value.check == check
     assert box.status("ada-lovelace")["council"] == "in progress"
-    assert world.premises().urn.store.count() == 0
+    assert world.context().ballots.store.count() == 0
     ballot.check_receipt(box.cast("ada-lovelace", ballot.to_bytes()))
 
 
@@ -169,11 +169,11 @@ def test_ballot_already_cast_by_another_voter_is_rejected(world: World) -> None:
 
 
 def test_ballot_with_same_squared_ciphertext_is_rejected_as_duplicate(world: World) -> None:
-    premises, box = world.premises(), world.enter()
+    context, box = world.context(), world.enter()
     ballot = encrypt(box, "ada-lovelace", "board")
-    number, _ = ballot.ballot.numbers(premises.election.key)
-    square = square_digest(premises.election, premises.election.key.square - number)
-    assert put(premises.urn, b"another ballot", square, 1) == "stored"
+    number, _ = ballot.ballot.numbers(context.election.key)
+    square = square_digest(context.election, context.election.key.square - number)
+    assert put(context.ballots, b"another ballot", square, 1) == "stored"
     with pytest.raises(InvalidBallot) as caught:
         box.cast("ada-lovelace", ballot.to_bytes())
     assert caught.value.check == "BAL-4"
@@ -254,7 +254,7 @@ def test_one_voter_casting_from_many_threads_stores_one_ballot(world: World) -> 
     with ThreadPoolExecutor(8) as pool:
         verdicts = sorted(pool.map(cast, range(8)))
     assert verdicts == ["refused"] * 7 + ["taken"]
-    assert world.premises().urn.store.count() == 1
+    assert world.context().ballots.store.count() == 1
 
 
 _CASTER = """
@@ -293,25 +293,25 @@ def test_one_voter_casting_from_two_processes_stores_one_ballot(world: World, tm
         caster.stdin.flush()
     verdicts = sorted(caster.communicate()[0] for caster in casters)
     assert verdicts == ["refused\n", "taken\n"]
-    assert world.premises().urn.store.count() == 1
+    assert world.context().ballots.store.count() == 1
 
 
 def _steps(world: World, ballot: bytes, steps: int) -> None:
     """Do the first steps of a cast and crash."""
-    premises = world.premises()
+    context = world.context()
     hashlib.sha256(ballot).digest()
-    key = premises.urn.keys.current()
-    number, _ = Ballot.from_bytes(ballot).numbers(premises.election.key)
-    square = square_digest(premises.election, number)
+    key = context.ballots.keys.current()
+    number, _ = Ballot.from_bytes(ballot).numbers(context.election.key)
+    square = square_digest(context.election, number)
     sealed = key.seal(ballot, square, FIRST)
     ticket = key.ticket(sealed.head)
     if steps > 0:
-        assert premises.register.reserve("ada-lovelace", "board", ticket, minute(world.clock.now))
+        assert context.register.reserve("ada-lovelace", "board", ticket, floor_to_minute(world.clock.now))
     if steps > 1:
-        assert premises.urn.put(key, sealed, ballot, square) == "stored"
+        assert context.ballots.put(key, sealed, ballot, square) == "stored"
     if steps > 2:
-        premises.register.confirm("ada-lovelace", "board", ticket)
-    premises.close()
+        context.register.confirm("ada-lovelace", "board", ticket)
+    context.close()
 
 
 @pytest.mark.parametrize("steps", [0, 1, 2, 3])
@@ -323,11 +323,11 @@ def test_interrupted_cast_is_completed_or_rolled_back(world: World, steps: int, 
     if reopen:
         box = world.enter()
         assert box.status("ada-lovelace")["board"] == ("voted" if steps > 1 else "in progress")
-        assert world.premises().register.in_flight() == []
+        assert world.context().register.in_flight() == []
     encrypted.check_receipt(box.cast("ada-lovelace", encrypted.to_bytes()))
-    premises = world.premises()
-    assert (premises.urn.store.count(), box.turnout()["board"]) == (1, 1)
-    assert premises.register.in_flight() == []
+    context = world.context()
+    assert (context.ballots.store.count(), box.turnout()["board"]) == (1, 1)
+    assert context.register.in_flight() == []
 
 
 @pytest.mark.parametrize(("steps", "status"), [(1, "in progress"), (2, "voted")])
@@ -337,7 +337,9 @@ def test_status_after_interrupted_cast_is_voted_only_if_ballot_was_stored(
     box = world.enter()
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), steps)
     with monkeypatch.context() as patch:
-        patch.setattr("evote.box.context.Premises.alone", Mock(side_effect=StorageError("The box is down.")))
+        patch.setattr(
+            "evote.box.context.BoxContext.exclusive_lock", Mock(side_effect=StorageError("The box is down."))
+        )
         assert box.status("ada-lovelace")["board"] == "in progress"
     assert box.status("ada-lovelace")["board"] == status
 
@@ -354,7 +356,7 @@ def test_new_ballot_after_crash_is_accepted_only_if_first_was_not_stored(
     else:
         with pytest.raises(error):
             box.cast("ada-lovelace", second)
-    assert world.premises().urn.store.count() == 1
+    assert world.context().ballots.store.count() == 1
 
 
 def test_recovering_interrupted_cast_without_slot_key_raises_state_error(world: World) -> None:
@@ -372,13 +374,13 @@ def test_interrupted_cast_of_duplicate_ballot_leaves_no_attendance_mark(world: W
     box = world.enter()
     stolen = encrypt(box, "ada-lovelace", "board").to_bytes()
     box.cast("ada-lovelace", stolen)
-    premises = world.premises()
-    key = premises.urn.keys.current()
-    number, _ = Ballot.from_bytes(stolen).numbers(premises.election.key)
-    sealed = key.seal(stolen, square_digest(premises.election, number), FIRST)
-    assert premises.register.reserve("bea", "board", key.ticket(sealed.head), minute(world.clock.now))
+    context = world.context()
+    key = context.ballots.keys.current()
+    number, _ = Ballot.from_bytes(stolen).numbers(context.election.key)
+    sealed = key.seal(stolen, square_digest(context.election, number), FIRST)
+    assert context.register.reserve("bea", "board", key.ticket(sealed.head), floor_to_minute(world.clock.now))
     assert (
-        premises.urn.put(key, sealed, stolen, square_digest(premises.election, number)) == "copy"
+        context.ballots.put(key, sealed, stolen, square_digest(context.election, number)) == "copy"
     )  # and dies
     if reopen:
         box = world.enter()
@@ -425,8 +427,8 @@ def test_register_and_ballot_databases_hold_no_link_between_voter_and_ballot(wor
     private = world.directory / "private"
     register, store = (private / "register.db").read_bytes(), (private / "box.db").read_bytes()
     digest = hashlib.sha256(ballot.to_bytes()).digest()
-    key = world.premises().urn.keys.current()
-    (head,) = world.premises().urn.store.sealed_heads()
+    key = world.context().ballots.keys.current()
+    (head,) = world.context().ballots.store.sealed_heads()
     ticket = key.ticket(head)
     assert b"ada-lovelace" in register
     assert ballot.ballot.ciphertext not in register
@@ -481,14 +483,14 @@ def test_ballot_is_rejected_if_vote_ends_during_proof_verification(
     monkeypatch.setattr(casting, "verify_proof", verify_slowly)
     with refused(NotOpen, "BOX-8"):
         box.cast("bea", ballot)
-    assert (box.turnout()["board"], world.premises().urn.store.count()) == (0, 0)
+    assert (box.turnout()["board"], world.context().ballots.store.count()) == (0, 0)
 
 
 def test_cast_gives_up_after_three_failed_writes_without_attendance_mark(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box = world.enter()
-    monkeypatch.setattr(Urn, "put", stale := Mock(return_value="stale"))
+    monkeypatch.setattr(SealedBallots, "put", stale := Mock(return_value="stale"))
     with refused(CouldNotCheck, "BOX-6"):
         box.cast("bea", encrypt(box, "bea", "board").to_bytes())
     assert (stale.call_count, box.status("bea")["board"]) == (3, "in progress")
@@ -500,9 +502,9 @@ def test_ballot_is_accepted_even_if_ballot_counter_write_fails(
     box = world.enter()
     ballot = encrypt(box, "bea", "board")
     with monkeypatch.context() as disk:
-        disk.setattr(HighWater, "add", Mock(side_effect=OSError))
+        disk.setattr(HighWaterMark, "add", Mock(side_effect=OSError))
         ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
-    counter = HighWater(world.directory / "private")
+    counter = HighWaterMark(world.directory / "private")
     assert counter.read() == 0
     world.enter()
     assert counter.read() == 1
@@ -521,7 +523,7 @@ def test_register_truncates_cast_time_to_minute(world: World) -> None:
     box = world.enter()
     world.clock.now = OPENS + 179.9
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
-    assert world.premises().entitlement("bea", "board").voted_at == OPENS + 120
+    assert world.context().entitlement("bea", "board").voted_at == OPENS + 120
 
 
 def test_non_string_or_malformed_voter_id_is_rejected(world: World) -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from evote.box.alerts import AlertKind
 from evote.box.stores import operator_log
-from evote.box.stores.operator_log import ClockWatch
+from evote.box.stores.operator_log import ClockJumpDetector
 from evote.errors import NotOpen
 from evote.verify import audit_record
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, encrypt
@@ -45,7 +45,7 @@ def test_server_clock_jump_is_logged_once(monkeypatch, caplog, leap: float) -> N
     monkeypatch.setattr(operator_log, "_told", {})
     now = [1_800_000_000.0]
     monkeypatch.setattr(operator_log.time, "time", lambda: now[0])
-    watch = ClockWatch()
+    watch = ClockJumpDetector()
     with caplog.at_level(logging.ERROR):
         watch.look()
         assert caplog.text == ""

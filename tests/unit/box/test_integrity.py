@@ -17,7 +17,7 @@ from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness.server import Witness
 from evote.box import BallotBox
 from evote.box.alerts import Alert, AlertKind
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.integrity import _look_at_machine, check_integrity
 from evote.box.stores.interfaces import PublishedBallot
 from evote.box.stores.slot_key import mark_spare
@@ -110,7 +110,7 @@ def test_ballot_stored_as_published_but_absent_from_log_raises_alert(world: Worl
     square = square_digest(box.public, ballot.ballot.numbers(box.public.key)[0])
     body = ballot.to_bytes()
     row = PublishedBallot(hashlib.sha256(body).digest(), square, FIRST, body)
-    world.premises().urn.store.add([row])
+    world.context().ballots.store.add([row])
     assert _kinds(box) == [AlertKind.BALLOTS_AND_MARKS_DIFFER, AlertKind.BALLOT_ALTERED]
 
 
@@ -188,11 +188,11 @@ def test_log_fork_seen_by_witness_blocks_startup_and_raises_alert(
         with pytest.raises(StateError) as caught, enter(two):
             pass
         assert caught.value.check == "BRD-18"
-        premises = Premises.enter(two)
+        context = BoxContext.open(two)
         try:
-            kinds = [alert.kind for alert in check_integrity(premises, actor="a", reason="").alerts]
+            kinds = [alert.kind for alert in check_integrity(context, actor="a", reason="").alerts]
         finally:
-            premises.close()
+            context.close()
     assert AlertKind.OTHER_HISTORY in kinds
 
 
@@ -297,11 +297,11 @@ def test_world_readable_secrets_are_made_private_or_raise_alert(
 def test_database_role_shared_by_register_and_ballot_box_raises_alert(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    premises = world.premises()
-    monkeypatch.setattr(type(premises.register), "role", lambda _: "clerk")
+    context = world.context()
+    monkeypatch.setattr(type(context.register), "role", lambda _: "clerk")
     for role, expected in (("teller", []), ("clerk", [AlertKind.STORES_SHARE_A_ROLE])):
-        monkeypatch.setattr(type(premises.urn.store), "role", lambda _, role=role: role)
-        assert [alert.kind for alert in _look_at_machine(premises)] == expected
+        monkeypatch.setattr(type(context.ballots.store), "role", lambda _, role=role: role)
+        assert [alert.kind for alert in _look_at_machine(context)] == expected
 
 
 def test_unreachable_witness_raises_alert(tmp_path: Path, local_web: LocalWeb) -> None:

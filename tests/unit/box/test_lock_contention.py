@@ -13,9 +13,9 @@ from pathlib import Path
 import pytest
 
 from evote.box import BallotBox, locks
-from evote.box.casting import minute
+from evote.box.casting import floor_to_minute
 from evote.box.stores import sql_register
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.sealed_ballots import SealedBallots
 from evote.box.stores.slot_key import SlotKey
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
@@ -30,7 +30,7 @@ class Watch:
 
     def __init__(self, patch: pytest.MonkeyPatch) -> None:
         self.alone, self.read = False, 0
-        original = locks.alone
+        original = locks.exclusive_lock
 
         @contextmanager
         def alone(private: Path) -> Iterator[None]:
@@ -41,7 +41,7 @@ class Watch:
                 finally:
                     self.alone = False
 
-        patch.setattr(locks, "alone", alone)
+        patch.setattr(locks, "exclusive_lock", alone)
         patch.setattr(SlotKey, "open", self._counted(SlotKey.open))
         patch.setattr(SqlBox, "published", self._counted(SqlBox.published))
         patch.setattr(SqlBox, "digests", self._counted(SqlBox.digests))
@@ -80,7 +80,7 @@ def test_worker_starts_and_accepts_ballot_while_sequencer_lock_is_held(
 ) -> None:
     monkeypatch.setattr(locks, "_SOON", 0.0, raising=False)
     ballot = encrypt(full, "eve", "council").to_bytes()
-    with ThreadPoolExecutor(1) as worker, locks.sequencing(world.directory / "private"):
+    with ThreadPoolExecutor(1) as worker, locks.sequencer_lock(world.directory / "private"):
         receipt = worker.submit(lambda: world.enter().cast("eve", ballot)).result(DEADLINE)
     assert full.receipt(ballot) == receipt
 
@@ -89,9 +89,9 @@ def test_worker_startup_detects_lost_ballots_while_sequencer_lock_is_held(
     world: World, full: BallotBox, monkeypatch
 ) -> None:
     monkeypatch.setattr(locks, "_SOON", 0.0)
-    world.premises().high_water.add()
+    world.context().high_water.add()
     with (
-        locks.sequencing(world.directory / "private"),
+        locks.sequencer_lock(world.directory / "private"),
         pytest.raises(StateError, match="held 5 ballots"),
     ):
         world.enter()
@@ -101,7 +101,7 @@ def test_worker_startup_detects_lost_ballots_while_sequencer_lock_is_held(
 def test_attendance_mark_totals_do_not_depend_on_batch_size(
     world: World, full: BallotBox, monkeypatch, stretch: int
 ) -> None:
-    register = world.premises().register
+    register = world.context().register
     at_once = register.marks()
     monkeypatch.setattr(sql_register, "_STRETCH", stretch)
     assert register.marks() == at_once
@@ -110,7 +110,7 @@ def test_attendance_mark_totals_do_not_depend_on_batch_size(
 
 def test_chunked_sort_of_digests_matches_plain_sort(world: World) -> None:
     items = [random.Random(seed).randbytes(32) for seed in range(10_000)]
-    assert list(world.premises().urn.in_order(iter(items))) == sorted(items)
+    assert list(world.context().ballots.in_order(iter(items))) == sorted(items)
 
 
 def test_integrity_check_reads_no_ballot_under_exclusive_lock(full: BallotBox, monkeypatch) -> None:
@@ -124,7 +124,7 @@ def test_publication_reads_no_ballot_under_exclusive_lock(
     world: World, full: BallotBox, monkeypatch, *, forced: bool
 ) -> None:
     """Also those that stay, and without searching each of them among all that are published."""
-    watch, add, turn = Watch(monkeypatch), SqlBox.add, Urn.turn
+    watch, add, turn = Watch(monkeypatch), SqlBox.add, SealedBallots.turn
     left = [encrypt(full, "eve", "council").to_bytes()]
     world.clock.now = world.clock.now if forced else FIRST + 1
 
@@ -133,12 +133,12 @@ def test_publication_reads_no_ballot_under_exclusive_lock(
             full.cast("eve", left.pop())
         add(*arguments)
 
-    def check_first(urn: Urn, published: object, *arguments: object) -> None:
+    def check_first(urn: SealedBallots, published: object, *arguments: object) -> None:
         assert isinstance(published, AbstractSet)
         turn(urn, published, *arguments)
 
     monkeypatch.setattr(SqlBox, "add", cast_first)
-    monkeypatch.setattr(Urn, "turn", check_first)
+    monkeypatch.setattr(SealedBallots, "turn", check_first)
     assert full.publish(forced=forced) == 2
     assert watch.read == 0
     assert full.status("eve") == {"council": "voted"}
@@ -175,14 +175,16 @@ def test_ballots_cast_during_publication_are_not_lost(world: World, full: Ballot
 def test_interrupted_cast_recovery_scans_ballots_outside_exclusive_lock(
     world: World, full: BallotBox, monkeypatch
 ) -> None:
-    premises, key = world.premises(), full._premises.urn.keys.current()
+    context, key = world.context(), full._context.ballots.keys.current()
     ballot = encrypt(full, "eve", "council").to_bytes()
     ticket = key.ticket(key.seal(ballot, bytes(32), FIRST).head)
-    assert premises.register.reserve("eve", "council", ticket, minute(world.clock.now))
+    assert context.register.reserve("eve", "council", ticket, floor_to_minute(world.clock.now))
     watch, seen = Watch(monkeypatch), []
-    tickets = type(premises.urn).tickets
-    monkeypatch.setattr(type(premises.urn), "tickets", lambda urn: seen.append(watch.alone) or tickets(urn))
-    with premises.alone():
-        assert premises.register.in_flight() == []
+    tickets = type(context.ballots).tickets
+    monkeypatch.setattr(
+        type(context.ballots), "tickets", lambda urn: seen.append(watch.alone) or tickets(urn)
+    )
+    with context.exclusive_lock():
+        assert context.register.in_flight() == []
     assert seen == [False]
     assert full.cast("eve", ballot)

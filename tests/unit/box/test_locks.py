@@ -23,7 +23,7 @@ def test_shared_lock_admits_concurrent_casts(tmp_path: Path) -> None:
     inside = threading.Barrier(4, timeout=DEADLINE)
 
     def cast() -> None:
-        with locks.beside_others(tmp_path):
+        with locks.shared_lock(tmp_path):
             inside.wait()  # passes only if all four are inside at once
 
     threads = [threading.Thread(target=cast) for _ in range(4)]
@@ -63,8 +63,8 @@ def note_inside(lock: AbstractContextManager[None], events: list[str], event: st
 
 def test_exclusive_lock_blocks_casts_until_released(tmp_path: Path, at_gate: threading.Semaphore) -> None:
     events: list[str] = []
-    with ThreadPoolExecutor(1) as threads, locks.alone(tmp_path):
-        threads.submit(note_inside, locks.beside_others(tmp_path), events, "cast")
+    with ThreadPoolExecutor(1) as threads, locks.exclusive_lock(tmp_path):
+        threads.submit(note_inside, locks.shared_lock(tmp_path), events, "cast")
         assert at_gate.acquire(timeout=DEADLINE)
         assert not is_free(tmp_path / "box.lock", shared=True)
         events.append("alone")
@@ -76,10 +76,10 @@ def test_waiting_exclusive_lock_is_not_starved_by_later_casts(
 ) -> None:
     """A cast that comes while the publication waits does not join those that are inside."""
     events: list[str] = []
-    with ThreadPoolExecutor(2) as threads, locks.beside_others(tmp_path):
-        threads.submit(note_inside, locks.alone(tmp_path), events, "publication")
+    with ThreadPoolExecutor(2) as threads, locks.shared_lock(tmp_path):
+        threads.submit(note_inside, locks.exclusive_lock(tmp_path), events, "publication")
         assert at_gate.acquire(timeout=DEADLINE)
-        threads.submit(note_inside, locks.beside_others(tmp_path), events, "later cast")
+        threads.submit(note_inside, locks.shared_lock(tmp_path), events, "later cast")
         assert not is_free(tmp_path / "gate.lock", shared=True)
         events.append("earlier cast")
     assert events == ["earlier cast", "publication", "later cast"]
@@ -90,11 +90,11 @@ def test_publication_yields_to_casts_for_bounded_time(
 ) -> None:
     pauses: list[float] = []
     monkeypatch.setattr(locks, "time", SimpleNamespace(sleep=pauses.append, monotonic=lambda: sum(pauses)))
-    locks.let_pass(tmp_path, 0.1)
+    locks.yield_to_casts(tmp_path, 0.1)
     assert pauses == [0.1]
     pauses.clear()
-    with locks.passing(tmp_path):
-        locks.let_pass(tmp_path, 0.1)
+    with locks.cast_in_progress(tmp_path):
+        locks.yield_to_casts(tmp_path, 0.1)
     assert sum(pauses) == pytest.approx(0.5, abs=0.005)
 
 
@@ -102,7 +102,7 @@ _HOLDER = """
 import sys
 from pathlib import Path
 from evote.box import locks
-with locks.alone(Path(sys.argv[1])):
+with locks.exclusive_lock(Path(sys.argv[1])):
     print("alone", flush=True)
     sys.stdin.readline()
 """
@@ -113,7 +113,7 @@ import os, signal, sys
 from pathlib import Path
 from evote.box import locks
 private = Path(sys.argv[1])
-for lock in (locks.sequencing, locks.alone, locks.beside_others):
+for lock in (locks.sequencer_lock, locks.exclusive_lock, locks.shared_lock):
     with lock(private):
         child = os.fork()
         if child == 0:
@@ -148,5 +148,5 @@ def test_lock_is_released_when_owning_process_is_killed(tmp_path: Path) -> None:
         assert holder.stdout
         assert holder.stdout.readline() == "alone\n"
         holder.kill()
-    with locks.alone(tmp_path):
+    with locks.exclusive_lock(tmp_path):
         pass

@@ -31,10 +31,10 @@ def _file(world: World, pattern: str) -> Path:
 
 
 def test_truncated_log_files_are_rebuilt_before_next_write(world: World, box: BallotBox) -> None:
-    premises, before = world.premises(), world.files()
+    context, before = world.context(), world.files()
     for pattern in ("ballots/000.p/*", "tile/entries/000.p/*", "tile/0/000.p/*", "checkpoint"):
         _file(world, pattern).write_bytes(b"")
-        with premises.log():
+        with context.log():
             assert world.files() == before, pattern
 
 

@@ -26,6 +26,6 @@ def test_operator_log_repeats_each_message_at_most_once_a_minute(
     ):
         caplog.clear()
         monkeypatch.setattr(operator_log, "time", SimpleNamespace(monotonic=lambda now=now: now))
-        operator_log.tell_operator(cause)
+        operator_log.log_for_operator(cause)
         told += [(now, record.name, record.message) for record in caplog.records]
     assert told == [(0, "evote.box", "disk"), (1, "evote.box", "database"), (60, "evote.box", "disk")]

@@ -111,7 +111,7 @@ def test_cast_succeeds_when_proof_worker_is_killed(
             kill_processes(others)
             answer.result()
         assert box.turnout()["council"] == 3
-        box._premises.proofs.shutdown()  # the one that came in the place of Python's
+        box._context.proofs.shutdown()  # the one that came in the place of Python's
 
 
 @pytest.mark.resilience

@@ -29,7 +29,7 @@ VOTES = [("ada-lovelace", "board"), ("bea", "board"), ("ada-lovelace", "council"
 
 
 def _entries(world: World) -> list[Entry]:
-    with world.premises().log() as log:
+    with world.context().log() as log:
         return list(log.entries(0, log.size))
 
 
@@ -111,9 +111,9 @@ def test_publication_resumed_after_crash_logs_no_ballot_twice(world: World, publ
     box = world.enter()
     for name in VOTES[:2]:
         box.cast(name[0], encrypt(box, *name).to_bytes())
-    premises = world.premises()
-    with premises.log() as log:
-        ballots = sorted(premises.urn.sealed(), key=lambda one: one[1].digest)[:published]
+    context = world.context()
+    with context.log() as log:
+        ballots = sorted(context.ballots.sealed(), key=lambda one: one[1].digest)[:published]
         log.append([(Entry(Kind.BALLOT, ballot.digest), ballot.body) for _, ballot in ballots])
     world.clock.now = FIRST
     assert world.enter().publish() == 2 - published
@@ -266,7 +266,7 @@ def test_late_publication_leaves_next_time_slot_unpublished(world: World) -> Non
     later = encrypt(box, "cyd", "council")
     box.cast("cyd", later.to_bytes())
     assert box.publish() == 1
-    assert [one.body for _, one in world.premises().urn.sealed()] == [later.to_bytes()]
+    assert [one.body for _, one in world.context().ballots.sealed()] == [later.to_bytes()]
     assert _publications(world) == ["1 ballots, due 2027-01-15T10:00:00Z."]
 
 

@@ -9,13 +9,14 @@ import stat
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from unittest.mock import MagicMock
 
 import pytest
 
 from evote.box import BallotBox
-from evote.box.context import Premises
-from evote.box.merkle_cache import KeptTree, keep_tree
-from evote.box.roll_proofs import keep_trees, roll_place
+from evote.box.context import BoxContext
+from evote.box.merkle_cache import CachedTree, cache_tree
+from evote.box.roll_proofs import cache_missing_trees, prove_roll_entry
 from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of, verify_inclusion
 from evote.errors import BoardInconsistency, NotEligible, StateError, StorageError
 from evote.office.setup import folder
@@ -26,10 +27,10 @@ from support.small_election import CLOSES, ROLL, World, encrypt
 VOTERS = (("ada-lovelace", "council"), ("bea", "council"), ("cyd", "council"), ("ada-lovelace", "board"))
 
 
-def _verify(premises: Premises, voter: str, contest: str) -> None:
-    slot = premises.entitlement(voter, contest).slot
-    sealed = next(one for one in premises.manifest.roll if one.unit == slot.unit)
-    place, salt, path = roll_place(premises, contest, voter)
+def _verify(context: BoxContext, voter: str, contest: str) -> None:
+    slot = context.entitlement(voter, contest).slot
+    sealed = next(one for one in context.manifest.roll if one.unit == slot.unit)
+    place, salt, path = prove_roll_entry(context, contest, voter)
     entry = roll_entry(slot.unit, voter, slot.section, slot.weight, salt)
     verify_inclusion(place, sealed.voters, leaf_hash(entry), path, sealed.root)
 
@@ -52,12 +53,12 @@ def test_roll_proofs_verify_after_sealing_without_reading_whole_roll(
     monkeypatch: pytest.MonkeyPatch,
     stage: str,
 ) -> None:
-    premises = world_of(request.getfixturevalue(stage)).premises()
+    context = world_of(request.getfixturevalue(stage)).context()
     _read_no_roll(monkeypatch)
     for voter, contest in VOTERS:
-        _verify(premises, voter, contest)
+        _verify(context, voter, contest)
     with pytest.raises(NotEligible):
-        roll_place(premises, "board", "eve")
+        prove_roll_entry(context, "board", "eve")
 
 
 def test_attendance_proof_does_not_read_whole_roll(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -100,9 +101,9 @@ def test_missing_or_damaged_cached_roll_trees_are_rebuilt(world: World, harm: Ca
     for path in before:
         if path.exists():
             harm(path)
-    premises = world.premises()
+    context = world.context()
     with ThreadPoolExecutor(4) as threads:
-        list(threads.map(lambda one: _verify(premises, *one), VOTERS * 4))
+        list(threads.map(lambda one: _verify(context, *one), VOTERS * 4))
     assert {path: path.read_bytes() for path in _trees(world)} == before
 
 
@@ -112,12 +113,12 @@ def test_unreadable_cached_roll_tree_raises_storage_error_without_rebuild(
     def refuse(*_: object) -> int:
         raise OSError(24, "Too many open files")
 
-    premises = world.premises()
+    context = world.context()
     before = {path: path.stat().st_ino for path in _trees(world)}
-    assert premises.manifest
-    monkeypatch.setattr("evote.box.merkle_cache.os.pread", refuse)
+    assert context.manifest
+    monkeypatch.setattr("evote.box.merkle_cache.open_plain", lambda _: MagicMock(read=refuse))
     with pytest.raises(StorageError):
-        roll_place(premises, "council", "bea")
+        prove_roll_entry(context, "council", "bea")
     assert {path: path.stat().st_ino for path in _trees(world)} == before
 
 
@@ -125,11 +126,11 @@ def test_roll_proof_fails_if_register_entry_differs_from_seal(world: World) -> N
     with sqlite3.connect(world.directory / "private" / "register.db") as changed:
         changed.execute("UPDATE entitlements SET weight = 4 WHERE voter = 'bea'")
     changed.close()
-    premises = world.premises()
+    context = world.context()
     with pytest.raises(StateError) as caught:
-        roll_place(premises, "council", "bea")
+        prove_roll_entry(context, "council", "bea")
     assert caught.value.check == "ATT-3"
-    _verify(premises, "cyd", "council")
+    _verify(context, "cyd", "council")
 
 
 def test_resealing_removes_cached_trees_of_previous_roll(
@@ -140,14 +141,14 @@ def test_resealing_removes_cached_trees_of_previous_roll(
     folder.import_roll(world.directory, ROLL.encode())  # a new salt
     seal_election(world.directory, reason="another roll")
     assert not before & set(_trees(world))
-    _verify(world.premises(), "bea", "council")
+    _verify(world.context(), "bea", "council")
 
 
 def test_startup_builds_missing_cached_roll_trees(world: World) -> None:
     shutil.rmtree(world.directory / "private" / "trees")
     with BallotBox.open(world.directory, clock=world.clock):
         assert len(_trees(world)) == 3
-    keep_trees(world.premises())
+    cache_missing_trees(world.context())
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7, 8, 100])
@@ -155,8 +156,8 @@ def test_cached_merkle_tree_gives_same_inclusion_proofs_as_reference(tmp_path: P
     entries = sorted(leaf_hash(bytes([number])) for number in range(size))
     leaves = [leaf_hash(entry) for entry in entries]
     root = root_of(leaves)
-    keep_tree(tmp_path, root, entries)
-    with KeptTree.open(tmp_path, root, size) as tree:
+    cache_tree(tmp_path, root, entries)
+    with CachedTree.open(tmp_path, root, size) as tree:
         assert tree is not None
         assert tree.is_whole()
         for place, entry in enumerate(entries):

@@ -15,8 +15,8 @@ import pytest
 
 from evote.board import Entry, Kind
 from evote.box.alerts import AlertKind
-from evote.box.rollback_detection import RestoreWatch
-from evote.box.stores.high_water_mark import HighWater, verify_not_fewer
+from evote.box.rollback_detection import RollbackDetector
+from evote.box.stores.high_water_mark import HighWaterMark, verify_not_fewer
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import NotEligible, StateError, StorageError, WrongFile
 from support.forgery import refused
@@ -56,9 +56,9 @@ def test_interrupted_cast_is_not_recovered_with_wrong_slot_key(world_of, opened)
     world = world_of(opened)
     box = world.enter()
     ballot = encrypt(box, "bea", "council").to_bytes()
-    premises = world.premises()
-    with premises.alone():
-        premises.register.reserve("bea", "council", secrets.token_bytes(32), OPENS)
+    context = world.context()
+    with context.exclusive_lock():
+        context.register.reserve("bea", "council", secrets.token_bytes(32), OPENS)
     key = world.directory / "private" / "slot.key"
     own = key.read_bytes()
     key.write_bytes(secrets.token_bytes(len(own)))
@@ -161,9 +161,9 @@ def test_undone_cast_is_not_reported_as_lost_ballot(world_of, opened) -> None:
     """It was under way while another cast noted how many ballots there are."""
     world = world_of(opened)
     box = world.enter()
-    assert world.premises().register.reserve("bea", "council", secrets.token_bytes(32), OPENS)
+    assert world.context().register.reserve("bea", "council", secrets.token_bytes(32), OPENS)
     box.cast("cyd", encrypt(box, "cyd", "council").to_bytes())
-    assert world.premises().high_water.read() == 1
+    assert world.context().high_water.read() == 1
     world.enter()  # undoes the other one
     assert box.status("bea")["council"] == "in progress"
     world.enter()
@@ -205,24 +205,24 @@ def test_startup_fails_if_attendance_marks_and_ballots_differ(world, change: str
 
 def test_startup_fails_if_database_lacks_logged_ballot(world) -> None:
     body = encrypt(world.enter(), "bea", "council").to_bytes()
-    with world.premises().log() as log:
+    with world.context().log() as log:
         log.append([(Entry.of(Kind.BALLOT, body), body)])
     with pytest.raises(StateError, match="the log holds 1 ballot that the box does not"):
         world.enter()
 
 
 def test_log_is_not_writable_unless_consistent_with_database_checkpoint(world) -> None:
-    premises = world.premises()
-    store = premises.urn.store
+    context = world.context()
+    store = context.ballots.store
     state = store.state()
     for change in ({"log_root": bytes(32)}, {"log_size": state.log_size + 100}):
         assert store.set_state(store.state(), replace(state, **change))
         with refused(StateError, "BOX-4"):
-            premises.log()
+            context.log()
 
 
 def test_ballot_high_water_counter_never_decreases(tmp_path) -> None:
-    counter = HighWater(tmp_path)
+    counter = HighWaterMark(tmp_path)
     assert counter.read() == 0
     counter.note(5)
     counter.note(3)
@@ -243,9 +243,9 @@ def test_rollback_watch_fails_until_counts_recover_and_rate_limits_alerts(
 ) -> None:
     private, alerts, clock = world.directory / "private", [], Clock(0)
     monkeypatch.setattr("evote.box.rollback_detection.time", SimpleNamespace(monotonic=clock))
-    HighWater(private).note(2)
+    HighWaterMark(private).note(2)
     register, box = SimpleNamespace(confirmed=lambda: marks), SimpleNamespace(count=lambda: ballots)
-    watch = RestoreWatch(private, register, box, alerts.append)
+    watch = RollbackDetector(private, register, box, alerts.append)
     with suppress(StateError):  # the count runs in the background, and may or may not be over
         watch.verify_periodically()
     watch.join()
@@ -264,7 +264,7 @@ def test_rollback_watch_fails_until_counts_recover_and_rate_limits_alerts(
 
 def test_cast_is_rejected_when_database_rollback_is_detected(world, monkeypatch) -> None:
     box = world.enter()
-    monkeypatch.setattr(RestoreWatch, "verify_periodically", lambda _: verify_not_fewer(1, 0))
+    monkeypatch.setattr(RollbackDetector, "verify_periodically", lambda _: verify_not_fewer(1, 0))
     with refused(StateError, "BOX-4"):
         box.cast("bea", encrypt(box, "bea", "council").to_bytes())
     assert box.turnout()["council"] == 0

@@ -9,7 +9,7 @@ import pytest
 
 from evote.box.stores.engines import connect, sqlite_url
 from evote.box.stores.interfaces import BoxState, SealedBallot
-from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.sealed_ballots import SealedBallots
 from evote.box.stores.slot_key import SlotKeyFiles
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
@@ -21,28 +21,28 @@ BODIES = [b"ballot %d" % number for number in range(5)]
 
 
 @pytest.fixture
-def urn(tmp_path: Path) -> Iterator[Urn]:
+def urn(tmp_path: Path) -> Iterator[SealedBallots]:
     store = SqlBox(connect(sqlite_url(tmp_path / "box.db")))
-    found = Urn(store, SlotKeyFiles(tmp_path), pause=lambda _: None)
+    found = SealedBallots(store, SlotKeyFiles(tmp_path), pause=lambda _: None)
     found.turn(frozenset(), -1, HEAD)
     yield found
     store.close()
 
 
-def _put(urn: Urn, body: bytes, slot: int = 10) -> str:
+def _put(urn: SealedBallots, body: bytes, slot: int = 10) -> str:
     return put(urn, body, hashlib.sha256(b"square" + body).digest(), slot)
 
 
-def _names(urn: Urn) -> list[bytes]:
+def _names(urn: SealedBallots) -> list[bytes]:
     return [name for name, _ in urn.sealed()]
 
 
-def _publish(urn: Urn, names: list[bytes]) -> None:
+def _publish(urn: SealedBallots, names: list[bytes]) -> None:
     urn.store.add(urn.open(names))
     urn.turn(set(names), 10, HEAD)
 
 
-def test_stored_ballot_is_found_by_digest_before_and_after_publication(urn: Urn) -> None:
+def test_stored_ballot_is_found_by_digest_before_and_after_publication(urn: SealedBallots) -> None:
     assert [_put(urn, body) for body in BODIES] == ["stored"] * 5
     digests = {hashlib.sha256(body).digest(): body for body in BODIES}
     for digest, body in digests.items():
@@ -56,7 +56,7 @@ def test_stored_ballot_is_found_by_digest_before_and_after_publication(urn: Urn)
     assert urn.get(bytes(32)) is None
 
 
-def test_interrupted_publication_duplicates_no_stored_ballot(urn: Urn) -> None:
+def test_interrupted_publication_duplicates_no_stored_ballot(urn: SealedBallots) -> None:
     for body in BODIES:
         _put(urn, body)
     names = _names(urn)
@@ -67,14 +67,14 @@ def test_interrupted_publication_duplicates_no_stored_ballot(urn: Urn) -> None:
     assert not _names(urn)
 
 
-def test_duplicate_ballot_is_rejected_before_and_after_publication(urn: Urn) -> None:
+def test_duplicate_ballot_is_rejected_before_and_after_publication(urn: SealedBallots) -> None:
     _put(urn, BODIES[0])
     assert _put(urn, BODIES[0]) == "copy"
     _publish(urn, _names(urn))
     assert _put(urn, BODIES[0]) == "copy"
 
 
-def test_slot_key_rotation_reencrypts_unpublished_ballots_and_invalidates_old_key(urn: Urn) -> None:
+def test_slot_key_rotation_reencrypts_unpublished_ballots_and_invalidates_old_key(urn: SealedBallots) -> None:
     for body in BODIES:
         _put(urn, body)
     old = urn.keys.current()
@@ -90,7 +90,7 @@ def test_slot_key_rotation_reencrypts_unpublished_ballots_and_invalidates_old_ke
     assert urn.put(old, old.seal(b"late", bytes(32), 20), b"late", bytes(32)) == "stale"
 
 
-def test_reading_swapped_unpublished_ballot_raises_state_error(urn: Urn) -> None:
+def test_reading_swapped_unpublished_ballot_raises_state_error(urn: SealedBallots) -> None:
     key = urn.keys.current()
     row = key.seal(BODIES[0], bytes(32), 10)
     other = key.seal(BODIES[1], bytes(32), 10)  # another good ballot under this one's name
@@ -113,8 +113,8 @@ class _Behind(SqlBox):
         return self._seen
 
 
-def test_writer_with_stale_state_cannot_update_ballot_database(urn: Urn, tmp_path: Path) -> None:
-    behind = Urn(_Behind(tmp_path / "box.db", urn.store.state()), urn.keys)
+def test_writer_with_stale_state_cannot_update_ballot_database(urn: SealedBallots, tmp_path: Path) -> None:
+    behind = SealedBallots(_Behind(tmp_path / "box.db", urn.store.state()), urn.keys)
     _put(urn, BODIES[0])
     _publish(urn, _names(urn))
     state = urn.store.state()
@@ -130,7 +130,7 @@ def test_writer_with_stale_state_cannot_update_ballot_database(urn: Urn, tmp_pat
     behind.store.close()
 
 
-def test_ballot_database_is_finalized_only_after_all_ballots_are_published(urn: Urn) -> None:
+def test_ballot_database_is_finalized_only_after_all_ballots_are_published(urn: SealedBallots) -> None:
     _put(urn, BODIES[0])
     with pytest.raises(StateError) as caught:
         urn.finish(HEAD)

@@ -177,7 +177,7 @@ def test_signed_opening_is_rejected_if_voter_connected_or_draft_changed(
     box.propose_opening()
     world.sign("open")
     if fault == "somebody connected":
-        world.premises().register.connect("bea", "board", 60)
+        world.context().register.connect("bea", "board", 60)
     else:
         _edit(world, "Démonstration", "Une autre")
     with refused(StateError, "ACT-2"):

@@ -16,12 +16,12 @@ import pytest
 from sqlalchemy import create_engine
 
 from evote.box import BallotBox
-from evote.box.stores.connect import open_stores, read_places, save_places
+from evote.box.stores.connect import open_stores, resolve_locations, save_locations
 from evote.box.stores.engines import connect, read_url, sqlite_url
-from evote.box.stores.locations import Places
+from evote.box.stores.locations import StoreLocations
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
-from evote.box.stores.sqlite_file import private_file
+from evote.box.stores.sqlite_file import create_private_file
 from evote.errors import ParameterError, StorageError
 from evote.office.setup import folder
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
@@ -80,9 +80,9 @@ def test_same_database_for_register_and_ballot_box_is_rejected(
     tmp_path: Path, register: str, box: str
 ) -> None:
     with pytest.raises(ParameterError) as caught:
-        read_places(tmp_path, Places(register.format(tmp_path), box.format(tmp_path)))
+        resolve_locations(tmp_path, StoreLocations(register.format(tmp_path), box.format(tmp_path)))
     assert caught.value.check == "BOX-2"
-    assert read_places(tmp_path, Places(register.format(tmp_path), "sqlite:///other.db"))
+    assert resolve_locations(tmp_path, StoreLocations(register.format(tmp_path), "sqlite:///other.db"))
 
 
 def test_default_register_database_is_rejected_as_ballot_database(tmp_path: Path) -> None:
@@ -127,16 +127,16 @@ def test_missing_or_empty_database_is_rejected_when_creation_is_disabled(tmp_pat
 
 
 def test_database_settings_are_saved_owner_only_and_read_back(tmp_path: Path) -> None:
-    save_places(tmp_path, "postgresql://r:secret@h/d", "", "/spare")
+    save_locations(tmp_path, "postgresql://r:secret@h/d", "", "/spare")
     assert stat.S_IMODE((tmp_path / "stores.json").stat().st_mode) == 0o600
-    found = read_places(tmp_path, Places(box="sqlite:///given.db"))
+    found = resolve_locations(tmp_path, StoreLocations(box="sqlite:///given.db"))
     assert (found.register, found.box, found.spare) == (
         "postgresql://r:secret@h/d",
         "sqlite:///given.db",
         "/spare",
     )
     with pytest.raises(ParameterError):
-        save_places(tmp_path, "mysql://x/y", "", "")
+        save_locations(tmp_path, "mysql://x/y", "", "")
 
 
 @pytest.mark.smoke
@@ -151,7 +151,7 @@ def test_databases_of_another_election_are_rejected(tmp_path: Path) -> None:
     for name in ("a", "b"):
         (tmp_path / name).mkdir()
         folder.create_election_folder(tmp_path / name, two_contests())
-    places = Places(f"sqlite:///{tmp_path}/register.db", f"sqlite:///{tmp_path}/box.db")
+    places = StoreLocations(f"sqlite:///{tmp_path}/register.db", f"sqlite:///{tmp_path}/box.db")
     folder.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
     folder.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
     for action in (
@@ -166,7 +166,7 @@ def test_databases_of_another_election_are_rejected(tmp_path: Path) -> None:
 def test_database_engine_with_sql_echo_is_rejected(tmp_path: Path) -> None:
     engine = create_engine(f"sqlite:///{tmp_path}/x.db", echo=True)
     with pytest.raises(ParameterError) as caught:
-        open_stores(tmp_path, Places(engine), create=True)
+        open_stores(tmp_path, StoreLocations(engine), create=True)
     assert caught.value.check == "BOX-2"
 
 
@@ -185,7 +185,7 @@ def test_reopening_database_file_keeps_sqlite_lock_of_same_process(tmp_path: Pat
     reader = "import sqlite3, sys; sqlite3.connect(sys.argv[1], timeout=0).execute('PRAGMA user_version')"
     with closing(sqlite3.connect(path, isolation_level=None)) as writer:
         writer.execute("BEGIN EXCLUSIVE")
-        private_file(path)
+        create_private_file(path)
         other = subprocess.run([sys.executable, "-c", reader, path], capture_output=True, check=False)
     assert b"database is locked" in other.stderr
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.manifest import Manifest
 from evote.office.setup import sealing
 from evote.office.setup.folder import roll_commitments
@@ -18,8 +18,8 @@ from evote.verify import audit_record
 from support.small_election import World, encrypt
 
 
-def _without_weights(premises: Premises) -> Manifest:
-    made = build_manifest(premises)
+def _without_weights(context: BoxContext) -> Manifest:
+    made = build_manifest(context)
     return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
 
 

@@ -162,7 +162,7 @@ def test_sealing_with_non_empty_ballot_box_is_rejected(
     world_of: Callable[[Path], World], drafted: Path
 ) -> None:
     world = world_of(drafted)
-    world.premises().urn.store.add([PublishedBallot(b"d" * 32, b"s" * 32, 1, b"ballot")])
+    world.context().ballots.store.add([PublishedBallot(b"d" * 32, b"s" * 32, 1, b"ballot")])
     _seal_refused(world, StateError, "ACT-1")
 
 

@@ -19,8 +19,11 @@ from evote.box.stores.interfaces import (
     SealedBallot,
     SealedHead,
 )
-from evote.box.stores.locations import Places
+from evote.box.stores.locations import StoreLocations
 from evote.record.roll import RegisteredVoter, Roll
+
+Places = StoreLocations
+"""The former name of `StoreLocations`."""
 
 __all__ = [
     "Attendance",
@@ -37,4 +40,5 @@ __all__ = [
     "Roll",
     "SealedBallot",
     "SealedHead",
+    "StoreLocations",
 ]

@@ -16,7 +16,7 @@ from sqlalchemy import Engine
 from evote.box.stores.database import Database
 from evote.box.stores.engines import connect, read_url, sqlite_url, verify_durable
 from evote.box.stores.interfaces import BoxStore, RegisterStore
-from evote.box.stores.locations import PLACES_FILE, Places, StoresFile, owner_mark
+from evote.box.stores.locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
 from evote.box.stores.memory_database import memory_database
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
@@ -30,7 +30,7 @@ _Sql = TypeVar("_Sql", bound=Database)
 _Adapter = TypeVar("_Adapter")
 
 
-def save_places(private: Location, register: str, box: str, spare: str) -> None:
+def save_locations(private: Location, register: str, box: str, spare: str) -> None:
     """Save the locations of the stores; raise `ParameterError` for an unsupported URL.
 
     Spec: BOX-2
@@ -38,10 +38,10 @@ def save_places(private: Location, register: str, box: str, spare: str) -> None:
     for url in filter(None, (register, box)):
         read_url(url)
     found = StoresFile.make(register_url=register, box_url=box, spare_folder=spare)
-    write_durably(private / PLACES_FILE, found.to_bytes(), mode=0o600)
+    write_durably(private / STORES_FILE, found.to_bytes(), mode=0o600)
 
 
-def read_places(private: Location, given: Places) -> Places:
+def resolve_locations(private: Location, given: StoreLocations) -> StoreLocations:
     """Fill in missing locations from `stores.json`, or else with SQLite files in the private folder.
 
     In a `MemoryStorage` they stay empty, which `open_stores` takes for a database in memory.
@@ -50,7 +50,7 @@ def read_places(private: Location, given: Places) -> Places:
         ParameterError: A URL is unsupported or, for another storage, missing; or both are one database (BOX-2).
         EncodingError: `stores.json` is damaged (ENC-5).
     """
-    path = private / PLACES_FILE
+    path = private / STORES_FILE
     if is_file(path):
         found = read_document(path, StoresFile)
         given = replace(
@@ -96,9 +96,11 @@ def _engine(where: str | Engine) -> Engine:
     return where
 
 
-def open_stores(private: Location, locations: Places, *, create: bool) -> tuple[RegisterStore, BoxStore]:
-    """Open register and box at the result of `read_places`; refuse an empty database unless `create` (BOX-2)."""
-    owner = owner_mark(private, create=create)
+def open_stores(
+    private: Location, locations: StoreLocations, *, create: bool
+) -> tuple[RegisterStore, BoxStore]:
+    """Open register and box at the result of `resolve_locations`; refuse an empty database unless `create` (BOX-2)."""
+    owner = database_owner_id(private, create=create)
 
     def open_store(kind: type[_Sql], where: str | Engine | _Adapter) -> _Sql | _Adapter:
         if not isinstance(where, str | Engine):

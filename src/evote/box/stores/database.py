@@ -89,10 +89,10 @@ class Database:
         )
         self._guard: Callable[[Callable[[], int]], None] | None = None
         if self._is_postgresql:
-            postgresql.watch_connections(engine)
+            postgresql.configure_failover(engine)
         elif self._path is not None:
-            sqlite_file.follow_file(engine, self._path)
-            self._mark = sqlite_file.FileMark(self._path, self._lock)
+            sqlite_file.reconnect_on_replacement(engine, self._path)
+            self._mark = sqlite_file.FileFingerprint(self._path, self._lock)
         event.listen(engine, "connect", self._configure)
         try:
             with self._trouble():
@@ -144,7 +144,7 @@ class Database:
             raise self._refuse("{name}: is missing, but the election is sealed and needs it: restore it.")
         try:
             make_folder(path.parent, mode=0o700)
-            sqlite_file.private_file(path)
+            sqlite_file.create_private_file(path)
         except OSError as error:
             raise self._of_system(error) from None
 
@@ -177,14 +177,14 @@ class Database:
             return self._unanswered(
                 "{name}: all connections of this process are busy. A commit waiting for its standby ties up "
                 "one; {setting} sets their number.",
-                setting=postgresql.SETTING,
+                setting=postgresql.POOL_SIZE_VARIABLE,
             )
         if cause is not None and getattr(error, "statement", None) is None:  # while connecting
-            if postgresql.is_full(str(cause)):
+            if postgresql.is_connection_limit(str(cause)):
                 return self._unanswered(
                     "{name}: the server accepts no more connections. Lower {setting}, which applies per "
                     "process and database, or raise the server's max_connections.",
-                    setting=postgresql.SETTING,
+                    setting=postgresql.POOL_SIZE_VARIABLE,
                 )
             return self._unanswered(
                 "{name}: {reason}.", reason=str(cause).strip().partition("\n")[0].rstrip(".")
@@ -225,7 +225,7 @@ class Database:
         """
         is_known = self._mark.is_right() if self._path is not None else _KNOWN in connection.info
         if not is_known and self._guard is not None:
-            where = postgresql.identity(connection) if self._is_postgresql else ""
+            where = postgresql.server_identity(connection) if self._is_postgresql else ""
             if not where or where != self._counted_in:
                 self._guard(lambda: int(connection.execute(self._counted).scalar_one()))
                 self._counted_in = where
@@ -293,7 +293,7 @@ class Database:
                 connection.execute(text(f"SELECT pg_advisory_lock({_LOCK})"))
             yield
         finally:
-            postgresql.give_back(connection, _LOCK)
+            postgresql.release_advisory_lock(connection, _LOCK)
 
     def wait_for_others(self) -> None:
         """Wait until every transaction that wrote to one of the tables is committed or rolled back.
@@ -310,13 +310,13 @@ class Database:
                     raise self._unanswered(
                         "{name}: another transaction has been under way for a minute; try again."
                     )
-                postgresql.write_something(connection)
+                postgresql.write_wal_marker(connection)
 
     def wait_for_copy(self) -> None:
         """Wait, without blocking others, until any standby has everything visible here."""
         if self._is_postgresql:
             with self.transaction() as connection:
-                postgresql.write_something(connection)
+                postgresql.write_wal_marker(connection)
 
     def _rewrite(self, *, on_disk: bool = False) -> None:
         """Rewrite everything in key order to erase the order of arrival.

@@ -22,7 +22,7 @@ _FILE: Final = "ballots.most"
 _DIGITS: Final = 20
 
 
-class HighWater:
+class HighWaterMark:
     """The greatest number of ballots that the box was seen to hold."""
 
     def __init__(self, private: Location) -> None:
@@ -71,12 +71,12 @@ class HighWater:
 def verify_not_fewer(most: int, now: int) -> None:
     """Raise `StateError` if there are fewer ballots than there once were (BOX-4)."""
     if now < most:
-        raise restored(
+        raise rollback_error(
             Phrase("the box held {most}, but now holds {now}", most=ballots_in_words(most), now=now)
         )
 
 
-def restored(reason: Phrase) -> StateError:
+def rollback_error(reason: Phrase) -> StateError:
     """Return the error for a suspected restore from backup."""
     return StateError(
         "The service refuses to continue: {reason}. Was a backup restored? Restore the latest register, box "

@@ -25,7 +25,7 @@ from evote.storage.permissions import protect
 if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
     from sqlalchemy import Engine
 
-PLACES_FILE: Final = "stores.json"
+STORES_FILE: Final = "stores.json"
 _PLACE_FILE: Final = "place"
 _MAX_URL: Final = 2000
 
@@ -41,7 +41,7 @@ class StoresFile(Document):
 
 
 @dataclass(frozen=True, slots=True)
-class Places:
+class StoreLocations:
     """The locations of the two stores; secret if a URL contains a password.
 
     Attributes:
@@ -55,9 +55,9 @@ class Places:
     spare: str = ""
 
 
-def places_configured(private: Location) -> bool:
+def has_stores_file(private: Location) -> bool:
     """Tell whether the election has a `stores.json`."""
-    return is_file(private / PLACES_FILE)
+    return is_file(private / STORES_FILE)
 
 
 def private_folder(directory: Location) -> Location:
@@ -79,7 +79,7 @@ def private_folder(directory: Location) -> Location:
     return private
 
 
-def owner_mark(private: Location, *, create: bool) -> str:
+def database_owner_id(private: Location, *, create: bool) -> str:
     """Return the identifier that ties the databases to this election; it is created with them."""
     path = private / _PLACE_FILE
     if not exists(path):

@@ -23,7 +23,7 @@ _LEAP: Final = 30.0  # seconds: more than a normal clock synchronisation step
 _told: dict[str, float] = {}
 
 
-def tell_operator(trouble: object) -> None:
+def log_for_operator(trouble: object) -> None:
     """Log a problem, unless it was already logged in the last minute."""
     sentence, now = str(trouble), time.monotonic()
     with _LOCK:
@@ -53,7 +53,7 @@ class _Deadlines:
         while not threading.Event().wait(_LOOK):
             for block, (end, trouble) in self.waiting.copy().items():
                 if end < time.monotonic() and self.waiting.pop(block, None) is not None:
-                    tell_operator(trouble)
+                    log_for_operator(trouble)
             with _LOCK:
                 if not self.waiting:
                     self._thread = None
@@ -64,7 +64,7 @@ _deadlines: Final = _Deadlines()
 
 
 @contextmanager
-def told_after(seconds: float, trouble: object) -> Iterator[None]:
+def log_if_slow(seconds: float, trouble: object) -> Iterator[None]:
     """Log `trouble` if the block takes longer than `seconds`."""
     _deadlines.add(block := object(), seconds, trouble)
     try:
@@ -73,7 +73,7 @@ def told_after(seconds: float, trouble: object) -> Iterator[None]:
         _deadlines.waiting.pop(block, None)
 
 
-class ClockWatch:
+class ClockJumpDetector:
     """Detects that the clock was changed or the machine was suspended."""
 
     def __init__(self) -> None:
@@ -87,7 +87,7 @@ class ClockWatch:
         """Log any clock jump since the last call."""
         offset = self._now()
         if abs(leap := offset - self._offset) > _LEAP:
-            tell_operator(
+            log_for_operator(
                 f"The machine's clock has leapt by {leap:+.0f} s. Hours of voting go by it: is it right?"
             )
         self._offset = offset

@@ -16,10 +16,10 @@ from typing import Any, Final
 from sqlalchemy import Connection, Engine, Table, event, text
 from sqlalchemy.exc import SQLAlchemyError
 
-from evote.box.stores.operator_log import told_after
+from evote.box.stores.operator_log import log_if_slow
 from evote.errors import ParameterError
 
-SETTING: Final = "EVOTE_CONNECTIONS"
+POOL_SIZE_VARIABLE: Final = "EVOTE_CONNECTIONS"
 _CONNECTIONS: Final = 4
 _FEWEST: Final = 2  # the exclusive lock occupies one
 _SLOW_SECONDS: Final = 10
@@ -37,7 +37,7 @@ SESSION: Final = (
         WHERE name = 'backend_flush_after'""",  # flush pages steadily, not all at once before a commit
 )
 """Settings for every new connection."""
-SILENCE: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
+TIMEOUT_OPTIONS: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
     "connect_timeout": 5,
     "keepalives": 1,
     "keepalives_idle": 3,
@@ -54,25 +54,25 @@ _WARNINGS: Final = "evote_warnings"
 _answered: Final[dict[tuple[str, str], float]] = {}
 
 
-def most_connections() -> int:
+def pool_size() -> int:
     """Return the pool size per process and database; raise `ParameterError` for an invalid setting (BOX-2)."""
-    given = os.environ.get(SETTING) or str(_CONNECTIONS)
+    given = os.environ.get(POOL_SIZE_VARIABLE) or str(_CONNECTIONS)
     if not (given.isascii() and given.isdigit() and _FEWEST <= int(given) <= 1000):
         raise ParameterError(
             "{setting} sets the connections per process and database: {fewest} or more.",
-            setting=SETTING,
+            setting=POOL_SIZE_VARIABLE,
             fewest=_FEWEST,
             check="BOX-2",
         )
     return int(given)
 
 
-def is_full(reason: str) -> bool:
+def is_connection_limit(reason: str) -> bool:
     """Tell whether a server's error, in English or French, means that it has too many connections."""
     return bool(_NONE_LEFT.search(reason))
 
 
-def watch_connections(engine: Engine) -> None:
+def configure_failover(engine: Engine) -> None:
     """Abandon an unresponsive server within seconds, and find its standby.
 
     Settings in the engine's URL take precedence.
@@ -82,7 +82,7 @@ def watch_connections(engine: Engine) -> None:
 
     @event.listens_for(engine, "do_connect")
     def prepare(_: object, __: object, ___: object, options: dict[str, Any]) -> None:
-        for name, value in SILENCE.items():
+        for name, value in TIMEOUT_OPTIONS.items():
             options.setdefault(name, value)
         hosts, ports = (str(options.get(name, "")).split(",") for name in ("host", "port"))
         if len(hosts) == len(ports) > 1:  # try the last host that answered first: the others may be down
@@ -104,12 +104,12 @@ def commit(connection: Connection, name: str) -> bool:
     warnings = connection.info.get(_WARNINGS, [])
     warnings.clear()
     slow = f"{name}: a commit takes more than {_SLOW_SECONDS} s. Is the standby away? Voters wait."
-    with told_after(_SLOW_SECONDS, slow):
+    with log_if_slow(_SLOW_SECONDS, slow):
         connection.commit()
     return "WARNING" not in warnings
 
 
-def give_back(connection: Connection, lock: int) -> None:
+def release_advisory_lock(connection: Connection, lock: int) -> None:
     """Release an advisory lock, keeping the connection if possible: casts would have to wait for a new one."""
     is_free = False
     try:
@@ -121,7 +121,7 @@ def give_back(connection: Connection, lock: int) -> None:
         connection.close()
 
 
-def identity(connection: Connection) -> str:
+def server_identity(connection: Connection) -> str:
     """Return a value that changes with the server, with each restart, and when the database is recreated."""
     asked = "SELECT pg_postmaster_start_time()::text || ' ' || oid FROM pg_database WHERE datname = current_database()"
     return str(connection.execute(text(asked)).scalar_one())
@@ -146,7 +146,7 @@ def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
     return True
 
 
-def write_something(connection: Connection) -> None:
+def write_wal_marker(connection: Connection) -> None:
     """Write only to the server's WAL, so that the commit waits until the standby has everything before it."""
     connection.execute(text("SELECT pg_logical_emit_message(true, 'evote', '')"))
 

@@ -52,7 +52,7 @@ class Resealed:
 
 
 @dataclass(eq=False)
-class Urn:
+class SealedBallots:
     """The box's store and its slot key. Reading an altered sealed ballot raises `StateError` (BOX-4).
 
     `pause` sleeps for the given seconds between batches to let casts run.
@@ -252,7 +252,7 @@ class Urn:
 
 
 @contextmanager
-def sharing_python() -> Iterator[None]:
+def short_gil_interval() -> Iterator[None]:
     """Release the GIL ten times as often: a cast in another thread needs it at each of its many steps."""
     usual = sys.getswitchinterval()
     sys.setswitchinterval(min(usual, _TURN))

@@ -30,7 +30,7 @@ SESSION: Final = (
 _FILE: Final = "evote_file"
 
 
-def follow_file(engine: Engine, path: Path) -> None:
+def reconnect_on_replacement(engine: Engine, path: Path) -> None:
     """Reconnect when the database file is replaced; SQLite would keep writing to the unlinked one."""
 
     @event.listens_for(engine, "do_connect")
@@ -49,7 +49,7 @@ def _identity(path: Path) -> tuple[int, int]:
     return found.st_dev, found.st_ino
 
 
-class FileMark:
+class FileFingerprint:
     """A file's metadata after the service last wrote to it. Kept in its lock file, and used under that lock."""
 
     def __init__(self, path: Path, lock: Path) -> None:
@@ -70,7 +70,7 @@ class FileMark:
             self._lock.write_bytes(self._now())
 
 
-def private_file(path: Path) -> None:
+def create_private_file(path: Path) -> None:
     """Create an owner-only file if it is missing.
 
     An existing file is not opened, because closing it would drop this process's SQLite locks.

@@ -23,10 +23,10 @@ from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED
 from evote.box.attendance import export_attendance
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.box.phase import Phase
 from evote.box.service_keys import REGISTER_KEY, load_service_key
-from evote.box.stores.locations import Places
+from evote.box.stores.locations import StoreLocations
 from evote.crypto.password_encryption import SealingCost, seal, seal_under
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import (
@@ -117,7 +117,7 @@ class ArchiveOrder:
 
 
 def make_archive(
-    directory: Location, out: Location, order: ArchiveOrder, *, places: Places | None = None
+    directory: Location, out: Location, order: ArchiveOrder, *, places: StoreLocations | None = None
 ) -> Archive:
     """Create the bundle of an ended election and return its contents list.
 
@@ -137,17 +137,17 @@ def make_archive(
         make_folder(out.parent)
     except OSError as error:
         raise _cannot_write(error) from None
-    with Premises.enter(directory, places, lambda: order.now) as premises:
-        if not premises.record.has(layout.SEAL) or premises.phase != Phase.TALLIED:
+    with BoxContext.open(directory, places, lambda: order.now) as context:
+        if not context.record.has(layout.SEAL) or context.phase != Phase.TALLIED:
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
-        sealed = _seal_roll(premises, order)
-        closed = premises.record.read(layout.CLOSE, Closing).time
+        sealed = _seal_roll(context, order)
+        closed = context.record.read(layout.CLOSE, Closing).time
         sink = (
             _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
             if suffix_of(out) == ".tar"
             else _FolderSink(out)
         )
-        return _fill(premises, sink, {**_clear_files(premises, order), **sealed}, order)
+        return _fill(context, sink, {**_clear_files(context, order), **sealed}, order)
 
 
 def pack_record(directory: Location, out: Location) -> None:
@@ -173,22 +173,22 @@ def _plain_files(top: Location) -> Iterator[tuple[str, Location]]:
             yield name_below(top, entry.path), entry.path
 
 
-def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
-    election, key = premises.election.id, secrets.token_bytes(_KEY_BYTES)
+def _seal_roll(context: BoxContext, order: ArchiveOrder) -> dict[str, bytes]:
+    election, key = context.election.id, secrets.token_bytes(_KEY_BYTES)
     locks = []
     for one in order.locks:
         box = seal(key, one.code, SealedRoll.associated(election, "key"), cost=order.cost)
         locks.append(RollLock.make(holder=one.holder, sealed=SealedSecret.of(box)))
-    roll = export_attendance(premises, actor=order.actor, reason=order.reason)
+    roll = export_attendance(context, actor=order.actor, reason=order.reason)
     return {
         ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
         ROLL_DATA: seal_under(key, roll, SealedRoll.associated(election, "list")),
     }
 
 
-def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Location | bytes]:
+def _clear_files(context: BoxContext, order: ArchiveOrder) -> dict[str, Location | bytes]:
     """Return the unencrypted files, as source paths or bytes, by their path in the bundle."""
-    directory, found = premises.directory, dict[str, Location | bytes]()
+    directory, found = context.directory, dict[str, Location | bytes]()
     tops = {"record": "record", "private/events": "operations"}
     tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
     for top, name in tops.items():
@@ -198,7 +198,7 @@ def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Location 
         if is_file(directory / name):
             found[f"election/{name}"] = directory / name
     files = InboxValidator.of(directory)
-    for trustee in premises.election.keys.trustees:
+    for trustee in context.election.keys.trustees:
         for name in (CHECKED, DESTROYED):
             statement = files.posted(directory, trustee.id, name)
             if statement is not None:
@@ -208,12 +208,12 @@ def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Location 
     return found
 
 
-def _signer(premises: Premises) -> tuple[str, NoteSigner | None]:
+def _signer(context: BoxContext) -> tuple[str, NoteSigner | None]:
     """Return the key that signs the contents list: the register's, else the log's, else none."""
-    origin = premises.manifest.origin
+    origin = context.manifest.origin
     for name, file in (("register", REGISTER_KEY), ("log", LOG_KEY)):
         try:
-            return name, load_service_key(premises.private, file, origin)
+            return name, load_service_key(context.private, file, origin)
         except REFUSALS:
             continue  # lost with the server; the list is still usable unsigned
     return "nobody", None
@@ -267,7 +267,7 @@ class _TarSink:
 
 
 def _fill(
-    premises: Premises,
+    context: BoxContext,
     sink: _FolderSink | _TarSink,
     files: Mapping[str, Location | bytes],
     order: ArchiveOrder,
@@ -278,10 +278,10 @@ def _fill(
             data = source if isinstance(source, bytes) else read_bounded(source, MAX_FILE_BYTES)
             listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
             sink.add(name, data)
-        name, signer = _signer(premises)
+        name, signer = _signer(context)
         archive = Archive.make(
-            election=premises.election.id,
-            closed=premises.record.read(layout.CLOSE, Closing).time,
+            election=context.election.id,
+            closed=context.record.read(layout.CLOSE, Closing).time,
             made=int(order.now),
             files=tuple(listed),
             signer=name,

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from evote.board.ceremony_folder import DRILL_FILE, KEYS_FILE
 from evote.board.draft_file import odd_hours, read_draft
 from evote.box import locks
-from evote.box.context import Premises
-from evote.box.stores.locations import Places
+from evote.box.context import BoxContext
+from evote.box.stores.locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import hour_in_words
@@ -77,7 +77,7 @@ class CheckItem:
 
 
 def check_set_up(
-    directory: Location, places: Places | None = None, *, clock: Clock = system_clock
+    directory: Location, places: StoreLocations | None = None, *, clock: Clock = system_clock
 ) -> tuple[CheckItem, ...]:
     """Check the set-up without changing it, and return the items in the order the bureau reads them out.
 
@@ -92,8 +92,8 @@ def check_set_up(
         raise
     except REFUSALS as error:
         return (CheckItem(Phrase("Manifest"), failure=error),)
-    with Premises.enter(directory, places, clock) as premises, locks.exclusive(premises.private):
-        return tuple(_items(premises, draft))
+    with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
+        return tuple(_items(context, draft))
 
 
 def candidate_doubts(directory: Location, draft: Draft) -> Iterator[Phrase]:
@@ -118,22 +118,22 @@ def _item(name: Phrase, look: Look, doubts: Iterable[Phrase] = ()) -> CheckItem:
         return CheckItem(name, failure=error)
 
 
-def _items(premises: Premises, draft: Draft) -> Iterator[CheckItem]:
-    ceremony = _Ceremony(premises.directory, draft)
+def _items(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
+    ceremony = _Ceremony(context.directory, draft)
     yield _item(
         Phrase("Lists and candidates"),
-        lambda: _lists(premises, draft),
-        candidate_doubts(premises.directory, draft),
+        lambda: _lists(context, draft),
+        candidate_doubts(context.directory, draft),
     )
     yield _item(Phrase("Order of the lists"), lambda: _order(draft))
-    yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(premises, check_candidates=False)))
-    yield _item(Phrase("Timetable"), lambda: _hours(premises, draft), odd_hours(premises.directory))
+    yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(context, check_candidates=False)))
+    yield _item(Phrase("Timetable"), lambda: _hours(context, draft), odd_hours(context.directory))
     yield _item(Phrase("Key"), ceremony.key)
     yield _item(Phrase("Drill"), ceremony.drill)
-    yield _item(Phrase("Counting plan"), lambda: _plan(premises, draft))
+    yield _item(Phrase("Counting plan"), lambda: _plan(context, draft))
     yield _item(Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16]))
-    yield _item(Phrase("Box and attendance list"), lambda: _empty(premises))
-    yield _item(Phrase("Register and box separate"), lambda: _apart(premises))
+    yield _item(Phrase("Box and attendance list"), lambda: _empty(context))
+    yield _item(Phrase("Register and box separate"), lambda: _apart(context))
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,10 +175,10 @@ class _Ceremony:
         )
 
 
-def _lists(premises: Premises, draft: Draft) -> Phrase:
+def _lists(context: BoxContext, draft: Draft) -> Phrase:
     verify_candidates(complete_draft(draft))
-    verify_none_barred(premises.directory, draft)
-    read_professions(premises.directory, draft)
+    verify_none_barred(context.directory, draft)
+    read_professions(context.directory, draft)
     professions = {file.file for one in draft.options for file in one.professions}
     of_lists = [one for one in draft.questions.values() if isinstance(one.result, SeatsRule)]
     lists = sum(len(one.options) for one in of_lists)
@@ -219,8 +219,8 @@ def _roll(manifest: Manifest) -> Phrase:
     )
 
 
-def _hours(premises: Premises, draft: Draft) -> Phrase:
-    verify_hours(premises, draft)
+def _hours(context: BoxContext, draft: Draft) -> Phrase:
+    verify_hours(context, draft)
     hours = draft.timetable
     minutes = (hours.closes - hours.opens) // 60
     return Phrase(
@@ -233,7 +233,7 @@ def _hours(premises: Premises, draft: Draft) -> Phrase:
     )
 
 
-def _plan(premises: Premises, draft: Draft) -> Phrase:
+def _plan(context: BoxContext, draft: Draft) -> Phrase:
     """Describe the minimum number of ballots, and the contests that are opened even below it."""
     units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
     least = Phrase("{number} ballot", "{number} ballots", draft.counting.minimum)
@@ -244,13 +244,13 @@ def _plan(premises: Premises, draft: Draft) -> Phrase:
     ]
     if not small:
         return Phrase(
-            "{units}, results of at least {least}{few}", units=units, least=least, few=_few(premises, draft)
+            "{units}, results of at least {least}{few}", units=units, least=least, few=_few(context, draft)
         )
-    voters = Counter(slot.contest for voter in premises.register.voters() for slot in voter.slots)
+    voters = Counter(slot.contest for voter in context.register.voters() for slot in voter.slots)
     return Phrase(
         "{units}. A result of fewer than {least} will be opened anyway: {contests}{few}",
         units=units,
-        few=_few(premises, draft),
+        few=_few(context, draft),
         least=least,
         contests=Joined(
             "; ",
@@ -262,14 +262,14 @@ def _plan(premises: Premises, draft: Draft) -> Phrase:
     )
 
 
-def _few(premises: Premises, draft: Draft) -> Phrase:
+def _few(context: BoxContext, draft: Draft) -> Phrase:
     """Describe the units that sealing will merge, and the risks that remain for small ones.
 
     Spec: WGT
     """
-    if not premises.register.roll_salt():
+    if not context.register.roll_salt():
         return Phrase("")
-    planned, roll = plan_with_roll(premises)
+    planned, roll = plan_with_roll(context)
     minimum = planned.counting.minimum
     joined = {one.id for one in draft.counting.units} - {one.id for one in planned.counting.units}
     unsure = name_unsure(planned, roll, 4 * minimum)
@@ -294,11 +294,11 @@ def _few(premises: Premises, draft: Draft) -> Phrase:
     return Joined("", told)
 
 
-def _empty(premises: Premises) -> Phrase:
-    verify_untouched(premises)
+def _empty(context: BoxContext) -> Phrase:
+    verify_untouched(context)
     return Phrase("empty: 0 ballots, 0 marks")
 
 
-def _apart(premises: Premises) -> Phrase:
-    verify_two_roles(premises)
+def _apart(context: BoxContext) -> Phrase:
+    verify_two_roles(context)
     return Phrase("two databases")

@@ -16,11 +16,11 @@ from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
-from evote.box.context import Premises
-from evote.box.operations_log import note_operation
+from evote.box.context import BoxContext
+from evote.box.operations_log import record_operation
 from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.service_keys import create_service_keys
-from evote.box.stores.locations import Places, places_configured
+from evote.box.stores.locations import StoreLocations, has_stores_file
 from evote.box.stores.network_disk_check import warn_if_remote
 from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError
@@ -85,23 +85,23 @@ def configure_stores(directory: LocationLike, register: str, box: str, spare: st
     Spec: BOX-2
     """
     directory = as_location(directory)
-    from evote.box.stores.connect import save_places
+    from evote.box.stores.connect import save_locations
 
     read_draft(directory)
     private = ElectionFolder(directory).private
     if log_phase(private) != LogPhase.EMPTY:
         raise StateError("The election is sealed; its stores cannot be moved.", check="ACT-1")
-    places = Places(register, box, spare)
-    with Premises.enter(directory, places) as premises:
-        verify_two_roles(premises)
-    save_places(private, register, box, spare)
+    places = StoreLocations(register, box, spare)
+    with BoxContext.open(directory, places) as context:
+        verify_two_roles(context)
+    save_locations(private, register, box, spare)
 
 
 def import_roll(
     directory: LocationLike,
     data: Table,
     *,
-    places: Places | None = None,
+    places: StoreLocations | None = None,
     actor: str = SERVICE,
     clock: Clock = system_clock,
 ) -> Roll:
@@ -122,11 +122,11 @@ def import_roll(
     """
     directory = as_location(directory)
     roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
-    with Premises.enter(directory, places, clock) as premises, locks.exclusive(premises.private):
-        verify_not_opened(premises)
+    with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
+        verify_not_opened(context)
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
-        note_operation(premises, "roll-imported", actor=actor, detail=detail)
-        premises.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
+        record_operation(context, "roll-imported", actor=actor, detail=detail)
+        context.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
     return roll
 
 
@@ -137,15 +137,17 @@ def count_roll(directory: Location) -> int:
 
 def voter_ids(directory: Location) -> list[str]:
     """Return the ids of all voters on the roll, if there is one."""
-    if not is_file(ElectionFolder(directory).private / "register.db") and not places_configured(
+    if not is_file(ElectionFolder(directory).private / "register.db") and not has_stores_file(
         ElectionFolder(directory).private
     ):
         return []
-    with Premises.enter(directory) as premises:
-        return [voter.id for voter in premises.register.voters()]
+    with BoxContext.open(directory) as context:
+        return [voter.id for voter in context.register.voters()]
 
 
-def roll_commitments(directory: Location, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
+def roll_commitments(
+    directory: Location, *, places: StoreLocations | None = None
+) -> tuple[RollCommitment, ...]:
     """Return each unit's voters, weight and root, as they would be sealed now or, after the opening, as sealed.
 
     Raises:
@@ -153,11 +155,11 @@ def roll_commitments(directory: Location, *, places: Places | None = None) -> tu
 
     Spec: ATT-2
     """
-    with Premises.enter(directory, places) as premises:
+    with BoxContext.open(directory, places) as context:
         if phase_of(directory) in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
-            return plan_with_roll(premises)[1]
-        manifest = premises.manifest
-        return premises.roll(manifest).commitments(manifest, premises.register.roll_salt())
+            return plan_with_roll(context)[1]
+        manifest = context.manifest
+        return context.roll(manifest).commitments(manifest, context.register.roll_salt())
 
 
 def table_bytes(table: Table, limit: int) -> bytes:

@@ -15,12 +15,12 @@ from evote.board.operations_journal import SERVICE, Journal, publish_events
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.box import locks
-from evote.box.context import Premises
-from evote.box.operations_log import name_election, publish_operations
+from evote.box.context import BoxContext
+from evote.box.operations_log import election_detail, publish_operations
 from evote.box.phase import log_phase
-from evote.box.roll_proofs import keep_trees
+from evote.box.roll_proofs import cache_missing_trees
 from evote.box.service_keys import ServiceKeys, create_service_keys
-from evote.box.stores.locations import Places
+from evote.box.stores.locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import StateError, StorageError
@@ -81,7 +81,7 @@ def seal_election(
     directory: LocationLike,
     *,
     reason: str = "",
-    places: Places | None = None,
+    places: StoreLocations | None = None,
     actor: str = SERVICE,
     signed: bool = False,
     clock: Clock = system_clock,
@@ -111,76 +111,76 @@ def seal_election(
     Spec: ACT-1, ACT-8, BOX-12
     """
     directory = as_location(directory)
-    with Premises.enter(directory, places, clock) as premises:
-        with locks.exclusive(premises.private):
-            verify_not_opened(premises)
-            election = _seal(premises, reason, actor, signed=signed)
+    with BoxContext.open(directory, places, clock) as context:
+        with locks.all_locks(context.private):
+            verify_not_opened(context)
+            election = _seal(context, reason, actor, signed=signed)
         with suppress(StorageError):  # otherwise they are built on demand
-            keep_trees(premises)
+            cache_missing_trees(context)
         return election
 
 
-def verify_not_opened(premises: Premises) -> None:
+def verify_not_opened(context: BoxContext) -> None:
     """Raise `StateError` if the vote was opened, which makes the seal final (ACT-1)."""
-    opened = log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
-    if opened or premises.record.has(layout.OPEN):
+    opened = log_phase(context.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
+    if opened or context.record.has(layout.OPEN):
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
 
 
-def _prepare(premises: Premises) -> Prepared:
-    directory, manifest = premises.directory, build_manifest(premises)
+def _prepare(context: BoxContext) -> Prepared:
+    directory, manifest = context.directory, build_manifest(context)
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)
     verify_same_trustees(directory, keys, manifest)
     verify_key_record(keys, manifest)
     verify_drill(keys, drill, trusting=True)
     professions = read_professions(directory, manifest)
-    verify_untouched(premises)
-    verify_two_roles(premises)
-    verify_hours(premises, manifest)
+    verify_untouched(context)
+    verify_two_roles(context)
+    verify_hours(context, manifest)
     return Prepared(manifest, keys, drill, professions, read_circle(directory, keys))
 
 
-def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> PublicElection:
-    directory, private, record = premises.directory, premises.private, premises.record
-    prepared, folder = _prepare(premises), ActsFolder(directory)
+def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> PublicElection:
+    directory, private, record = context.directory, context.private, context.record
+    prepared, folder = _prepare(context), ActsFolder(directory)
     resealing, home = pending_resealing(private, record), private
     if resealing is not None:  # interrupted
-        _replace_history(premises, resealing)
+        _replace_history(context, resealing)
     elif log_phase(private) == LogPhase.SEALED:
         present = record.election()
         if _same_seal(present.seal, prepared):
-            _finish_sealed(premises)
+            _finish_sealed(context)
             return present
         resealing = _resealing(present, folder, reason)
         home = private / PROPOSED_KEYS  # a key never signs two histories
     signers = create_service_keys(home, prepared.manifest.origin)
     seal = _make_seal(signers, prepared, resealing)
     if prepared.manifest.mode == "REAL" or signed or folder.has(SEAL):
-        seal = _signed_by_bureau(premises, folder, seal, prepared)
+        seal = _signed_by_bureau(context, folder, seal, prepared)
     if resealing is not None and home != private:
         write_durably(private / RESEALING_FILE, resealing.to_bytes(), mode=0o600)
-        _replace_history(premises, resealing)
+        _replace_history(context, resealing)
     _write(record, prepared)
-    premises.register.assign_units(prepared.manifest.counting.units)
+    context.register.assign_units(prepared.manifest.counting.units)
     if resealing is not None:
-        premises.urn.begin_anew()
-    _start_log(premises, signers, record.write(layout.SEAL, seal), actor)
+        context.ballots.begin_anew()
+    _start_log(context, signers, record.write(layout.SEAL, seal), actor)
     remove_file(private / RESEALING_FILE)
     folder.clear(SEAL)
     return record.election()
 
 
-def _replace_history(premises: Premises, resealing: Resealing) -> None:
-    set_aside(premises.directory, resealing.election)
-    place_proposed_keys(premises.private)
+def _replace_history(context: BoxContext, resealing: Resealing) -> None:
+    set_aside(context.directory, resealing.election)
+    place_proposed_keys(context.private)
 
 
-def _finish_sealed(premises: Premises) -> None:
+def _finish_sealed(context: BoxContext) -> None:
     """Finish a sealing that was interrupted after its seal came into force."""
-    publish_operations(premises)
-    if not premises.acts.has(SEAL) or premises.acts.is_in_force(SEAL):
-        premises.acts.clear(SEAL)
+    publish_operations(context)
+    if not context.acts.has(SEAL) or context.acts.is_in_force(SEAL):
+        context.acts.clear(SEAL)
 
 
 def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Resealing:
@@ -198,14 +198,14 @@ def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Rese
     return Resealing.make(election=present.id, reason=reason)
 
 
-def _signed_by_bureau(premises: Premises, folder: ActsFolder, seal: Seal, prepared: Prepared) -> Seal:
+def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepared: Prepared) -> Seal:
     """Propose a seal unless it is already pending, and return it once a lawful quorum has signed it.
 
     Spec: ACT-8
     """
     if not folder.has(SEAL) or folder.read(SEAL, Seal).replace(signatures=()) != seal:
-        if log_phase(premises.private) == LogPhase.EMPTY:
-            remove_file(premises.record.path / layout.SEAL)  # never in force: a sealing was interrupted
+        if log_phase(context.private) == LogPhase.EMPTY:
+            remove_file(context.record.path / layout.SEAL)  # never in force: a sealing was interrupted
         folder.propose(SEAL, seal, prepared.documents)
     return cast("Seal", folder.require(SEAL, prepared.keys))
 
@@ -247,10 +247,10 @@ def _same_seal(seal: Seal, prepared: Prepared) -> bool:
     return all(getattr(seal, name) == digest for name, digest in prepared.digests.items())
 
 
-def _start_log(premises: Premises, signers: ServiceKeys, seal: bytes, actor: str = SERVICE) -> None:
-    journal, document = Journal(premises.private), Seal.from_bytes(seal)
-    detail, reason = name_election(document.digest()), document.reason
-    journal.record("sealed", actor=actor, now=premises.clock(), reason=reason, detail=detail, once=True)
-    with LogWriter.create(premises.record.path, premises.private, signers.log) as log:
+def _start_log(context: BoxContext, signers: ServiceKeys, seal: bytes, actor: str = SERVICE) -> None:
+    journal, document = Journal(context.private), Seal.from_bytes(seal)
+    detail, reason = election_detail(document.digest()), document.reason
+    journal.record("sealed", actor=actor, now=context.clock(), reason=reason, detail=detail, once=True)
+    with LogWriter.create(context.record.path, context.private, signers.log) as log:
         log.append([(Entry.of(Kind.SEAL, seal), b"")], at=0)
-        publish_events(premises.record, journal, log)
+        publish_events(context.record, journal, log)

@@ -15,7 +15,7 @@ from typing import Final
 
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.documents.record_data import read_record, verify_so_far
 from evote.errors import StateError
 from evote.languages import own_zone, say_in
@@ -235,8 +235,8 @@ def _not_elected(first: Filled) -> Iterator[Option]:
 def _roll(first: Location, draft: Draft) -> Iterator[dict[str, str]]:
     """Yield the first round's voters who have a contest in the second."""
     contests = {one.id for one in draft.contests}
-    with Premises.enter(first) as premises:
-        for voter in premises.register.voters():
+    with BoxContext.open(first) as context:
+        for voter in context.register.voters():
             if items := [
                 f"{one.contest}:{one.section}:{one.weight}" for one in voter.slots if one.contest in contests
             ]:

@@ -13,7 +13,7 @@ from evote.board import read_bounded
 from evote.board.ceremony_folder import ceremony_folder
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.box.context import Premises
+from evote.box.context import BoxContext
 from evote.encoding import encode_base64url
 from evote.errors import StateError
 from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_manifest
@@ -28,13 +28,13 @@ from evote.storage.files import AnyDocument, is_file, read_document
 from evote.storage.location import Location
 
 
-def build_manifest(premises: Premises, *, check_candidates: bool = True) -> Manifest:
+def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Manifest:
     """Complete the draft, add the roll's commitments and the software's digest, and check the whole."""
-    planned, roll = plan_with_roll(premises)
+    planned, roll = plan_with_roll(context)
     draft = complete_draft(planned)
     if check_candidates:
         verify_candidates(draft)
-        verify_none_barred(premises.directory, draft)
+        verify_none_barred(context.directory, draft)
     fields = {
         name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
     }
@@ -44,15 +44,15 @@ def build_manifest(premises: Premises, *, check_candidates: bool = True) -> Mani
     return manifest
 
 
-def plan_with_roll(premises: Premises) -> tuple[Draft, tuple[RollCommitment, ...]]:
+def plan_with_roll(context: BoxContext) -> tuple[Draft, tuple[RollCommitment, ...]]:
     """Return the draft with its final counting plan, and the roll's commitments. Requires a roll (BOX-1).
 
     Spec: ATT-2, WGT-7
     """
-    draft, salt = read_draft(premises.directory), premises.register.roll_salt()
+    draft, salt = read_draft(context.directory), context.register.roll_salt()
     if not salt:
         raise StateError("There is no roll yet; import it first.", check="BOX-1", subject="roll")
-    roll = premises.roll(draft)
+    roll = context.roll(draft)
     voters = Counter(slot.unit for voter in roll.entries for slot in voter.slots)
     planned = draft.replace(counting=join_small_rolls(draft, voters))
     return planned, roll.commitments(planned, salt)
@@ -92,13 +92,13 @@ def read_professions(directory: Location, manifest: Election) -> dict[str, bytes
     return found
 
 
-def verify_two_roles(premises: Premises) -> None:
+def verify_two_roles(context: BoxContext) -> None:
     """Raise `StateError` if the register and the box share a database user.
 
     Spec: BOX-2
     """
-    role = premises.register.role()
-    if role and role == premises.urn.store.role():
+    role = context.register.role()
+    if role and role == context.ballots.store.role():
         raise StateError(
             "The register and the box share one database user, {role}: give each its own role.",
             role=role,
@@ -106,19 +106,19 @@ def verify_two_roles(premises: Premises) -> None:
         )
 
 
-def verify_untouched(premises: Premises) -> None:
+def verify_untouched(context: BoxContext) -> None:
     """Raise `StateError` unless the box and the attendance list are empty.
 
     Spec: ACT-1
     """
-    if not premises.register.untouched() or premises.urn.store.count():
+    if not context.register.untouched() or context.ballots.store.count():
         raise StateError("The box and attendance list are not empty.", check="ACT-1")
 
 
-def verify_hours(premises: Premises, election: Election) -> None:
+def verify_hours(context: BoxContext, election: Election) -> None:
     """Raise `StateError` if a real election's closing time has already passed.
 
     Spec: ACT-1
     """
-    if election.mode == "REAL" and election.timetable.closes <= premises.clock():
+    if election.mode == "REAL" and election.timetable.closes <= context.clock():
         raise StateError("The closing time has passed; set future times.", check="ACT-1", subject="timetable")
