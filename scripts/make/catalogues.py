@@ -234,7 +234,7 @@ def _read_call(texts: Texts, path: str, call: ast.Call, takers: Mapping[str, Tak
     if name == "argument" and not any(keyword.arg == "metavar" for keyword in call.keywords):
         texts.add(str(ast.literal_eval(call.args[0])).upper(), path, call.lineno)
     if name in _OF_CLICK and isinstance(call.func, ast.Attribute) and _literals(call.args[0]) != []:
-        texts.faults.append(f"{path}:{call.lineno}: say it with spoken_text")
+        texts.faults.append(f"{path}:{call.lineno}: say it with translated")
     taker = takers.get(name)
     if taker is None:
         return

@@ -13,13 +13,13 @@ def main() -> None:
     interrupts.hold()
     try:
         from evote import cli
-        from evote.cli.terminal.exit_status import own_process
+        from evote.cli.terminal.exit_status import standalone_process
     except (ImportError, MemoryError, OSError) as error:  # the catalogues cannot be read either
         sys.stderr.write(
             f"evote: Could not be checked or finished: the program cannot be loaded ({error!r}).\n"
         )
         raise SystemExit(3) from None
-    with own_process():
+    with standalone_process():
         cli.main(prog_name="evote")
 
 

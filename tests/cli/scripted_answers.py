@@ -10,8 +10,8 @@ from contextlib import contextmanager, redirect_stdout
 
 import pytest
 
-from evote.cli.terminal.language_option import speaking
-from evote.cli.terminal.wizard_ui import Terminal
+from evote.cli.terminal.language_option import command_language
+from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.wizard.ui import facing
 
 
@@ -45,6 +45,6 @@ def answering(*answers: object) -> Iterator[Dialogue]:
     dialogue.screen.write("\n")
     with pytest.MonkeyPatch.context() as patch, redirect_stdout(dialogue.screen):
         patch.setattr(sys, "stdin", dialogue)
-        with speaking(["--lang", "en"]), facing(Terminal()):
+        with command_language(["--lang", "en"]), facing(TerminalUI()):
             yield dialogue
     assert not dialogue.left, f"{dialogue.left} was not asked for:\n{dialogue.text}"

@@ -64,7 +64,7 @@ def test_minutes_default_to_election_languages(stages, tmp_path) -> None:
 
 def test_minutes_without_typst_writes_html_and_exits_with_one_line_error(tmp_path, monkeypatch) -> None:
     """DOC-3"""
-    monkeypatch.setattr("evote.cli.documents._read", lambda *_: sample_results.reading())
+    monkeypatch.setattr("evote.cli.documents._verify_and_read", lambda *_: sample_results.reading())
     monkeypatch.setitem(sys.modules, "typst", None)
     found = run("minutes", tmp_path, "--out", tmp_path / "out")
     assert found.exit_code == 1
@@ -154,7 +154,7 @@ def test_pdf_minutes_warn_about_name_without_font(tmp_path, monkeypatch) -> None
     """DOC-3"""
     reading = sample_results.reading()
     reading = replace(reading, events=(reading.events[0].replace(actor="முருகன்"),))
-    monkeypatch.setattr("evote.cli.documents._read", lambda *_: reading)
+    monkeypatch.setattr("evote.cli.documents._verify_and_read", lambda *_: reading)
     monkeypatch.setattr(typst, "compile", partial(typst.compile, ignore_system_fonts=True))
     found = run("--lang", "en", "minutes", tmp_path, "--out", tmp_path / "out", "--operations", "--pdf")
     assert found.exit_code == 0

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.cli.demo import _close
+from evote.cli.demo import _close_vote
 from evote.demo import synthetic_voters
 from evote.demo.june_2024 import plan_2024
 from evote.demo.synthetic_voters import Plan
@@ -253,5 +253,5 @@ def test_full_size_2024_replay_gives_planned_counts(tmp_path: Path) -> None:
 def test_demo_closing_raises_state_error_for_missing_ballot(at) -> None:
     folder = at("voted")
     with pytest.raises(StateError) as caught:
-        _close(folder, ["made up"])
+        _close_vote(folder, ["made up"])
     assert caught.value.check == "REF-4"

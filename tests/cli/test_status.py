@@ -12,7 +12,7 @@ import pytest
 
 from evote.board.log_state import LogState
 from evote.board.record_folder import RecordFolder
-from evote.cli.terminal.console import moment
+from evote.cli.terminal.console import format_time
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.record import layout
 
@@ -189,7 +189,7 @@ def test_status_of_open_vote_suggests_publish_now_and_tally_at_closing(at) -> No
     """BOX-18"""
     folder = at("voted")
     state, said = state_of(folder), succeed("status", folder)
-    assert f"At the closing ({moment(state['closes'])}):\n    evote tally {folder}\n" in said
+    assert f"At the closing ({format_time(state['closes'])}):\n    evote tally {folder}\n" in said
     assert f"Until then:\n    evote publish {folder} --watch\n" in said
     assert "Next:" not in said
 
@@ -198,8 +198,8 @@ def test_status_shows_actual_time_of_early_closing(at) -> None:
     folder = at("closed")
     state, said = state_of(folder), succeed("status", folder)
     assert state["closed"] < state["closes"]
-    assert moment(state["closed"]) in said
-    assert moment(state["closes"]) not in said
+    assert format_time(state["closed"]) in said
+    assert format_time(state["closes"]) not in said
 
 
 def test_status_shows_hours_turnout_and_next_publication(at) -> None:

@@ -14,7 +14,7 @@ import time_machine
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.cli import bench
-from evote.cli.terminal.console import moment
+from evote.cli.terminal.console import format_time
 from evote.office.archive.purge import read_purge
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee import read_verified_closing
@@ -39,10 +39,10 @@ def test_seal_open_and_close_print_figures_and_times(at) -> None:
     said, election = succeed("seal", folder), election_of(folder)
     assert "2 contests, 7 ballots to cast at most." in said
     assert shows(said, "Election id, to compare aloud:", election.id)
-    assert said.endswith(f"from {moment(election.timetable.opens)}\n")
+    assert said.endswith(f"from {format_time(election.timetable.opens)}\n")
     said = succeed("open", folder)
     assert "before the sealed time" not in said
-    assert f"The vote closes {moment(election.timetable.closes)}." in said
+    assert f"The vote closes {format_time(election.timetable.closes)}." in said
     succeed("vote", folder, "--voter", "dan", "--contest", "two", "--choice", "a")  # one ballot of weight 3
     said = succeed("close", folder)
     assert "(before the sealed time, mode TEST): ballots 1, attendance marks 1." in said
@@ -87,7 +87,7 @@ def test_commands_after_tally_suggest_verify_or_refuse(at, terminal) -> None:
 @pytest.mark.parametrize("stage", ["opened", "closed"])
 def test_ceremony_wizard_after_opening_suggests_tally(at, terminal, stage: str) -> None:
     folder = at(stage)
-    person, closes = terminal(folder, "ceremony", "."), moment(election_of(folder).timetable.closes)
+    person, closes = terminal(folder, "ceremony", "."), format_time(election_of(folder).timetable.closes)
     person.see(f"Next, on {closes}, the bureau closes" if stage == "opened" else "The vote is over.")
     person.see("evote tally .")
     assert person.end() == 0
@@ -102,7 +102,7 @@ def test_share_show_and_status_print_index_key_and_check_time(at) -> None:
     with time_machine.travel(checked, tick=False):
         succeed("share", "check", folder, *share_options(folder, "garnier"))
         said = succeed("share", "status", folder)
-    assert f"Paul Garnier (secretary): {moment(checked)}\n" in said
+    assert f"Paul Garnier (secretary): {format_time(checked)}\n" in said
     assert "Samir Roux (delegate): in the drill before sealing\n" in said
     assert "Not checked since: 2 more of the delegates" in said
 

@@ -170,9 +170,9 @@ def test_wizard_creates_missing_usb_drive_folder_only_after_confirmation(start, 
 @on_a_real_terminal
 def test_wizard_discards_input_typed_while_busy(start, at, tmp_path) -> None:
     program = (  # the second step lasts until something is typed
-        "import select; from evote.__main__ import main; from evote.cli.terminal.wizard_ui import Terminal;"
-        "begin = Terminal.begin;"
-        "Terminal.begin = lambda self, title, does, mode, steps:"
+        "import select; from evote.__main__ import main; from evote.cli.terminal.wizard_ui import TerminalUI;"
+        "begin = TerminalUI.begin;"
+        "TerminalUI.begin = lambda self, title, does, mode, steps:"
         " (begin(self, title, does, mode, steps), title == steps[1] and select.select([0], [], []));"
         "main()"
     )

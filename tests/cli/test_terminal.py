@@ -11,7 +11,7 @@ import pytest
 
 from evote.cli.terminal import keyboard, prompts
 from evote.cli.terminal.console import say_digest
-from evote.cli.terminal.exit_status import in_one_sentence
+from evote.cli.terminal.exit_status import converting_errors
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.remarks_prompt import write_observations
@@ -90,7 +90,7 @@ def test_folder_prompt_accepts_missing_folder_only_after_confirmation(tmp_path) 
     ],
 )  # fmt: skip
 def test_line_editor_handles_erase_keys_and_ignores_other_controls(key: str, line: str) -> None:
-    assert keyboard._edited("ab cd ", key) == line
+    assert keyboard._apply_key("ab cd ", key) == line
 
 
 @pytest.mark.parametrize(
@@ -98,7 +98,7 @@ def test_line_editor_handles_erase_keys_and_ignores_other_controls(key: str, lin
     [("ab", "abc", "c"), ("abc", "ax", "\b \b\b \bx"), ("a漢", "a", "\b \b\b \b"), ("a", "a\t", " ")],
 )
 def test_line_editor_redraws_only_changed_suffix(before: str, after: str, output: str) -> None:
-    assert keyboard._change(before, after) == output
+    assert keyboard._redraw(before, after) == output
 
 
 def test_digest_is_printed_in_lines_of_four_groups() -> None:
@@ -129,13 +129,13 @@ def test_activation_code_from_file_keeps_spaces(tmp_path) -> None:
 )  # fmt: skip
 def test_rejections_exit_with_1_and_system_failures_with_3(error: BaseException, status: int) -> None:
     """ANS-2"""
-    with pytest.raises(Refusal) as answer, in_one_sentence():
+    with pytest.raises(Refusal) as answer, converting_errors():
         raise error
     assert answer.value.exit_code == status
 
 
 def test_broken_pipe_exits_with_3() -> None:
-    with pytest.raises(SystemExit) as ending, in_one_sentence():
+    with pytest.raises(SystemExit) as ending, converting_errors():
         raise BrokenPipeError
     assert ending.value.code == 3
 

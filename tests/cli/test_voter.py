@@ -193,7 +193,7 @@ def test_vote_repeats_each_question_until_answer_is_valid(monkeypatch) -> None:
     contest = KINDS["referendum"](OPENS).contests[0]
     answers = [one.ids[-1] for one in contest.questions]
     typed = iter(["no-such-option", *answers])
-    monkeypatch.setattr(voter_commands, "ask_unseen", lambda *_: next(typed))
+    monkeypatch.setattr(voter_commands, "ask_without_echo", lambda *_: next(typed))
     with answering() as seen:
         chosen = voter_commands._ask_answers(contest)
     written = " ".join(f"{one.id}={answer}" for one, answer in zip(contest.questions, answers, strict=True))

@@ -145,7 +145,7 @@ def test_wizard_draws_list_order_of_all_contests_together(terminal, tmp_path, mo
     create_election_folder(folder, draft((contest("one"), contest("two"))))
     tables = [DrawingTable(folder, one) for one in lists_to_draw(folder, ())]
     monkeypatch.setattr(
-        "evote.cli.wizard.hold_ceremony", lambda *_: hold_drawings(folder, tables)
+        "evote.cli.wizard.run_ceremony_wizard", lambda *_: hold_drawings(folder, tables)
     )  # that step alone
     person = terminal(tmp_path, "ceremony", folder)
     person.choose("Each participant types")

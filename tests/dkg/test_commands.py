@@ -13,7 +13,7 @@ import pytest
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import code_of, office_of
 from evote.board.ceremony_folder import is_key_dealt, read_keys
-from evote.cli.terminal.wizard_ui import Terminal
+from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.errors import StateError
 from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING
@@ -74,7 +74,7 @@ def folders(tmp_path: Path, monkeypatch, state_home) -> Iterator[None]:
 def others(monkeypatch) -> Callable[..., Others]:
     def seat(carrier: Carrier, *numbers: int, liar: int = 0) -> Others:
         seated = Others(carrier, numbers, liar)
-        monkeypatch.setattr(Terminal, "rest", lambda *_: seated.take_turn())
+        monkeypatch.setattr(TerminalUI, "rest", lambda *_: seated.take_turn())
         return seated
 
     return seat
@@ -196,7 +196,7 @@ def test_ctrl_c_during_dkg_does_not_suggest_resuming(line: str, until: str, word
         if all(reached) and (until != "joined" or files_in("safe")):
             raise KeyboardInterrupt
 
-    monkeypatch.setattr(Terminal, "rest", rest)
+    monkeypatch.setattr(TerminalUI, "rest", rest)
     ending = said(line, 3)
     assert ending.count(words) == 1
     assert "resume" not in ending

@@ -531,7 +531,7 @@ def inspected(data: bytes) -> None:
     """A line with the path of a file, then its content, in plain words."""
     name, _, content = data.partition(b"\n")
     path = Path("record", text_of(name))
-    for line in inspect_file._reader_of(path)(path, content, 6):
+    for line in inspect_file._formatter_for(path)(path, content, 6):
         assert line.isprintable()
 
 

@@ -84,7 +84,7 @@ class ScriptedTerminal(BaseTerminal):
                 (sys, "stdout"): self._screen,
                 (sys, "stderr"): self._screen,
                 (i18n, "_language"): None,
-                (keyboard, "_find"): self._find_keyboard,
+                (keyboard, "_open_keyboard"): self._find_keyboard,
                 (keyboard, "select"): SimpleNamespace(select=self._select),
             },
         )

@@ -26,10 +26,10 @@ time.time = lambda: NOW[0]  # before it is bound anywhere: what this process tak
 
 from click.testing import CliRunner  # noqa: E402
 
-from evote.cli import _HOMES, main  # noqa: E402
+from evote.cli import _MODULES, main  # noqa: E402
 from support.dying import Dying, die_halfway  # noqa: E402
 
-for _home in _HOMES.values():  # once here, and not in every process that is forked
+for _home in _MODULES.values():  # once here, and not in every process that is forked
     import_module(f"evote.cli.{_home.partition(':')[0]}")
 PAGE = 4096
 Preparation = Callable[[], object]

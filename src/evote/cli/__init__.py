@@ -14,9 +14,9 @@ from typing import Any, Final
 
 import click
 
-from evote.cli.terminal.exit_status import answering, in_one_sentence
-from evote.cli.terminal.i18n import spoken_text
-from evote.cli.terminal.language_option import localised, speaking
+from evote.cli.terminal.exit_status import converting_errors, running_command
+from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.language_option import command_language, localised
 from evote.phrases import Phrase
 
 _SECTIONS: Final = {
@@ -70,19 +70,19 @@ _SECTIONS: Final = {
     },
 }
 """Heading of the help -> command -> its module below `evote.cli` (and its name there, if another), and a summary."""
-_HOMES: Final = {name: home for section in _SECTIONS.values() for name, (home, _) in section.items()}
+_MODULES: Final = {name: home for section in _SECTIONS.values() for name, (home, _) in section.items()}
 
 
-class LateCommands(click.Group):
+class LazyCommands(click.Group):
     """Lazily loaded commands, listed in the order an election uses them."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
         """Return the names of all commands."""
-        return list(_HOMES)
+        return list(_MODULES)
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:  # noqa: ARG002
         """Load a command."""
-        home = _HOMES.get(cmd_name)
+        home = _MODULES.get(cmd_name)
         if home is None:
             return None
         module, _, name = home.partition(":")
@@ -92,17 +92,17 @@ class LateCommands(click.Group):
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002
         """List the commands without loading any."""
         for heading, section in _SECTIONS.items():
-            with formatter.section(spoken_text(heading)):
-                formatter.write_dl([(f"{name:10}", spoken_text(text)) for name, (_, text) in section.items()])
+            with formatter.section(translated(heading)):
+                formatter.write_dl([(f"{name:10}", translated(text)) for name, (_, text) in section.items()])
 
     def invoke(self, ctx: click.Context) -> Any:
         """Run a command."""
-        with answering(ctx):
+        with running_command(ctx):
             return super().invoke(ctx)
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Read the options before the command; help and version are printed here."""
-        with in_one_sentence():
+        with converting_errors():
             return super().parse_args(ctx, args)
 
     def main(self, args: Sequence[str] | None = None, *rest: Any, **options: Any) -> Any:
@@ -111,23 +111,23 @@ class LateCommands(click.Group):
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):  # replace characters that the terminal cannot show
                 stream.reconfigure(errors="replace")
-        with speaking(arguments):
+        with command_language(arguments):
             return click.Group.main(localised(self), arguments, *rest, **options)
 
 
 def _say_version(ctx: click.Context, _option: click.Parameter, asked: bool) -> None:
     if asked:
-        from evote.cli.terminal.console import say, spoken
+        from evote.cli.terminal.console import format_digest, say
         from evote.software import software
 
         found = software()
         say("{name} {release}", name=found.name, release=found.release)
-        say("Digest of its sources: {digest}", digest=spoken(found.digest))
+        say("Digest of its sources: {digest}", digest=format_digest(found.digest))
         ctx.exit()
 
 
 @click.group(
-    cls=LateCommands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100}
+    cls=LazyCommands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100}
 )
 @click.option("--version", is_flag=True, is_eager=True, expose_value=False, callback=_say_version,
               help="Show this software's release and digest and exit.")  # fmt: skip

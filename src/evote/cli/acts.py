@@ -10,16 +10,16 @@ import click
 
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import say, verify_is_no_record
+from evote.cli.terminal.console import say, verify_not_a_record
 from evote.cli.terminal.options import (
-    A_FOLDER,
+    FOLDER_PATH,
     actor_option,
     code_file_option,
     folder_argument,
     share_option,
     workers_option,
 )
-from evote.cli.terminal.share_unlock import open_holder
+from evote.cli.terminal.share_unlock import unlock_share
 from evote.errors import CouldNotCheck, StateError
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
@@ -43,7 +43,7 @@ from evote.wizard.share_operations import read_out_act
     metavar="NAME",
     help="Sign this act only: seal, open, amend-1, close, minutes.",
 )
-@click.option("--out", type=A_FOLDER, help="Write the signature to this folder if DIR is read-only.")
+@click.option("--out", type=FOLDER_PATH, help="Write the signature to this folder if DIR is read-only.")
 @workers_option
 def sign(
     directory: Path,
@@ -59,7 +59,7 @@ def sign(
 
     Example: evote sign election --share moreau.share
     """
-    verify_is_no_record(directory)
+    verify_not_a_record(directory)
     folder, file = ActsFolder(directory), read_share_file(share_file)
     names = (only,) if only else folder.proposed()
     if not names:
@@ -72,7 +72,7 @@ def sign(
         proposal = read_out_act(
             directory, name, workers, Phrase("The following was verified against this copy of the record.")
         )
-        holder = holder or open_holder(directory, share_file, code_file, proposal.election.keys, out)
+        holder = holder or unlock_share(directory, share_file, code_file, proposal.election.keys, out)
         _sign(holder, proposal)
 
 

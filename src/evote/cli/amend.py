@@ -9,8 +9,8 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
-from evote.cli.terminal.options import Commands, actor_option, folder_argument, signed_option
-from evote.cli.terminal.times import Hour
+from evote.cli.terminal.options import OrderedGroup, actor_option, folder_argument, signed_option
+from evote.cli.terminal.times import TimeParameter
 from evote.documents.act_text import describe_act, hour_everywhere, name_contests
 from evote.office.office import Office
 from evote.record.amendment_changes import (
@@ -32,7 +32,7 @@ contest_option = click.option(
 )
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def amend() -> None:
     """Amendments to a sealed election, signed by the bureau."""
 
@@ -62,10 +62,12 @@ def reference_key(directory: Path, cause: Cause, reason: str) -> None:
 
 @amend.command(short_help="Postpone the closing.")
 @folder_argument
-@click.option("--closes", required=True, type=Hour(), help="New closing time, later than the one in force.")
+@click.option(
+    "--closes", required=True, type=TimeParameter(), help="New closing time, later than the one in force."
+)
 @click.option(
     "--grace-ends",
-    type=Hour(),
+    type=TimeParameter(),
     help="Deadline for connected voters to finish; by default the grace period keeps its length.",
 )
 @reason_option
@@ -127,10 +129,10 @@ def apply_(directory: Path, actor: str, *, signed: bool) -> None:
     """
     act = Office(directory, actor, signed).amend()
     say("Amendment {amendment} is in force and in the log.", amendment=act.number)
-    _say_result(ElectionFolder(directory).election(), act.change)
+    _say_change(ElectionFolder(directory).election(), act.change)
 
 
-def _say_result(election: PublicElection, change: Change) -> None:
+def _say_change(election: PublicElection, change: Change) -> None:
     match change:
         case ReferenceKeyChange():
             say("References are signed by the new key from now on:")

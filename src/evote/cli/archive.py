@@ -11,13 +11,13 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import moment, progress_bar, say, say_digest, say_json
-from evote.cli.terminal.i18n import sentence_of, spoken_text
+from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
+from evote.cli.terminal.i18n import format_error, translated
 from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
-    A_FILE,
-    A_FOLDER,
-    SessionCommands,
+    FILE_PATH,
+    FOLDER_PATH,
+    DefaultCommandGroup,
     actor_option,
     code_file_option,
     folder_argument,
@@ -26,7 +26,7 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.path_arguments import verify_exist
 from evote.cli.terminal.prompts import confirm
-from evote.cli.terminal.secret_input import ask_code, ask_unseen, read_codes
+from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.errors import ParameterError
 from evote.keys.activation_codes import verify_new_code
 from evote.office.archive.copy_search import find_ballots
@@ -47,18 +47,18 @@ from evote.record.archive import Purge
 from evote.storage.files import is_file, is_folder
 from evote.storage.folder import create_file
 
-_FEWEST_KEEPERS = 2
-_MOST_NAMED = 10
+_MIN_CUSTODIANS = 2
+_MAX_LISTED = 10
 bundle_argument = click.argument("bundle", metavar="BUNDLE", type=click.Path(path_type=Path))
 
 
-class ArchiveCommands(SessionCommands):
+class ArchiveGroup(DefaultCommandGroup):
     """A group that treats an unknown command name as the folder to archive."""
 
     SESSION = "make"
 
 
-@click.group(cls=ArchiveCommands)
+@click.group(cls=ArchiveGroup)
 def archive() -> None:
     """The bundle kept after an election: create it, verify it, open the roll in it.
 
@@ -69,7 +69,7 @@ def archive() -> None:
 @archive.command(hidden=True)
 @folder_argument
 @click.option("--out", required=True, type=click.Path(path_type=Path), help="Folder or .tar file to create.")
-@click.option("--codes", type=A_FILE,
+@click.option("--codes", type=FILE_PATH,
               help="At least two people, each able to open the roll: lines of name, TAB, code.")  # fmt: skip
 @click.option(
     "--reason", default="", help="Why the roll and attendance are exported, for the log of operations."
@@ -84,7 +84,7 @@ def make(
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
     ElectionFolder(directory).election()  # a mistyped folder is refused before anybody types a code
-    given = read_codes(codes) if codes else _ask_keepers()
+    given = read_codes(codes) if codes else _ask_custodians()
     office = Office(directory, actor, workers=workers)
     with progress_bar("Verifying the record first") as progress:
         made, verified = office.archive(out, given, reason=reason, progress=progress)
@@ -110,15 +110,15 @@ def make(
         raise SystemExit(1)
 
 
-def _ask_keepers() -> dict[str, str]:
+def _ask_custodians() -> dict[str, str]:
     """Ask two people for their names, and each for a code."""
     say("Two people can open the sealed roll later, each with their own code.")
     names: list[str] = []
-    while len(names) < _FEWEST_KEEPERS:
-        name = click.prompt(spoken_text("Name of person {number}", number=len(names) + 1), err=True).strip()
+    while len(names) < _MIN_CUSTODIANS:
+        name = click.prompt(translated("Name of person {number}", number=len(names) + 1), err=True).strip()
         if name and name not in names:
             names.append(name)
-    ask = partial(ask_unseen, option="--codes")
+    ask = partial(ask_without_echo, option="--codes")
     return {name: ask_new_code(name, partial(verify_new_code, holder=names), ask) for name in names}
 
 
@@ -133,8 +133,12 @@ def verify(bundle: Path) -> None:
     with open_bundle(bundle) as opened:
         found, wrong = audit_bundle(opened)
     for error in wrong:
-        say("Problem: {what}", what=sentence_of(error))
-    say("Election {election}, closed {time}.", election=found.election.hex()[:16], time=moment(found.closed))
+        say("Problem: {what}", what=format_error(error))
+    say(
+        "Election {election}, closed {time}.",
+        election=found.election.hex()[:16],
+        time=format_time(found.closed),
+    )
     say("SHA-256 of the contents list:")
     say_digest(found.digest())
     if wrong:
@@ -156,7 +160,7 @@ def verify(bundle: Path) -> None:
 
 @archive.command(name="open-roll")
 @bundle_argument
-@click.option("--out", required=True, type=A_FILE, help="File to create.")
+@click.option("--out", required=True, type=FILE_PATH, help="File to create.")
 @code_file_option
 def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     """Open the sealed roll with the attendance marks, for a dispute or a voter's request; then destroy the file.
@@ -181,7 +185,7 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     "places",
     multiple=True,
     metavar="FOLDER",
-    type=A_FOLDER,
+    type=FOLDER_PATH,
     help="Also search here for this election's ballots: web folders, archive media, backups. Can be repeated.",
 )
 @click.option("--yes", is_flag=True, help="Delete without asking.")
@@ -208,7 +212,7 @@ def purge(
     Example: evote purge election --look /srv/www --look /media/archive
     """
     if sum((bool(item), deleting, hold is not None, release)) > 1:
-        raise click.UsageError(spoken_text("Use one of --done, --delete, --hold and --release."))
+        raise click.UsageError(translated("Use one of --done, --delete, --hold and --release."))
     if item:
         found = note_destroyed(folder, item, by=actor, now=time.time(), remark=remark)
     elif hold is not None:
@@ -220,7 +224,7 @@ def purge(
     elif deleting:
         verify_due(folder, time.time())
         if not yes:
-            _say_list(folder, read_purge(folder))
+            _say_purge_status(folder, read_purge(folder))
             if not confirm("Delete permanently?"):
                 raise click.Abort
         found = delete_due(folder, by=actor, now=time.time())
@@ -230,31 +234,31 @@ def purge(
     if as_json:
         answer = {
             **found.model_dump(mode="json"),
-            "left": [one.id for one in items_left(folder, found)],
+            "left": [item.id for item in items_left(folder, found)],
             "unknown": unknown_files(folder, found),
             "ballots": [printable(path) for path, has_ballots in seen if has_ballots],
             "unread": [printable(path) for path, has_ballots in seen if not has_ballots],
         }
         say_json(answer)
     else:
-        _say_list(folder, found)
-        _say_seen(places, seen)
+        _say_purge_status(folder, found)
+        _say_search_results(places, seen)
 
 
-def _say_list(folder: Path, found: Purge) -> None:
+def _say_purge_status(folder: Path, found: Purge) -> None:
     say(
         "Closed {closed}; to be destroyed on or after {due}.",
-        closed=moment(found.closed),
-        due=_day(found.due),
+        closed=format_time(found.closed),
+        due=_iso_date(found.due),
     )
     if found.hold:
         say("Everything is on hold: {reason}", reason=found.hold)
-    for one in found.done:
+    for destroyed in found.done:
         say(
             "  destroyed {day} by {by}: {item}",
-            day=_day(one.time),
-            by=one.by,
-            item=ITEMS[one.item].what if one.item in ITEMS else one.item,
+            day=_iso_date(destroyed.time),
+            by=destroyed.by,
+            item=ITEMS[destroyed.item].what if destroyed.item in ITEMS else destroyed.item,
         )
     for left in items_left(folder, found):
         how = (
@@ -265,10 +269,10 @@ def _say_list(folder: Path, found: Purge) -> None:
         say("  still to be destroyed: {item} ({how})", item=left.what, how=how)
     if others := unknown_files(folder, found):
         say("  Unrecognised files; review them and destroy any that hold voter or ballot data:")
-        for name in others[:_MOST_NAMED]:
+        for name in others[:_MAX_LISTED]:
             say("    {name}", name=printable(name))
-        if len(others) > _MOST_NAMED:
-            say("    … and {number} more", number=len(others) - _MOST_NAMED)
+        if len(others) > _MAX_LISTED:
+            say("    … and {number} more", number=len(others) - _MAX_LISTED)
     if is_file(folder):
         say(
             "A tar file is destroyed as a whole; unpack it first to keep the minutes and the lists of candidates."
@@ -277,7 +281,7 @@ def _say_list(folder: Path, found: Purge) -> None:
         say("Kept: lists of candidates, seats and minutes.")
 
 
-def _say_seen(places: tuple[Path, ...], seen: list[tuple[Path, bool]]) -> None:
+def _say_search_results(places: tuple[Path, ...], seen: list[tuple[Path, bool]]) -> None:
     """Report the search results, never declaring an unread file free of ballots."""
     for path, has_ballots in seen:
         if has_ballots:
@@ -288,5 +292,5 @@ def _say_seen(places: tuple[Path, ...], seen: list[tuple[Path, bool]]) -> None:
         say("No ballot of this election in: {places}.", places=", ".join(map(printable, places)))
 
 
-def _day(seconds: int) -> str:
+def _iso_date(seconds: int) -> str:
     return datetime.fromtimestamp(seconds, UTC).date().isoformat()

@@ -11,16 +11,10 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.context import BoxContext
-from evote.cli.terminal.console import moment, say, say_digest, say_json
+from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.i18n import Misuse
-from evote.cli.terminal.options import (
-    A_FILE,
-    Commands,
-    actor_option,
-    folder_argument,
-    json_option,
-)
-from evote.cli.terminal.path_arguments import given_record, record_option, verify_exist
+from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
+from evote.cli.terminal.path_arguments import open_record_argument, record_option, verify_exist
 from evote.errors import REFUSALS, TooEarly
 from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
@@ -39,10 +33,10 @@ from evote.verify.claims.attendance import (
     verify_roll,
 )
 
-_file_argument = click.argument("file", metavar="FILE", type=A_FILE)
+_file_argument = click.argument("file", metavar="FILE", type=FILE_PATH)
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def attendance() -> None:
     """Who has voted: a voter's own proof, the bureau's list."""
 
@@ -51,7 +45,7 @@ def attendance() -> None:
 @folder_argument
 @click.option("--voter", required=True, help="Voter id as on the roll.")
 @click.option("--contest", required=True, help="Contest id.")
-@click.option("--out", type=A_FILE, help="File to write; by default it is printed.")
+@click.option("--out", type=FILE_PATH, help="File to write; by default it is printed.")
 def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
     """Create a proof of whether the closing records a voter as having voted.
 
@@ -85,11 +79,13 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
     """
     verify_exist(file)
     data = read_bounded(file, AttendanceProof.max_bytes)
-    folder = given_record(record)
+    folder = open_record_argument(record)
     election = folder.election()
     if data.startswith(FIRST_LINE.encode()):
         note = AttendanceNote.from_note(data.replace(b"\r\n", b"\n"), election)  # saved from a mail
-        _tell(election, note.contest, note.voter, present=True, minute=note.minute, as_json=as_json)
+        _print_attendance(
+            election, note.contest, note.voter, present=True, minute=note.minute, as_json=as_json
+        )
         return
     proof = AttendanceProof.from_bytes(data)
     if not folder.has(layout.CLOSE):
@@ -99,10 +95,10 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
         )
         raise Misuse(early)
     verify_attendance(election, read_closing(folder, election), proof)
-    _tell(election, proof.contest, proof.voter, present=proof.present, as_json=as_json)
+    _print_attendance(election, proof.contest, proof.voter, present=proof.present, as_json=as_json)
 
 
-def _tell(
+def _print_attendance(
     election: PublicElection, contest_id: str, voter: str, *, present: bool, as_json: bool, minute: int = 0
 ) -> None:
     if as_json:
@@ -114,7 +110,7 @@ def _tell(
     say("Voter:    {voter}", voter=printable(voter))
     say("Contest:  {contest}, {title}", contest=contest.id, title=contest.title)
     if minute:
-        say("Voted:    {time}", time=moment(minute))
+        say("Voted:    {time}", time=format_time(minute))
     say("Election:")
     say_digest(election.id)
     if minute:
@@ -129,7 +125,7 @@ def _tell(
 
 @attendance.command(short_help="Write the bureau's attendance list; secret.")
 @folder_argument
-@click.option("--out", required=True, type=A_FILE, help="File to write.")
+@click.option("--out", required=True, type=FILE_PATH, help="File to write.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @actor_option
 def export(directory: Path, out: Path, reason: str, actor: str) -> None:
@@ -156,7 +152,7 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
 @_file_argument
 @record_option
 @click.option(
-    "--roll", "roll_file", type=A_FILE, help="The bureau's own roll file, to compare every voter with."
+    "--roll", "roll_file", type=FILE_PATH, help="The bureau's own roll file, to compare every voter with."
 )
 def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
     """Check the bureau's list against the seal and closing; offline. Exit status 0 if everything matches.
@@ -165,7 +161,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
     """
     verify_exist(file, roll_file)
     lines = read_attendance_list(read_bounded(file, MAX_LIST_BYTES))
-    folder = given_record(record)
+    folder = open_record_argument(record)
     election = folder.election()
     verify_manifest(election.manifest)
     if folder.has(layout.CLOSE):

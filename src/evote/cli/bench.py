@@ -12,7 +12,7 @@ import click
 from rich.table import Table
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
-from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import json_option
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import product
@@ -85,7 +85,7 @@ def bench(parameters: str, lists: int, batches: tuple[int, ...], rounds: int, *,
     if as_json:
         say_json(_as_dict(results, parameters, lists, rounds))
     else:
-        _print(results, parameters, lists)
+        _print_results(results, parameters, lists)
 
 
 def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progress) -> _Results:
@@ -130,9 +130,9 @@ def _batch_names(sizes: tuple[int, ...]) -> dict[str, int]:
     return {f"verify_batch_{size}": size for size in sizes}
 
 
-def _print(results: _Results, parameters: str, lists: int) -> None:
+def _print_results(results: _Results, parameters: str, lists: int) -> None:
     table = Table(
-        title=spoken_text(
+        title=translated(
             "{parameters}, {number} list and blank, one core",
             "{parameters}, {number} lists and blank, one core",
             lists,
@@ -140,30 +140,32 @@ def _print(results: _Results, parameters: str, lists: int) -> None:
         ),
         title_justify="left",
     )
-    table.add_column(spoken_text("For one ballot or share"))
+    table.add_column(translated("For one ballot or share"))
     table.add_column("ms", justify="right")
-    table.add_column(spoken_text("times naive"), justify="right")
+    table.add_column(translated("times naive"), justify="right")
     naive = results.naive
-    table.add_row(spoken_text("Encryption with proof, the naive way"), _number(naive["prove"] * 1000), "1")
-    table.add_row(spoken_text("Verification, the naive way"), _number(naive["verify"] * 1000), "1")
+    table.add_row(
+        translated("Encryption with proof, the naive way"), _format_number(naive["prove"] * 1000), "1"
+    )
+    table.add_row(translated("Verification, the naive way"), _format_number(naive["verify"] * 1000), "1")
     for name, figure in results.figures.items():
         size = int(name.rpartition("_")[2]) if name not in _TITLES else 0
         title = _TITLES.get(name) or Phrase("Verification in a batch of {size:,}", size=size)
-        table.add_row(spoken_text(title), _number(figure.seconds * 1000), _number(figure.times))
+        table.add_row(translated(title), _format_number(figure.seconds * 1000), _format_number(figure.times))
     console.print(table)
     built, once = results.table_seconds, results.table_seconds / naive["prove"]
     say(
         "Table: {megabytes:.0f} MB, built in {built} ms, as long as {once} ballots take the naive way. A "
         "ballot is {bytes:,} bytes.",
         megabytes=results.table_bytes / 1e6,
-        built=_number(built * 1000),
-        once=_number(once),
+        built=_format_number(built * 1000),
+        once=_format_number(once),
         bytes=results.ballot_bytes,
     )
     console.print(", ".join(f"{name} {value}" for name, value in machine().items()), markup=False)
 
 
-def _number(value: float) -> str:
+def _format_number(value: float) -> str:
     """Format a number with at least three significant digits."""
     return f"{value:,.0f}" if value >= 100 else f"{value:#.3g}".rstrip(".")
 

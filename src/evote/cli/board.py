@@ -10,10 +10,10 @@ import click
 from evote.board.checkpoint_monitor import open_place, sealed_log_key, watch_log
 from evote.board.record_folder import ElectionFolder
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures
-from evote.cli.terminal.console import say, say_digest, verify_is_no_record
-from evote.cli.terminal.exit_status import in_one_sentence
+from evote.cli.terminal.console import say, say_digest, verify_not_a_record
+from evote.cli.terminal.exit_status import converting_errors
 from evote.cli.terminal.i18n import Refusal
-from evote.cli.terminal.options import A_FILE, Commands, folder_argument
+from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
 from evote.phrases import Joined, Phrase
@@ -21,20 +21,20 @@ from evote.record import layout
 from evote.storage.files import read_bounded
 
 
-class Unseen(Refusal):
+class MonitorFailure(Refusal):
     """The monitor could not compare checkpoints; exit status 2, since the log was not shown to be faulty."""
 
     exit_code = 2
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def board() -> None:
     """The public log: witnesses' cosignatures and monitoring."""
 
 
 @board.command()
 @folder_argument
-@click.argument("file", type=A_FILE)
+@click.argument("file", type=FILE_PATH)
 def cosign(directory: Path, file: Path) -> None:
     """Add to the record the cosignatures that a witness sent in a file.
 
@@ -42,7 +42,7 @@ def cosign(directory: Path, file: Path) -> None:
 
     Example: evote board cosign election cosignature.txt
     """
-    verify_is_no_record(directory)
+    verify_not_a_record(directory)
     record = ElectionFolder(directory).record
     manifest = record.election().manifest
     if not manifest.witnesses:
@@ -63,7 +63,7 @@ def cosign(directory: Path, file: Path) -> None:
 
 @board.command()
 @click.argument("place")
-@click.option("--saved", required=True, type=A_FILE,
+@click.option("--saved", required=True, type=FILE_PATH,
               help="Where the checkpoint is kept between runs; the first run creates it.")  # fmt: skip
 @click.option("--key", "pinned", default="", metavar="KEY",
               help="Key of the log, as text; by default the one that the record's seal names.")  # fmt: skip
@@ -77,13 +77,13 @@ def monitor(place: str, saved: Path, pinned: str) -> None:
     """
     fetch = open_place(place)
     try:
-        with in_one_sentence():
+        with converting_errors():
             key = NoteKey.from_text(pinned) if pinned else sealed_log_key(fetch)
             found = watch_log(fetch, key, saved)
     except Refusal as answer:
         if getattr(answer.__cause__, "check", "") == "BRD-15":
             raise
-        raise Unseen("{reason}", reason=answer.message) from answer
+        raise MonitorFailure("{reason}", reason=answer.message) from answer
     head = found.current
     if found.saved is None:
         say(

@@ -12,22 +12,22 @@ import click
 from evote.board.ceremony_folder import is_dealt_anew, read_keys
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import say, waiting
+from evote.cli.terminal.console import say, spinner
 from evote.cli.terminal.i18n import Refusal
-from evote.cli.terminal.keyboard import is_attended
+from evote.cli.terminal.keyboard import is_interactive
 from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
-    A_FILE,
-    A_FOLDER,
-    SessionCommands,
+    FILE_PATH,
+    FOLDER_PATH,
+    DefaultCommandGroup,
     actor_option,
     code_file_option,
     folder_argument,
     out_option,
     share_option,
 )
-from evote.cli.terminal.secret_input import ask_code, ask_unseen, read_codes
-from evote.cli.terminal.share_unlock import check_share, open_holder
+from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
+from evote.cli.terminal.share_unlock import check_share, unlock_share
 from evote.keys.activation_codes import random_code
 from evote.manifest import Draft
 from evote.notices import notice
@@ -47,7 +47,7 @@ from evote.wizard.dkg_steps import say_circle
 from evote.wizard.prompts import confirm
 
 
-@click.group(cls=SessionCommands)
+@click.group(cls=DefaultCommandGroup)
 def ceremony() -> None:
     """The set-up of an election by its bureau, from the lists to the open vote.
 
@@ -59,7 +59,7 @@ def ceremony() -> None:
     """
 
 
-@ceremony.command(name=SessionCommands.SESSION, hidden=True)
+@ceremony.command(name=DefaultCommandGroup.SESSION, hidden=True)
 @folder_argument
 @actor_option
 def session(directory: Path, actor: str) -> None:
@@ -67,16 +67,16 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote ceremony election
     """
-    from evote.cli.wizard import hold_ceremony
+    from evote.cli.wizard import run_ceremony_wizard
 
-    hold_ceremony(directory, actor)
+    run_ceremony_wizard(directory, actor)
 
 
 @ceremony.command()
 @folder_argument
-@click.option("--out", "shares", required=True, type=A_FOLDER,
+@click.option("--out", "shares", required=True, type=FOLDER_PATH,
               help="Folder for the share files, on a medium that the trustees take away.")  # fmt: skip
-@click.option("--codes", type=A_FILE,
+@click.option("--codes", type=FILE_PATH,
               help="Activation codes for scripted runs: lines of trustee, TAB, code.")  # fmt: skip
 @click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
 @actor_option
@@ -93,7 +93,7 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
         def chosen() -> dict[str, str]:
             found = read_codes(codes) if codes else _choose_codes(office.draft)
             bits = office.draft.sizes.modulus_bits // 2
-            shown.enter_context(waiting(Phrase("Searching for two safe primes of {bits} bits", bits=bits)))
+            shown.enter_context(spinner(Phrase("Searching for two safe primes of {bits} bits", bits=bits)))
             return found
 
         files = office.deal_keys(chosen, shares, again=again)
@@ -109,12 +109,12 @@ def _choose_codes(draft: Draft) -> dict[str, str]:
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
         verify = partial(verify_trustee_code, member, others=chosen, draft=draft)
-        chosen[member.id] = ask_new_code(named(member), verify, partial(ask_unseen, option="--codes"))
+        chosen[member.id] = ask_new_code(named(member), verify, partial(ask_without_echo, option="--codes"))
     return chosen
 
 
 medium_option = click.option(
-    "--medium", type=A_FOLDER, help="The stick that goes round, instead of a network."
+    "--medium", type=FOLDER_PATH, help="The stick that goes round, instead of a network."
 )
 
 
@@ -154,7 +154,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 
     invitation = Invitation.of(
         read_draft(directory),
-        absent=[one for place in absent for one in dkg_steps.read_expected(place)],
+        absent=[absentee for place in absent for absentee in dkg_steps.read_expected(place)],
         observers=observer,
         first=first,
         by_stick=bool(medium),
@@ -178,7 +178,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 @click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id, or an observer's name.")
 @click.option("--relay", "address", metavar="ADDRESS", help="The address that the relay shows.")
 @medium_option
-@click.option("--out", "home", type=A_FOLDER, help="The folder for your share file.")
+@click.option("--out", "home", type=FOLDER_PATH, help="The folder for your share file.")
 @code_file_option
 @click.option("--yes", is_flag=True, help="Ask nothing; compare the attempt's fingerprint afterwards.")
 def join(directory: Path, who: str, address: str | None, medium: Path | None, home: Path | None,
@@ -196,7 +196,7 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
 
     if bool(address) == bool(medium):
         raise Refusal("Give either --relay or --medium.")
-    if not yes and not is_attended():
+    if not yes and not is_interactive():
         raise Refusal("There is no terminal for the questions; add --yes.")
     draft, carrier = read_draft(directory), Stick(medium) if medium else RelayClient(address or "")
     with dkg_steps.showing_waits() as wait:
@@ -210,7 +210,7 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
     if not yes and not confirm("Do you agree?"):
         raise SystemExit(1)
     if trustee and home:
-        code = _own_code(draft, trustee, code_file)
+        code = _new_code_for(draft, trustee, code_file)
         make_folder(home)  # before anybody waits for it
 
     def save(file: KeyShareFile) -> Path:
@@ -226,11 +226,11 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
     dkg.say_made(finished.keys.digest())
 
 
-def _own_code(draft: Draft, trustee: str, code_file: Path | None) -> str:
+def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:
     member = draft.policy.find(trustee)[1]
     verify = partial(verify_trustee_code, member, others={}, draft=draft)
     if code_file is None:
-        return ask_new_code(named(member), verify, partial(ask_unseen, option="--code-file"))
+        return ask_new_code(named(member), verify, partial(ask_without_echo, option="--code-file"))
     verify(code := ask_code(member.name, code_file), rehearsed=draft.mode == "TEST")
     return code
 
@@ -238,7 +238,7 @@ def _own_code(draft: Draft, trustee: str, code_file: Path | None) -> str:
 @ceremony.command()
 @folder_argument
 @click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id.")
-@click.option("--out", "home", required=True, type=A_FOLDER, help="The folder for your share file.")
+@click.option("--out", "home", required=True, type=FOLDER_PATH, help="The folder for your share file.")
 @code_file_option
 def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> None:
     """Prepare to get a share from a circle that you will not attend.
@@ -250,13 +250,13 @@ def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> Non
     from evote.wizard import dkg_steps
 
     draft = read_draft(directory)
-    path = dkg_steps.expect(directory, draft, who, _own_code(draft, who, code_file), home)
+    path = dkg_steps.expect(directory, draft, who, _new_code_for(draft, who, code_file), home)
     say("Written for {who}: {path}", who=named(draft.policy.find(who)[1]), path=path)
 
 
 @ceremony.command()
 @folder_argument
-@click.option("--expected", required=True, type=A_FILE, help="The file that evote ceremony expect wrote.")
+@click.option("--expected", required=True, type=FILE_PATH, help="The file that evote ceremony expect wrote.")
 @code_file_option
 def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
     """Get your share from a circle that you did not attend, with a new copy of the election.
@@ -275,7 +275,7 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 @ceremony.command(name="open")
 @folder_argument
 @medium_option
-@click.option("--copy", "copies", multiple=True, type=A_FOLDER,
+@click.option("--copy", "copies", multiple=True, type=FOLDER_PATH,
               help="The copy of a participant whose opening is missing. Repeatable.")  # fmt: skip
 def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...]) -> None:
     """Compute a refused attempt again, and name whoever has lied. Exit with 1 if somebody is named.
@@ -322,7 +322,7 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     """
     file, record = read_share_file(share_file), ElectionFolder(directory).record
     if record.has(layout.SEAL) and (election := record.election()).seal.keys == file.header.keys:
-        sealed = open_holder(directory, share_file, code_file, election.keys, out)
+        sealed = unlock_share(directory, share_file, code_file, election.keys, out)
         if not record.has(layout.OPEN) and is_dealt_anew(directory, election.keys):
             notice(
                 "A new key was dealt after sealing; this share belongs to the old one and is of no use for the count."
@@ -330,8 +330,8 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
         check_share(sealed)
         return
     keys = read_verified_keys(directory, read_draft(directory))
-    holder = open_holder(directory, share_file, code_file, keys, out)
-    with waiting(Phrase("Computing the drill shares")):
+    holder = unlock_share(directory, share_file, code_file, keys, out)
+    with spinner(Phrase("Computing the drill shares")):
         contributed, posted = holder.drill()
     say("The share of {who} is valid.", who=named(holder.person))
     say_circle(directory, keys)
@@ -357,6 +357,6 @@ def drill(directory: Path, actor: str) -> None:
 
     Example: evote ceremony drill election
     """
-    with waiting(Phrase("Opening the drill values with every required quorum")):
+    with spinner(Phrase("Opening the drill values with every required quorum")):
         Office.open(directory, actor=actor).drill()
     say("The key opens with every required quorum. Next: evote seal {directory}", directory=directory)

@@ -21,9 +21,9 @@ from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import DRAFT_FILE
 from evote.box import BallotBox
 from evote.cli.demo_summary import winner_lines
-from evote.cli.terminal.console import console, moment, progress_bar, say, spoken, waiting
-from evote.cli.terminal.i18n import Unchecked, language_in_use, spoken_text
-from evote.cli.terminal.options import A_FOLDER
+from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
+from evote.cli.terminal.i18n import Unchecked, language_in_use, translated
+from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.report_format import print_steps
 from evote.demo import scripted_bureau
 from evote.demo.june_2024 import plan_2024
@@ -48,7 +48,7 @@ from evote.verify.local_workers import local_engine
 from evote.wizard.results_summary import say_result, say_results
 
 REPLAYS = ("cspm-2024",)
-MADE_UP = Phrase("""\
+REPLAY_DISCLAIMER = Phrase("""\
 Published: 94,379 electors, a turnout of about one in ten, the lists, the votes of CSPM college 2, the percentages
 of the first two lists of CSPM college 1, the seats of both. Made up, in proportion: the sizes of colleges and
 disciplines, all blank votes, the split of the last 591 votes of college 2, the other votes of college 1, all of
@@ -56,7 +56,7 @@ CSPM college 3, of the CSN and of the CD. The candidates' names are invented, an
 
 
 @contextmanager
-def _chapter(title: LiteralString | Phrase, **values: object) -> Iterator[None]:
+def _timed_section(title: LiteralString | Phrase, **values: object) -> Iterator[None]:
     say("── {title}", title=Phrase(title, **values) if isinstance(title, str) else title)
     start = time.monotonic()
     yield
@@ -64,7 +64,7 @@ def _chapter(title: LiteralString | Phrase, **values: object) -> Iterator[None]:
 
 
 @click.command()
-@click.argument("directory", metavar="[DIR]", required=False, type=A_FOLDER)
+@click.argument("directory", metavar="[DIR]", required=False, type=FOLDER_PATH)
 @click.option("--replay", type=click.Choice(REPLAYS), help="Replay a real election, at its real size.")
 @click.option("--template", type=click.Choice(sorted(KINDS)), help="Hold an election of another kind.")
 @click.option(
@@ -103,9 +103,9 @@ def demo(
     Example: evote demo --voters 60
     """
     if replay and lists:
-        raise click.UsageError(spoken_text("A replay uses its election's lists: omit --lists."))
+        raise click.UsageError(translated("A replay uses its election's lists: omit --lists."))
     if template and (replay or lists):
-        raise click.UsageError(spoken_text("A template has its own questions: omit --replay and --lists."))
+        raise click.UsageError(translated("A template has its own questions: omit --replay and --lists."))
     if directory is not None and exists(directory / DRAFT_FILE):
         raise StateError("{directory} already holds an election; choose a new folder.", directory=directory)
     opens = int(time.time()) - 60
@@ -113,7 +113,7 @@ def demo(
     if replay:
         draft = replay_2024(opens, parameters)
         plan = plan_2024(draft, voters, source.shuffle)
-        say(MADE_UP)
+        say(REPLAY_DISCLAIMER)
     elif template:
         draft = (
             works_council(opens, lists=5, seats=12) if template == "works-council" else KINDS[template](opens)
@@ -127,7 +127,7 @@ def demo(
     folder = directory or Path(tempfile.mkdtemp(prefix="evote-demo-"))
     try:
         with local_engine(workers) as engine:
-            verified = _run(folder, draft, plan, engine, replay=bool(replay))
+            verified = _run_election(folder, draft, plan, engine, replay=bool(replay))
     except KeyboardInterrupt:
         raise Unchecked(
             "Interrupted. A demonstration cannot be resumed; what it wrote is in {folder}.", folder=folder
@@ -135,24 +135,24 @@ def demo(
     raise SystemExit(0 if verified else 1)
 
 
-def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool) -> bool:
+def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool) -> bool:
     """Run the election and return whether all its checks pass."""
     start = time.monotonic()
     electors = Phrase("{number:,} elector", "{number:,} electors", plan.electors)
     ballots = Phrase("{number:,} ballot", "{number:,} ballots", plan.ballots)
     voters = len(plan.choices)
-    with _chapter("Key ceremony: (president or secretary) and two of four delegates"):
+    with _timed_section("Key ceremony: (president or secretary) and two of four delegates"):
         office = Office.create(folder, draft)
         hold_ceremony(folder, draft)
-    with _chapter("A roll of {electors}", electors=electors), waiting("Importing the roll"):
+    with _timed_section("A roll of {electors}", electors=electors), spinner("Importing the roll"):
         office.import_roll(plan.roll())
-    with _chapter("Seal and open"):
-        with waiting("Checking the set-up"):
+    with _timed_section("Seal and open"):
+        with spinner("Checking the set-up"):
             election = office.seal()
-        say("   Election id {id} …", id=spoken(election.id[:8]))
+        say("   Election id {id} …", id=format_digest(election.id[:8]))
         office.open_vote()
     with (
-        _chapter(
+        _timed_section(
             Phrase(
                 "{number:,} voter casts {ballots}",
                 "{number:,} voters cast {ballots}",
@@ -164,9 +164,9 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
     ):
         bar("ballots", 0, plan.ballots)
         references = cast_all(folder, plan, engine, bar)
-    with _chapter("Close"):
-        _close(folder, references)
-    with _chapter(
+    with _timed_section("Close"):
+        _close_vote(folder, references)
+    with _timed_section(
         "Tally by the secretary and two delegates: {names}", names=", ".join(scripted_bureau.QUORUM)
     ):
         outcome = hold_tally(folder, engine)
@@ -175,14 +175,14 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
         _print_replay(election.manifest, outcome)
     else:
         say_results(election.manifest, outcome, folder)
-    with _chapter("Verification from the record alone"), progress_bar("Verifying") as bar:
+    with _timed_section("Verification from the record alone"), progress_bar("Verifying") as bar:
         report = audit_record(office.record, progress=bar, means=Means(engine))
     print_steps(report)
     if not report.verified:
         say("NOT VERIFIED")
         _say_how_to_verify(office.record)
         return False
-    with waiting("Writing the minutes"):
+    with spinner("Writing the minutes"):
         minutes = _write_minutes(office, report)
     say()
     right = _say_winners(election.manifest, outcome, replay=replay)
@@ -217,7 +217,7 @@ def _say_winners(manifest: Manifest, outcome: Outcome, *, replay: bool) -> bool:
     contests = [manifest.contest(college.contest) for college in COLLEGES] if replay else manifest.contests
     for line in winner_lines(manifest, contests, outcome):
         console.print(line, markup=False)
-    verdicts = [_compare(college, outcome) for college in COLLEGES if replay and college.proclaimed]
+    verdicts = [_compare_with_2024(college, outcome) for college in COLLEGES if replay and college.proclaimed]
     return all(verdicts)
 
 
@@ -236,13 +236,13 @@ def _own_command() -> str:
 
 def hold_ceremony(folder: Path, draft: Draft) -> None:
     """Deal and drill the key; the released demonstration site calls this too."""
-    with waiting("Searching for two safe primes"):
+    with spinner("Searching for two safe primes"):
         scripted_bureau.deal(folder)
     keys = read_keys(folder)
     say(
         "   {parameters}: key {fingerprint} …, {shares} shares",
         parameters=draft.parameters,
-        fingerprint=spoken(keys.digest()[:8]),
+        fingerprint=format_digest(keys.digest()[:8]),
         shares=len(keys.trustees),
     )
     with progress_bar("Each trustee decrypts test values") as bar:
@@ -250,12 +250,14 @@ def hold_ceremony(folder: Path, draft: Draft) -> None:
     say("   The drill shows that the key opens with every required quorum.")
 
 
-def _close(folder: Path, references: Sequence[str]) -> None:
+def _close_vote(folder: Path, references: Sequence[str]) -> None:
     """Close the vote, and look up the first and last references."""
     with BallotBox.open(folder) as box:
-        with waiting("Closing the vote"):
+        with spinner("Closing the vote"):
             act = box.close_vote()
-        say("   Closed {time}: as many ballots as attendance marks in every unit.", time=moment(act.time))
+        say(
+            "   Closed {time}: as many ballots as attendance marks in every unit.", time=format_time(act.time)
+        )
         for reference in (references[0], references[-1]):
             verdict = box.check_reference(reference)
             say(
@@ -279,7 +281,8 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
     for contest in draft.contests:
         found = outcome.seats[contest.id].questions
         if tuple(
-            QuestionCount(one.blank, one.votes_cast, one.votes, one.struck) for one in found
+            QuestionCount(question.blank, question.votes_cast, question.votes, question.struck)
+            for question in found
         ) != plan.votes(contest):
             raise TallyMismatch(
                 "The counts of {contest} do not match what the synthetic voters chose.",
@@ -298,13 +301,13 @@ def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
     """Print the CSPM in full and other contests on one line each."""
     for contest, seats in outcome.seats.items():
         if not contest.startswith("cspm"):
-            say(_in_a_line(seats.questions[0]))
+            say(_seats_line(seats.questions[0]))
     for college in COLLEGES:
         say_result(manifest, manifest.contest(college.contest), outcome.seats[college.contest])
 
 
-def _in_a_line(seats: QuestionOutcome) -> Phrase:
-    won = ", ".join(f"{one.list} {one.seats}" for one in seats.lists if one.seats)
+def _seats_line(seats: QuestionOutcome) -> Phrase:
+    won = ", ".join(f"{won.list} {won.seats}" for won in seats.lists if won.seats)
     return Phrase(
         "{contest}: valid votes {votes}, blank {blank}; seats: {seats}.",
         contest=seats.question,
@@ -314,11 +317,11 @@ def _in_a_line(seats: QuestionOutcome) -> Phrase:
     )
 
 
-def _compare(college: College, outcome: Outcome) -> bool:
+def _compare_with_2024(college: College, outcome: Outcome) -> bool:
     """Print and return whether a college's seats match those proclaimed."""
     lists = outcome.seats[college.contest].questions[0].lists
-    same = tuple(one.seats for one in lists) == college.proclaimed
-    proclaimed = ", ".join(f"{one.list} {n}" for one, n in zip(lists, college.proclaimed, strict=True) if n)
+    same = tuple(won.seats for won in lists) == college.proclaimed
+    proclaimed = ", ".join(f"{won.list} {n}" for won, n in zip(lists, college.proclaimed, strict=True) if n)
     say(
         "{contest}: as proclaimed in 2024 ({seats})."
         if same

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.i18n import translated
 from evote.documents.outcome_text import verdict
 from evote.documents.question_text import contest_name, is_of_pairs, seats_in_words
 from evote.documents.works_council import elected_twice, passed_over
@@ -32,31 +32,31 @@ def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Ou
             several = len(contest.questions) > 1
             if several:
                 yield from _wrapped(question.title.split(" "), _INDENT)
-            for pieces in _result(question, result, manifest.weight_of(contest.id)):
+            for pieces in _result_paragraphs(question, result, manifest.weight_of(contest.id)):
                 yield from _wrapped(pieces, _INDENT * (2 if several else 1))
         # Ties are left to the minutes: with them the summary would not fit a screen.
         for sentence in (*passed_over(contest, counted), *elected_twice(manifest, outcome.seats, contest.id)):
             yield from _wrapped(_words(sentence), _INDENT)
 
 
-def _result(question: Question, result: QuestionOutcome, registered: int) -> list[list[str]]:
+def _result_paragraphs(question: Question, result: QuestionOutcome, registered: int) -> list[list[str]]:
     """Return a result's paragraphs in pieces; a list and its seats are one piece, so that they stay on one line."""
     names = {option.id: option.name for option in question.options}
     seats = [
-        spoken_text("{name}: {detail}", name=names[one.list], detail=seats_in_words(one.seats))
-        for one in sorted(result.lists, key=lambda one: -one.seats)
-        if one.seats
+        translated("{name}: {detail}", name=names[won.list], detail=seats_in_words(won.seats))
+        for won in sorted(result.lists, key=lambda won: -won.seats)
+        if won.seats
     ]
     if not seats:
         lines = list(map(_words, verdict(question, result, registered)))
         return lines if is_of_pairs(question) else [[word for line in lines for word in line]]
     if result.vacant:
-        seats.append(spoken_text("Vacant: {seats}", seats=seats_in_words(result.vacant)))
+        seats.append(translated("Vacant: {seats}", seats=seats_in_words(result.vacant)))
     return [[*(f"{piece}," for piece in seats[:-1]), seats[-1]]]
 
 
 def _words(sentence: Phrase) -> list[str]:
-    return spoken_text(sentence).split(" ")
+    return translated(sentence).split(" ")
 
 
 def _wrapped(pieces: Iterable[str], indent: str) -> Iterator[str]:

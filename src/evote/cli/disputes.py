@@ -10,7 +10,7 @@ import click
 
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import say, say_json
-from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.i18n import translated
 from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
@@ -21,7 +21,7 @@ from evote.storage.files import read_document, write_durably
 from evote.verify.claims.dispute import SENTENCES, settle_dispute
 
 
-def complain(
+def write_dispute(
     folder: RecordFolder,
     election: PublicElection,
     text: str,
@@ -35,7 +35,7 @@ def complain(
     Spec: REF-9
     """
     if ballot_file is None:
-        raise click.UsageError(spoken_text("--complain needs --ballot: the file saved when voting."))
+        raise click.UsageError(translated("--complain needs --ballot: the file saved when voting."))
     dispute = Dispute.make(
         election=election.id,
         reference=str(Reference.parse(text)),
@@ -52,7 +52,7 @@ def complain(
         )
 
 
-def settle(folder: RecordFolder, election: PublicElection, path: Path, *, as_json: bool) -> int:
+def judge_dispute(folder: RecordFolder, election: PublicElection, path: Path, *, as_json: bool) -> int:
     """Print the finding on an untrusted dispute file; return 0 if the ballot is in the box or not yet due.
 
     `folder` should be the latest available copy of the record.

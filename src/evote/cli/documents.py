@@ -12,8 +12,8 @@ import click
 
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import progress_bar, say
-from evote.cli.terminal.i18n import language_chosen, spoken_text
-from evote.cli.terminal.options import A_FILE, A_FOLDER, workers_option
+from evote.cli.terminal.i18n import language_chosen, translated
+from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, workers_option
 from evote.documents.blocks import Paper
 from evote.documents.candidate_lists import lists_paper
 from evote.documents.cerfa import cerfa_csv
@@ -29,12 +29,12 @@ from evote.documents.spreadsheet import results_table
 from evote.languages import DEFAULT_ZONE, Language, zone_of
 from evote.storage.files import paths_in, write_durably
 
-record_argument = click.argument("folder", metavar="RECORD|DIR", type=A_FOLDER)
+record_argument = click.argument("folder", metavar="RECORD|DIR", type=FOLDER_PATH)
 _out_option = click.option(
     "--out",
     required=True,
     metavar="FOLDER",
-    type=A_FOLDER,
+    type=FOLDER_PATH,
     help="Where the documents go.",
 )
 _contest_option = click.option(
@@ -42,7 +42,7 @@ _contest_option = click.option(
 )
 
 
-def _form_options(command: Callable[..., None]) -> Callable[..., None]:
+def _format_options(command: Callable[..., None]) -> Callable[..., None]:
     """Add the output format and time zone options."""
     for option in (
         click.option("--zone", default=DEFAULT_ZONE, show_default=True, envvar="EVOTE_ZONE",
@@ -55,15 +55,15 @@ def _form_options(command: Callable[..., None]) -> Callable[..., None]:
     return command
 
 
-def _read(folder: Path, workers: int | None) -> Reading:
+def _verify_and_read(folder: Path, workers: int | None) -> Reading:
     with progress_bar("Verifying the record first") as progress:
         return read_verified(folder, workers, progress)
 
 
-def _leave(reading: Reading) -> None:
+def _exit_if_unverified(reading: Reading) -> None:
     """Warn and exit with status 1 if the record is not verified."""
     if not reading.report.verified:
-        click.echo(spoken_text("The record is NOT fully verified; run: evote verify"), err=True)
+        click.echo(translated("The record is NOT fully verified; run: evote verify"), err=True)
         raise SystemExit(1)
 
 
@@ -74,7 +74,7 @@ def _leave(reading: Reading) -> None:
 @click.option(
     "--operations", is_flag=True, help="Only the minutes of the operations, or add them to --contest."
 )
-@_form_options
+@_format_options
 @workers_option
 def minutes(
     folder: Path,
@@ -95,28 +95,31 @@ def minutes(
     Example: evote minutes election --out minutes
     """
     hours = zone_of(zone)
-    reading = _read(folder, workers)
+    reading = _verify_and_read(folder, workers)
     only_operations = operations and not contests
     paper = minutes_paper(
         reading, () if only_operations else contests or None, operations=operations or not contests
     )
-    documents = _composed(paper, "minutes", reading.election.manifest.languages, hours)
+    documents = _compose_by_language(paper, "minutes", reading.election.manifest.languages, hours)
     if would_replace(reading.report, (file for name in documents for file in paths_in(out, f"{name}*"))):
-        documents = {as_unverified(Path(name)).name: one for name, one in documents.items()}
+        documents = {as_unverified(Path(name)).name: document for name, document in documents.items()}
         say("The earlier minutes in {folder} are kept.", folder=str(out))
-    _write(documents, forms, out)
-    _leave(reading)
+    _write_documents(documents, forms, out)
+    _exit_if_unverified(reading)
 
 
-def _composed(paper: Paper, name: str, languages: Sequence[Language], hours: ZoneInfo) -> dict[str, Plain]:
+def _compose_by_language(
+    paper: Paper, name: str, languages: Sequence[Language], hours: ZoneInfo
+) -> dict[str, Plain]:
     """Return a document in all languages or the chosen one, by file name without its extension."""
     chosen = language_chosen()
     return {
-        f"{name}-{one}": compose(paper, Wording(one, hours)) for one in ((chosen,) if chosen else languages)
+        f"{name}-{language}": compose(paper, Wording(language, hours))
+        for language in ((chosen,) if chosen else languages)
     }
 
 
-def _write(documents: Mapping[str, Plain], forms: Sequence[str], out: Path) -> None:
+def _write_documents(documents: Mapping[str, Plain], forms: Sequence[str], out: Path) -> None:
     """Write documents as HTML and PDF unless other forms are asked for."""
     out.mkdir(parents=True, exist_ok=True)
     for form in sorted(forms or ("html", "pdf")):  # HTML first: it needs no optional dependency
@@ -126,14 +129,14 @@ def _write(documents: Mapping[str, Plain], forms: Sequence[str], out: Path) -> N
                 say("Wrote {path}", path=str(out / file))
     if set(forms) != {"html"}:
         for doubt in missing_fonts(printed_texts(list(documents.values()))):
-            click.echo(spoken_text("{doubt}.", doubt=doubt), err=True)
+            click.echo(translated("{doubt}.", doubt=doubt), err=True)
 
 
 @click.command(name="print", short_help="Produce the lists as HTML, PDF and PNG, for display.")
 @record_argument
 @_out_option
 @_contest_option
-@_form_options
+@_format_options
 def print_lists(
     folder: Path, out: Path, contests: tuple[str, ...], forms: tuple[str, ...], zone: str
 ) -> None:
@@ -146,7 +149,7 @@ def print_lists(
     hours = zone_of(zone)
     election = RecordFolder(record_in(folder)).election()
     paper = lists_paper(election, contests or None)
-    _write(_composed(paper, "lists", election.manifest.languages, hours), forms, out)
+    _write_documents(_compose_by_language(paper, "lists", election.manifest.languages, hours), forms, out)
 
 
 @click.command()
@@ -158,7 +161,7 @@ def print_lists(
     "--cerfa", "form", flag_value="cerfa", help="The figures for the French form for works councils."
 )
 @click.option("--excel", is_flag=True, help="CSV with a byte order mark and semicolons.")
-@click.option("--out", type=A_FILE, help="Write to a file.")
+@click.option("--out", type=FILE_PATH, help="Write to a file.")
 @workers_option
 def results(folder: Path, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
     """Verify a record and print its results, for other programs or for a spreadsheet.
@@ -167,7 +170,7 @@ def results(folder: Path, form: str, out: Path | None, workers: int | None, *, e
 
     Example: evote results election --table --out results.csv
     """
-    reading = _read(folder, workers)
+    reading = _verify_and_read(folder, workers)
     if form == "cerfa":
         data = cerfa_csv(reading)
     elif form == "table":
@@ -183,4 +186,4 @@ def results(folder: Path, form: str, out: Path | None, workers: int | None, *, e
             out = as_unverified(out)
         write_durably(out, data)
         say("Wrote {path}", path=str(out))
-    _leave(reading)
+    _exit_if_unverified(reading)

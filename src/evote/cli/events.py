@@ -10,9 +10,9 @@ import click
 
 from evote.board.operations_journal import Journal, read_chain
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import console, moment, say_json
-from evote.cli.terminal.i18n import spoken_text
-from evote.cli.terminal.options import A_FOLDER, json_option
+from evote.cli.terminal.console import console, format_time, say_json
+from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.options import FOLDER_PATH, json_option
 from evote.errors import StateError
 from evote.phrases import Phrase, printable
 from evote.record import layout
@@ -35,7 +35,7 @@ def _events_in(folder: Path) -> Iterator[Event]:
 
 
 @click.command()
-@click.argument("folder", metavar="DIR|RECORD", type=A_FOLDER)
+@click.argument("folder", metavar="DIR|RECORD", type=FOLDER_PATH)
 @json_option
 def events(folder: Path, *, as_json: bool) -> None:
     """Print what was done on the system, by whom, when and why, from an election folder or a record.
@@ -46,11 +46,11 @@ def events(folder: Path, *, as_json: bool) -> None:
     """
     found = list(_events_in(folder))
     if as_json:
-        rows = [one.model_dump(mode="json") for one in found]
+        rows = [event.model_dump(mode="json") for event in found]
         say_json({"events": rows})
         return
-    for one in found:
-        reason = spoken_text(" Reason: {reason}", reason=one.reason) if one.reason else ""
-        detail = spoken_text(Phrase("{detail}", detail=read_detail(one.detail, moment)))
-        line = f"{one.number:>6}  {moment(one.time)}  {one.operation}, {one.actor}. {detail}{reason}"
+    for event in found:
+        reason = translated(" Reason: {reason}", reason=event.reason) if event.reason else ""
+        detail = translated(Phrase("{detail}", detail=read_detail(event.detail, format_time)))
+        line = f"{event.number:>6}  {format_time(event.time)}  {event.operation}, {event.actor}. {detail}{reason}"
         console.print(line.rstrip(), markup=False)

@@ -8,12 +8,12 @@ from pathlib import Path
 import click
 
 from evote.cli.terminal.console import say
-from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument
+from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.wizard.file_transfer import say_collected
 
-medium_argument = click.argument("folder", metavar="FOLDER", type=A_FOLDER)
+medium_argument = click.argument("folder", metavar="FOLDER", type=FOLDER_PATH)
 
 
 @click.command()

@@ -10,11 +10,11 @@ import click
 
 from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import moment, say, say_digest, say_json
+from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
-    A_FILE,
-    Commands,
+    FILE_PATH,
+    OrderedGroup,
     code_file_option,
     folder_argument,
     json_option,
@@ -23,8 +23,8 @@ from evote.cli.terminal.options import (
     workers_option,
 )
 from evote.cli.terminal.path_arguments import verify_is_election
-from evote.cli.terminal.secret_input import ask_code, ask_unseen
-from evote.cli.terminal.share_unlock import check_share, open_holder
+from evote.cli.terminal.secret_input import ask_code, ask_without_echo
+from evote.cli.terminal.share_unlock import check_share, unlock_share
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.activation_codes import verify_new_code
 from evote.office.ceremony.share_files import (
@@ -41,10 +41,10 @@ from evote.record.quorum import describe_need, role_name
 from evote.storage.files import is_file
 from evote.wizard.share_operations import destroy_share
 
-file_argument = click.argument("file", type=A_FILE)
+file_argument = click.argument("file", type=FILE_PATH)
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def share() -> None:
     """A trustee's key share: show, check, recode, destroy; and the state of all shares."""
 
@@ -78,7 +78,7 @@ def show(file: Path) -> None:
 @code_file_option
 @click.option(
     "--new-code-file",
-    type=A_FILE,
+    type=FILE_PATH,
     help="Read the new code from a file instead of asking.",
 )
 def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> None:
@@ -94,7 +94,7 @@ def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> No
         new = ask_code(name, new_code_file)
         verify(new, rehearsed=found.sealed.memory_kib == TOY_COST.memory_kib)
     else:
-        new = ask_new_code(name, verify, partial(ask_unseen, option="--new-code-file"))
+        new = ask_new_code(name, verify, partial(ask_without_echo, option="--new-code-file"))
     recode_share_file(file, found, old, new)
     say("{file} opens with the new code. Copies of it elsewhere still have the old one.", file=file)
 
@@ -109,7 +109,9 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
 
     Example: evote share check election --share moreau.share
     """
-    check_share(open_holder(directory, share_file, code_file, ElectionFolder(directory).election().keys, out))
+    check_share(
+        unlock_share(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
+    )
 
 
 @share.command()
@@ -142,7 +144,7 @@ def destroy(
             finish_destruction(share_file, out or directory)
         say("{file}: the interrupted destruction is now complete.", file=share_file)
         return
-    holder = open_holder(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
+    holder = unlock_share(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
     destroy_share(holder, workers, by_hand=by_hand)
 
 
@@ -168,25 +170,25 @@ def status(directory: Path, *, as_json: bool) -> None:
         }
         say_json(state)
     else:
-        for one in keys.trustees:
+        for trustee in keys.trustees:
             when = Phrase("in the drill before sealing")
-            if one.role == "substitute":
+            if trustee.role == "substitute":
                 when = Phrase("not yet since sealing")
-            if one.id in found.checked:
-                when = Phrase("{time}", time=moment(found.checked[one.id]))
-            if one.id in found.destroyed:
+            if trustee.id in found.checked:
+                when = Phrase("{time}", time=format_time(found.checked[trustee.id]))
+            if trustee.id in found.destroyed:
                 when = Phrase("destroyed")
-            say("{name} ({role}): {when}", name=one.name, role=role_name(one.role), when=when)
+            say("{name} ({role}): {when}", name=trustee.name, role=role_name(trustee.role), when=when)
         if is_dealt_anew(directory, keys):
             say("A new key was dealt after sealing: these shares belong to the old one and are of no use. "
 "Run the drill with the new key, and seal again.")  # fmt: skip
         elif not found.possible:
-            given = [one.id for one in keys.trustees if one.id not in found.destroyed]
+            given = [trustee.id for trustee in keys.trustees if trustee.id not in found.destroyed]
             say("No lawful quorum of shares is left. Missing: {need}.", need=describe_need(keys, given))
         elif found.shown:
             say("A lawful quorum of shares has been checked since sealing: the tally is possible.")
         else:
-            given = [one for one in found.checked if one not in found.destroyed]
+            given = [trustee_id for trustee_id in found.checked if trustee_id not in found.destroyed]
             say("The drill tested every share before sealing. Not checked since: {need}.",
                 need=describe_need(keys, given))  # fmt: skip
     if not found.possible:

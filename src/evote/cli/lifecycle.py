@@ -14,10 +14,10 @@ from evote.board.pending_acts import CLOSE, OPEN, SEAL
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
 from evote.cli.operator_commands import say_cosigned
-from evote.cli.terminal.act_summary import saying_what_waits
-from evote.cli.terminal.console import moment, say, say_digest
-from evote.cli.terminal.i18n import spoken_text
-from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument, signed_option
+from evote.cli.terminal.act_summary import showing_unsigned_act
+from evote.cli.terminal.console import format_time, say, say_digest
+from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument, signed_option
 from evote.cli.terminal.path_arguments import verify_is_election
 from evote.documents.act_text import describe_doubts, describe_hours, describe_minimum
 from evote.documents.question_text import seats_in_words
@@ -45,9 +45,9 @@ _TEMPLATES = {"cspm-2024": cspm_2024, "small": small, **KINDS}
               help="cspm-2024: 24 contests of hospital doctors; small: one contest with two lists; works-council: "
               "lists with strike-outs; board: up to three names; order: pairs; referendum: yes or no; association: "
               "motions, approvals and grades.")  # fmt: skip
-@click.option("--from", "rehearsal", type=A_FOLDER,
+@click.option("--from", "rehearsal", type=FOLDER_PATH,
               help="Rehearsal folder: copy only its manifest, switched to REAL mode.")  # fmt: skip
-@click.option("--second-round", "first", type=A_FOLDER,
+@click.option("--second-round", "first", type=FOLDER_PATH,
               help="Folder of a counted first round: elect the seats that it left vacant.")  # fmt: skip
 def new(directory: Path, template: str, rehearsal: Path | None, first: Path | None) -> None:
     """Create an election folder with an editable manifest.json.
@@ -56,8 +56,8 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
     """
     if first is not None:
         if rehearsal is not None:
-            raise click.UsageError(spoken_text("Give --from or --second-round, not both."))
-        _second_round(directory, first)
+            raise click.UsageError(translated("Give --from or --second-round, not both."))
+        _new_second_round(directory, first)
         return
     if rehearsal is not None:
         create_from_rehearsal(directory, rehearsal)
@@ -67,7 +67,7 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
             directory=directory,
             rehearsal=rehearsal,
         )
-        if any(one.accept_small for one in read_draft(rehearsal).contests):
+        if any(contest.accept_small for contest in read_draft(rehearsal).contests):
             say('"accept_small" is now false: no result of fewer ballots than the minimum is opened.')
         say("Next: evote ceremony {directory}", directory=directory)
         return
@@ -81,7 +81,7 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
     say("Next: evote roll import {directory} voters.csv", directory=directory)
 
 
-def _second_round(directory: Path, first: Path) -> None:
+def _new_second_round(directory: Path, first: Path) -> None:
     draft = create_second_round(directory, first)
     say("Created {directory}/manifest.json for the vacant seats, with the same roll:", directory=directory)
     empty = awaiting_candidates(draft)
@@ -96,7 +96,7 @@ def _second_round(directory: Path, first: Path) -> None:
             )
         else:
             say("    Those who were not elected stand again.")
-    say("The vote opens {time}. Edit the times and the candidates.", time=moment(draft.timetable.opens))
+    say("The vote opens {time}. Edit the times and the candidates.", time=format_time(draft.timetable.opens))
     say(
         "Next: evote lists import {directory} FILE" if empty else "Next: evote ceremony {directory}",
         directory=directory,
@@ -144,7 +144,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         say_check_list(items)
         raise SystemExit(0 if items else 1)
     read_out(describe_doubts([*odd_hours(directory), *candidate_doubts(directory, read_draft(directory))]))
-    with saying_what_waits(directory, SEAL):
+    with showing_unsigned_act(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest
     say(
@@ -172,7 +172,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     say(
         "Next: evote open {directory}, from {time}",
         directory=directory,
-        time=moment(manifest.timetable.opens),
+        time=format_time(manifest.timetable.opens),
     )
 
 
@@ -188,11 +188,11 @@ def open_(directory: Path, actor: str, *, signed: bool) -> None:
     Example: evote open election
     """
     office = Office(directory, actor, signed)
-    with saying_what_waits(directory, OPEN):
+    with showing_unsigned_act(directory, OPEN):
         act = office.open_vote()
     early = _EARLY if act.early else ""
-    say("Open since {time}{early}: 0 ballots, 0 attendance marks.", time=moment(act.time), early=early)
-    say("The vote closes {time}.", time=moment(office.election.timetable.closes))
+    say("Open since {time}{early}: 0 ballots, 0 attendance marks.", time=format_time(act.time), early=early)
+    say("The vote closes {time}.", time=format_time(office.election.timetable.closes))
 
 
 @click.command()
@@ -212,13 +212,13 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
         ask = box.phase == Phase.OPEN and early and sys.stdin.isatty()
         if ask and not confirm("It is not yet closing time (mode TEST). Close the vote for good?"):
             raise click.Abort
-        with saying_what_waits(directory, CLOSE):
+        with showing_unsigned_act(directory, CLOSE):
             act = box.close_vote(actor=actor, signed=signed)
         voters = sum(entry.voters for entry in act.marks)
         early_note = _EARLY if act.early else ""
         say(
             "Closed {time}{early_note}: ballots {voters}, attendance marks {voters}.",
-            time=moment(act.time),
+            time=format_time(act.time),
             early_note=early_note,
             voters=voters,
         )

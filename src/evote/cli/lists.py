@@ -9,9 +9,9 @@ import click
 
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest
-from evote.cli.terminal.i18n import spoken_text
-from evote.cli.terminal.keyboard import is_attended
-from evote.cli.terminal.options import A_FILE, Commands, folder_argument
+from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.keyboard import is_interactive
+from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
 from evote.cli.terminal.prompts import confirm
 from evote.office.office import Office
 from evote.office.setup.list_import import Removing
@@ -22,21 +22,21 @@ _yes_option = click.option(
 )
 
 
-def _asking(*, sure: bool) -> Removing | None:
+def _removal_prompt(*, sure: bool) -> Removing | None:
     """Return how to ask before somebody is taken off a ballot; None if nobody can or need be asked."""
-    if sure or not is_attended():
+    if sure or not is_interactive():
         return None
     return lambda who: confirm(Phrase("{who} Go on?", who=who))
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def lists() -> None:
     """The lists of candidates."""
 
 
 @lists.command(name="import", short_help="Import lists from a spreadsheet.")
 @folder_argument
-@click.argument("file", type=A_FILE)
+@click.argument("file", type=FILE_PATH)
 @click.option(
     "--namesakes", is_flag=True, help="Candidates with the same name in a contest are different people."
 )
@@ -62,11 +62,15 @@ def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, s
     """
 
     def two_people(twice: Phrase) -> bool:
-        return namesakes or (is_attended() and confirm(Phrase("{twice}. Are these two people?", twice=twice)))
+        return namesakes or (
+            is_interactive() and confirm(Phrase("{twice}. Are these two people?", twice=twice))
+        )
 
-    found = Office(directory).import_lists(file, namesakes=two_people, removing=_asking(sure=sure), add=add)
+    found = Office(directory).import_lists(
+        file, namesakes=two_people, removing=_removal_prompt(sure=sure), add=add
+    )
     for contest, entered in found.contests.items():
-        candidates = sum(len(one.candidates) for one in entered)
+        candidates = sum(len(candidate_list.candidates) for candidate_list in entered)
         say(
             "{contest}: {lists}, {candidates}.",
             contest=contest,
@@ -78,7 +82,7 @@ def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, s
         if Office(directory).draft.questions[contest].drawing:
             say(
                 "They keep the order that was drawn before: {order}.",
-                order=", ".join(one.id for one in entered),
+                order=", ".join(candidate_list.id for candidate_list in entered),
             )
     for contest in found.to_draw:
         say("The order of the lists of {contest} is not drawn yet. Next: evote draw commit {directory} "
@@ -89,7 +93,7 @@ def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, s
 @folder_argument
 @click.argument("contest")
 @click.argument("list_id", metavar="LIST")
-@click.argument("file", type=A_FILE)
+@click.argument("file", type=FILE_PATH)
 def profession(directory: Path, contest: str, list_id: str, file: Path) -> None:
     """Copy a list's profession de foi into the election folder; its digest is sealed with the manifest.
 
@@ -113,14 +117,14 @@ def none_(directory: Path, contest: str, *, sure: bool) -> None:
 
     Example: evote lists none election suppleants
     """
-    Office(directory).declare_no_candidates(contest, removing=_asking(sure=sure))
+    Office(directory).declare_no_candidates(contest, removing=_removal_prompt(sure=sure))
     say("{contest} has no candidates: nobody votes in it, and its seats stay vacant.", contest=contest)
 
 
 @lists.command(short_help="Attach the text of a motion.")
 @folder_argument
 @click.argument("question")
-@click.argument("file", type=A_FILE, required=False)
+@click.argument("file", type=FILE_PATH, required=False)
 @click.option("--paragraph", "paragraphs", multiple=True, help="Text to show on the ballot; may be repeated.")
 def text(directory: Path, question: str, file: Path | None, paragraphs: tuple[str, ...]) -> None:
     """Give a question the text that is voted on: a file to which the ballot links, paragraphs, or both.
@@ -130,7 +134,7 @@ def text(directory: Path, question: str, file: Path | None, paragraphs: tuple[st
     Example: evote lists text election referendum.horaires agreement.pdf
     """
     if file is None and not paragraphs:
-        raise click.UsageError(spoken_text("Give a file, or --paragraph."))
+        raise click.UsageError(translated("Give a file, or --paragraph."))
     asked = Office(directory).attach_text(question, file, details=paragraphs or None)
     say("{text}", text=asked.title)
     for paragraph in asked.details or ():

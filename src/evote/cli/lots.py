@@ -9,8 +9,8 @@ import click
 
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal, language_in_use
-from evote.cli.terminal.keyboard import is_attended
-from evote.cli.terminal.options import A_FILE, A_FOLDER, Commands, actor_option, folder_argument
+from evote.cli.terminal.keyboard import is_interactive
+from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup, actor_option, folder_argument
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.secret_input import ask_phrase
 from evote.errors import ParameterError, StateError
@@ -24,7 +24,7 @@ from evote.office.setup.candidate_lists import apply_drawing, drawing_tables
 from evote.storage.files import read_bounded
 from evote.wizard.manual_lots import confirm_order
 
-_MAX_STEP = 1 << 20
+_MAX_STEP_BYTES = 1 << 20
 
 contest_option = click.option(
     "--contest", "contests", multiple=True, metavar="ID", help="Contest; repeat for each. By default all to be drawn."
@@ -36,17 +36,17 @@ participant_option = click.option("--participant", required=True, metavar="NAME"
 secret_option = click.option(
     "--secret",
     "own",
-    type=A_FOLDER,
+    type=FOLDER_PATH,
     help="On your own machine: the folder that keeps the secret until it is revealed.",
 )
 phrase_file_option = click.option(
     "--phrase-file",
-    type=A_FILE,
+    type=FILE_PATH,
     help="Read the words from a file instead of asking; an empty file for none.",
 )
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def draw() -> None:
     """Draw lots in a way anyone can check, for the order of the lists, or a tie at the count.
 
@@ -55,7 +55,9 @@ def draw() -> None:
     """
 
 
-def _begun(directory: Path, contests: tuple[str, ...], own: Path | None = None) -> list[DrawingTable]:
+def _drawings_in_progress(
+    directory: Path, contests: tuple[str, ...], own: Path | None = None
+) -> list[DrawingTable]:
     """Return the drawings for `contests`; by default those with commitments, or all if none has any."""
     tables = drawing_tables(directory, contests, own)
     return [table for table in tables if contests or table.state().committed] or tables
@@ -104,19 +106,19 @@ def announce(directory: Path, contests: tuple[str, ...]) -> None:
 
     Example: evote draw announce election
     """
-    tables = _begun(directory, contests)
+    tables = _drawings_in_progress(directory, contests)
     announced = [table.announce() for table in tables]
-    _say_all_announced([one for one, _ in announced])
+    _say_all_announced([announcement for announcement, _ in announced])
     for _, file in announced:
         say("For participants on their own machines: {file}", file=file)
-    _say_next(directory, tables)
+    _say_next_step(directory, tables)
 
 
 def _say_all_announced(announced: list[Announcement]) -> bytes:
     """Show the announcements and return their combined digest."""
-    for one in announced:
-        _say_announced(one)
-    digest = announcements_digest([one.announced_digest() for one in announced])
+    for announcement in announced:
+        _say_announced(announcement)
+    digest = announcements_digest([announcement.announced_digest() for announcement in announced])
     if len(announced) > 1:
         say("All contests together, to be read aloud and noted:")
         say_digest(digest)
@@ -124,9 +126,9 @@ def _say_all_announced(announced: list[Announcement]) -> bytes:
 
 
 def _say_announced(announced: Announcement) -> None:
-    for one in announced.participants:
-        say("Commitment of {name}:", name=one.name)
-        say_digest(one.commitment)
+    for participant in announced.participants:
+        say("Commitment of {name}:", name=participant.name)
+        say_digest(participant.commitment)
     say(
         "All commitments for {contest} together, to be read aloud and noted:",
         contest=announced.subject.contest,
@@ -157,26 +159,26 @@ def reveal(
 
     Example: evote draw reveal election --participant "Anne Lefèvre"
     """
-    tables, name, phrase = _begun(directory, contests, own), tidy_name(participant), ""
+    tables, name, phrase = _drawings_in_progress(directory, contests, own), tidy_name(participant), ""
     announced = [table.announced() for table in tables]
     if own is not None or heard is not None:
-        _verify_heard(announced, heard)
-    for table, one in zip(tables, announced, strict=True):
+        _confirm_announcement(announced, heard)
+    for table, announcement in zip(tables, announced, strict=True):
         try:
-            file = table.reveal(name, phrase, one.announced_digest())
+            file = table.reveal(name, phrase, announcement.announced_digest())
         except ParameterError as error:
             if error.check != "LOT-3":
                 raise
             phrase = tidy_name(ask_phrase(name, phrase_file, twice=False))
-            file = table.reveal(name, phrase, one.announced_digest())
+            file = table.reveal(name, phrase, announcement.announced_digest())
         say("{name} has revealed a secret for {contest}.", name=name, contest=table.subject.contest)
         if own is not None:
             say("Take this file to the bureau: {file}", file=file)
     if own is None:
-        _say_next(directory, tables)
+        _say_next_step(directory, tables)
 
 
-def _verify_heard(announced: list[Announcement], heard: str | None) -> None:
+def _confirm_announcement(announced: list[Announcement], heard: str | None) -> None:
     """Raise `StateError` unless the participant confirms that this announcement was read aloud (LOT-7)."""
     digest = _say_all_announced(announced)
     if heard is not None:
@@ -193,8 +195,8 @@ def _verify_heard(announced: list[Announcement], heard: str | None) -> None:
         )
 
 
-def _say_next(directory: Path, tables: list[DrawingTable]) -> None:
-    table = next((one for one in tables if one.state().missing), tables[0])
+def _say_next_step(directory: Path, tables: list[DrawingTable]) -> None:
+    table = next((candidate for candidate in tables if candidate.state().missing), tables[0])
     if missing := table.state().missing:
         say("Not revealed yet: {names}.", names=", ".join(missing))
     say("Next: {command}", command=next_step(directory, table, one_of=len(tables)))
@@ -202,7 +204,7 @@ def _say_next(directory: Path, tables: list[DrawingTable]) -> None:
 
 @draw.command(short_help="Import files from participants.")
 @folder_argument
-@click.argument("files", nargs=-1, required=True, metavar="FILE...", type=A_FILE)
+@click.argument("files", nargs=-1, required=True, metavar="FILE...", type=FILE_PATH)
 def accept(directory: Path, files: tuple[Path, ...]) -> None:
     """Import the commitment or revealed secret of a participant who works on their own machine.
 
@@ -211,14 +213,14 @@ def accept(directory: Path, files: tuple[Path, ...]) -> None:
     Example: evote draw accept election /media/stick/commitment-1f3a.json
     """
     for file in files:
-        data = read_bounded(file, _MAX_STEP)
+        data = read_bounded(file, _MAX_STEP_BYTES)
         (table,) = drawing_tables(directory, (parse_step(data).subject.contest,))
         step = table.accept(data)
         if isinstance(step, Announcement):
             _say_announced(step)
         elif isinstance(step, Revelation):
             say("{name} has revealed a secret for {contest}.", name=step.name, contest=step.subject.contest)
-            _say_next(directory, [table])
+            _say_next_step(directory, [table])
         else:
             say("{name} has committed for {contest}.", name=step.name, contest=step.subject.contest)
 
@@ -232,11 +234,11 @@ def finish(directory: Path, contests: tuple[str, ...], *, same_order: bool) -> N
 
     Example: evote draw finish election
     """
-    tables = _begun(directory, contests)
+    tables = _drawings_in_progress(directory, contests)
     drawings = [table.finish() for table in tables]  # finish all before applying any
     for drawing in (*drawings, *(share_order(directory, drawings) if same_order else ())):
-        _record(directory, drawing)
-    _say_what_follows(directory, drawings[0])
+        _record_drawing(directory, drawing)
+    _say_step_after_drawing(directory, drawings[0])
 
 
 @draw.command(short_help="Declare an attempt void.")
@@ -247,11 +249,11 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
 
     Example: evote draw void election
     """
-    tables = _begun(directory, contests)
+    tables = _drawings_in_progress(directory, contests)
     for table in tables:
         say("Void for {contest}: {names} did not reveal. This stays on record.",
             contest=table.subject.contest, names=", ".join(table.declare_void()))  # fmt: skip
-    _say_next(directory, tables)
+    _say_next_step(directory, tables)
 
 
 @draw.command(name="by-hand", short_help="Record a drawing from a hat.")
@@ -290,8 +292,8 @@ def by_hand(
     (table,) = drawing_tables(directory, (contest,))
     if not witnesses and not reason:
         raise click.MissingParameter(param_type="option", param_hint="'--witness'")
-    names = [one.strip() for one in order.split(",")]
-    if not sure and is_attended() and not confirm_order(directory, table.subject, names):
+    names = [name.strip() for name in order.split(",")]
+    if not sure and is_interactive() and not confirm_order(directory, table.subject, names):
         raise Refusal("Nothing was recorded.")
     if reason:
         drawing = correct_drawing(
@@ -299,12 +301,12 @@ def by_hand(
         )
     else:
         drawing = table.draw_by_hand(names, witnesses, remark)
-    for one in (drawing, *(share_order(directory, [drawing]) if same_order else ())):
-        _record(directory, one)
-    _say_what_follows(directory, drawing)
+    for applied in (drawing, *(share_order(directory, [drawing]) if same_order else ())):
+        _record_drawing(directory, applied)
+    _say_step_after_drawing(directory, drawing)
 
 
-def _record(directory: Path, drawing: Drawing) -> None:
+def _record_drawing(directory: Path, drawing: Drawing) -> None:
     """Apply a drawing and print its order."""
     apply_drawing(directory, drawing)
     say("The order drawn for {contest}:", contest=drawing.subject.contest)
@@ -312,7 +314,7 @@ def _record(directory: Path, drawing: Drawing) -> None:
         say("{place}. {list}", place=place, list=name)
 
 
-def _say_what_follows(directory: Path, drawing: Drawing) -> None:
+def _say_step_after_drawing(directory: Path, drawing: Drawing) -> None:
     if drawing.subject.purpose == "lists":
         say("manifest.json now holds the drawing, and the lists in the order drawn.")
         say("Next: evote status {directory}", directory=directory)

@@ -11,12 +11,12 @@ import click
 from evote.box import BallotBox, Phase
 from evote.box.stores.operator_log import ClockJumpDetector
 from evote.cli.terminal.console import say, say_json
-from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import actor_option, folder_argument, json_option
 from evote.cli.terminal.path_arguments import verify_is_election
 from evote.errors import StateError, StorageError
 
-_LOOK_AGAIN = 5
+_POLL_SECONDS = 5
 
 
 @click.command()
@@ -31,7 +31,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
     Example: evote publish election --watch
     """
     if watch and forced:
-        raise click.UsageError(spoken_text("Use --watch or --now, not both."))
+        raise click.UsageError(translated("Use --watch or --now, not both."))
     with _open_box(directory, patient=watch) as box:
         if box.phase in (Phase.DRAFT, Phase.SEALED):
             raise StateError("The vote is not open yet; there is nothing to publish.", check="BOX-9")
@@ -41,7 +41,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
         say_cosigned(box)
         failed, clock = False, ClockJumpDetector()
         while watch and box.phase in (Phase.SEALED, Phase.OPEN, Phase.GRACE, Phase.CLOSING):
-            time.sleep(_LOOK_AGAIN)
+            time.sleep(_POLL_SECONDS)
             clock.look()
             failed = not _publish_again(box, failed=failed)
 
@@ -66,7 +66,7 @@ def _open_box(directory: Path, *, patient: bool) -> BallotBox:
             if not patient:
                 raise
             _say_unpublished(error)
-            time.sleep(_LOOK_AGAIN)
+            time.sleep(_POLL_SECONDS)
 
 
 def _publish_again(box: BallotBox, *, failed: bool) -> bool:
@@ -85,7 +85,7 @@ def _publish_again(box: BallotBox, *, failed: bool) -> bool:
 
 
 def _say_unpublished(error: StorageError) -> None:
-    say("Not published; retrying in {seconds} s: {error}", seconds=_LOOK_AGAIN, error=error)
+    say("Not published; retrying in {seconds} s: {error}", seconds=_POLL_SECONDS, error=error)
 
 
 @click.command()
@@ -105,12 +105,13 @@ def integrity(directory: Path, *, reason: str, actor: str, as_json: bool) -> Non
         report = box.check_integrity(actor=actor, reason=reason)
     if as_json:
         alerts = [
-            {"kind": one.kind.value, "subject": one.subject, "detail": one.detail} for one in report.alerts
+            {"kind": alert.kind.value, "subject": alert.subject, "detail": alert.detail}
+            for alert in report.alerts
         ]
         say_json({"time": report.time, "alerts": alerts})
     else:
-        for one in report.alerts:
-            say("{kind}: {place}: {detail}", kind=one.kind.value, place=one.subject, detail=one.phrase)
+        for alert in report.alerts:
+            say("{kind}: {place}: {detail}", kind=alert.kind.value, place=alert.subject, detail=alert.phrase)
         if report.sound:
             say("No problems found.")
         else:

@@ -11,7 +11,7 @@ from evote.board.ceremony_folder import is_key_dealt
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, say_digest, say_json
-from evote.cli.terminal.options import A_FILE, Commands, actor_option, folder_argument, json_option
+from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
 from evote.manifest import roll_digest
 from evote.manifest.anonymity import ballots_to_cast
 from evote.office.office import Office
@@ -19,14 +19,14 @@ from evote.office.setup.folder import roll_commitments
 from evote.phrases import Phrase
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def roll() -> None:
     """The electoral roll."""
 
 
 @roll.command(name="import")
 @folder_argument
-@click.argument("voters", type=A_FILE)
+@click.argument("voters", type=FILE_PATH)
 @actor_option
 def import_(directory: Path, voters: Path, actor: str) -> None:
     """Import the roll from a CSV or .xlsx file with the columns voter_id,name,contests.
@@ -71,17 +71,22 @@ def show(directory: Path, *, as_json: bool) -> None:
     digest = roll_digest(commitments)
     if as_json:
         units = [
-            {"unit": one.unit, "voters": one.voters, "weight": one.weight, "root": one.root.hex()}
-            for one in commitments
+            {
+                "unit": commitment.unit,
+                "voters": commitment.voters,
+                "weight": commitment.weight,
+                "root": commitment.root.hex(),
+            }
+            for commitment in commitments
         ]
         say_json({"digest": digest.hex(), "units": units})
         return
-    for one in commitments:
+    for commitment in commitments:
         say(
             "{unit}: {voters}, total weight {weight}",
-            unit=one.unit,
-            voters=Phrase("{number} voter", "{number} voters", one.voters),
-            weight=one.weight,
+            unit=commitment.unit,
+            voters=Phrase("{number} voter", "{number} voters", commitment.voters),
+            weight=commitment.weight,
         )
     say("Digest of the roll:")
     say_digest(digest)

@@ -19,15 +19,12 @@ from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import BallotBox, Phase, locks
 from evote.box.stores.locations import private_folder
-from evote.cli.terminal.console import moment, say, say_json, verify_is_no_record
+from evote.cli.terminal.console import format_time, say, say_json, verify_not_a_record
 from evote.cli.terminal.options import folder_argument, json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Election
-from evote.office.agenda import (
-    Agenda,
-    is_without_service,
-)
+from evote.office.agenda import Agenda, is_without_service
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.office import Office
 from evote.office.setup.folder import count_roll
@@ -39,7 +36,7 @@ from evote.storage.files import is_file
 from evote.verify.claims.share_availability import Availability
 from evote.wizard.dealing import remind_of_handover
 
-_WORDS = {
+_PHASE_TEXTS = {
     Phase.DRAFT: Phrase("The election is being set up; nothing is sealed yet."),
     Phase.SEALED: Phrase("The election is sealed; the vote is not open yet."),
     Phase.OPEN: Phrase("The vote is open."),
@@ -48,7 +45,7 @@ _WORDS = {
     Phase.CLOSED: Phrase("The vote is closed; the count is not finished."),
     Phase.TALLIED: Phrase("The count is finished; the record is complete."),
 }
-_NAMES = {
+_LABELS = {
     "contests": Phrase("contests"),
     "voters on the roll": Phrase("voters on the roll"),
     "key": Phrase("key"),
@@ -81,7 +78,7 @@ def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
 
 
 def _without_candidates(election: Election) -> dict[str, str]:
-    empty = [one.id for one in election.contests if not one.has_candidates]
+    empty = [contest.id for contest in election.contests if not contest.has_candidates]
     return {"no candidates": ", ".join(empty)} if empty else {}
 
 
@@ -107,11 +104,11 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
         state["shares"] = Phrase("a new key was dealt after sealing; the sealed one cannot be used to count")
     elif phase != Phase.TALLIED:
         state["shares"] = _shares_in_words(read_share_availability(directory)[1])
-    if suspended := [one.id for one in manifest.contests if public.is_suspended(one.id)]:
+    if suspended := [contest.id for contest in manifest.contests if public.is_suspended(contest.id)]:
         state["suspended"] = ", ".join(suspended)
     if public.timetable.closes != manifest.timetable.closes:
         state["sealed closing"] = manifest.timetable.closes
-    coming = [one for one in public.publication_times if one > time.time()]
+    coming = [due for due in public.publication_times if due > time.time()]
     if phase == Phase.OPEN and coming:
         state["next publication"] = min(coming)
     closed = phase == Phase.CLOSED and record.has(layout.CLOSING_CHECKPOINT)
@@ -124,7 +121,7 @@ def _shares_in_words(shares: Availability) -> Phrase:
     """Describe whether the count is still possible, according to the trustees' signed statements."""
     if not shares.possible:
         return Phrase("no lawful quorum is left: the count is no longer possible")
-    shown = [one for one in shares.checked if one not in shares.destroyed]
+    shown = [trustee for trustee in shares.checked if trustee not in shares.destroyed]
     return Phrase(
         "the count is possible; {number} share checked since sealing",
         "the count is possible; {number} shares checked since sealing",
@@ -140,20 +137,20 @@ def status(directory: Path, *, as_json: bool) -> None:
 
     Example: evote status election
     """
-    verify_is_no_record(directory)
+    verify_not_a_record(directory)
     if not is_file(directory / DRAFT_FILE):
         raise ParameterError(
             "{directory} is not an election folder; create one with: evote new {directory}",
             directory=directory,
         )
     folder = ElectionFolder(directory)
-    _settle(folder)
+    _recover_log(folder)
     agenda = Office.open(directory).agenda()
     state = _state(folder, agenda)
     left = unclaimed_share_files(directory)
     if as_json:
         state |= {"handover": [file.header.trustee for file in left.values()]} if left else {}
-        waits = [{"kind": one.kind, "missing": one.missing} for one in agenda.waits]
+        waits = [{"kind": wait.kind, "missing": wait.missing} for wait in agenda.waits]
         say_json(
             {
                 **state,
@@ -178,7 +175,7 @@ def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
         return _sealed_state(box, folder.path)
 
 
-def _settle(folder: ElectionFolder) -> None:
+def _recover_log(folder: ElectionFolder) -> None:
     """Clean up the log after any crash, since the record may be copied and verified next."""
     if folder.is_office and is_file(private_folder(folder.path) / STATE_FILE):
         with suppress(*REFUSALS), locks.sequencer_lock(folder.private), open_log(folder.path) as log:
@@ -187,21 +184,21 @@ def _settle(folder: ElectionFolder) -> None:
 
 def _say_state(state: dict[str, Any]) -> None:
     say_mode(state["mode"])
-    tell(_WORDS[Phase(state["phase"])])
+    tell(_PHASE_TEXTS[Phase(state["phase"])])
     for name, value in state.items():
         if name == "closes" and "closed" in state:
             continue
         if name == "turnout":
             _say_turnout(value, state.get("no candidates", "").split(", "))
-        elif name in _NAMES:
-            _say_fact(_NAMES[name], moment(value) if isinstance(value, int) else value)
+        elif name in _LABELS:
+            _say_row(_LABELS[name], format_time(value) if isinstance(value, int) else value)
 
 
 def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
-    for one in agenda.waits:
-        tell("Still missing: {what}", what=one.text)
+    for wait in agenda.waits:
+        tell("Still missing: {what}", what=wait.text)
     voting = agenda.step == "vote"
-    tell("At the closing ({time}):", time=moment(state["closes"])) if voting else tell("Next:")
+    tell("At the closing ({time}):", time=format_time(state["closes"])) if voting else tell("Next:")
     if agenda.session and agenda.session is not agenda.command:
         show_command(agenda.session)
         tell("Until then:" if voting else "or, step by step:")
@@ -211,10 +208,10 @@ def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
 def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
     for contest, count in turnout.items():
         if count:
-            _say_fact(Phrase("turnout {contest}", contest=contest), count)
+            _say_row(Phrase("turnout {contest}", contest=contest), count)
     if silent := sum(not count for contest, count in turnout.items() if contest not in empty):
-        _say_fact(Phrase("no votes yet"), Phrase("{number} contest", "{number} contests", silent))
+        _say_row(Phrase("no votes yet"), Phrase("{number} contest", "{number} contests", silent))
 
 
-def _say_fact(name: Phrase, value: object) -> None:
+def _say_row(name: Phrase, value: object) -> None:
     say("{name:>30}  {value}", name=name, value=value)

@@ -9,11 +9,18 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder
-from evote.cli.terminal.console import moment, progress_bar, say, say_digest, verify_is_no_record, waiting
-from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.console import (
+    format_time,
+    progress_bar,
+    say,
+    say_digest,
+    spinner,
+    verify_not_a_record,
+)
+from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import (
-    A_FILE,
-    SessionCommands,
+    FILE_PATH,
+    DefaultCommandGroup,
     actor_option,
     code_file_option,
     folder_argument,
@@ -24,7 +31,7 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
-from evote.cli.terminal.share_unlock import open_holder
+from evote.cli.terminal.share_unlock import unlock_share
 from evote.errors import StateError
 from evote.notices import notice
 from evote.office.ceremony.share_files import read_share_file
@@ -41,7 +48,7 @@ from evote.verify import VerifiedClosing
 from evote.wizard.results_summary import say_results
 
 
-@click.group(cls=SessionCommands)
+@click.group(cls=DefaultCommandGroup)
 def tally() -> None:
     """The count: from the closing to the verified result.
 
@@ -53,7 +60,7 @@ def tally() -> None:
     """
 
 
-@tally.command(name=SessionCommands.SESSION, hidden=True)
+@tally.command(name=DefaultCommandGroup.SESSION, hidden=True)
 @folder_argument
 @actor_option
 def session(directory: Path, actor: str) -> None:
@@ -61,17 +68,17 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote tally election
     """
-    from evote.cli.wizard import hold_tally
+    from evote.cli.wizard import run_tally_wizard
 
-    hold_tally(directory, actor)
+    run_tally_wizard(directory, actor)
 
 
-def _describe(closing: VerifiedClosing) -> None:
+def _say_closing(closing: VerifiedClosing) -> None:
     to_open = [unit for unit, total in closing.sums.items() if needs_opening(total)]
     sums = Phrase("{number} sum", "{number} sums", len(to_open))
     say(
         "Closed {time}. {sums} to open: {units}.",
-        time=moment(closing.closing.time),
+        time=format_time(closing.closing.time),
         sums=sums,
         units=", ".join(to_open) or Phrase("none"),
     )
@@ -90,7 +97,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
     """
     with progress_bar("Verifying the record") as progress:
         closing = Office(directory, actor, workers=workers).start_count(progress=progress)
-    _describe(closing)
+    _say_closing(closing)
     if ElectionFolder(directory).record.has(layout.END):
         say(
             "The tally is finished. Next: evote verify {record}", record=ElectionFolder(directory).record.path
@@ -131,7 +138,7 @@ def decrypt(
     Example: evote tally decrypt election --share moreau.share
     """
     read_share_file(share_file)  # catch a mistyped name before the slow verification
-    verify_is_no_record(directory)
+    verify_not_a_record(directory)
     if ElectionFolder(directory).record.has(layout.END):
         raise StateError(
             "The tally is finished; verify it: evote verify {record}",
@@ -142,10 +149,10 @@ def decrypt(
     machine_in_use(directory, mode, common=common)  # fail before the slow verification
     with progress_bar("Verifying the record first") as progress:
         closing = read_verified_closing(directory, workers, progress)
-    _describe(closing)
+    _say_closing(closing)
     keys = closing.election.keys
-    holder = open_holder(directory, share_file, code_file, keys, out)
-    with waiting("Decrypting"):
+    holder = unlock_share(directory, share_file, code_file, keys, out)
+    with spinner("Decrypting"):
         made = holder.decrypt(closing, common_machine=common)
     trustee = holder.person
     need = describe_need(keys, {*posted_trustees(directory, closing), trustee.id})
@@ -171,7 +178,7 @@ def decrypt(
 @folder_argument
 @signed_option
 @click.option("--remarks", default=None, metavar="TEXT", help="Observations and complaints for the minutes.")
-@click.option("--remarks-file", type=A_FILE, help="Read them from a file.")
+@click.option("--remarks-file", type=FILE_PATH, help="Read them from a file.")
 @workers_option
 @actor_option
 def finish(
@@ -189,7 +196,7 @@ def finish(
     Example: evote tally finish election
     """
     if remarks is not None and remarks_file is not None:
-        raise click.UsageError(spoken_text("Use --remarks or --remarks-file, not both."))
+        raise click.UsageError(translated("Use --remarks or --remarks-file, not both."))
     if remarks_file is not None:
         remarks = read_text(remarks_file).rstrip("\n")
     remarks = Remarks(directory).validated_change(remarks)
@@ -197,7 +204,7 @@ def finish(
     office = Office(directory, actor, signed, workers)
     with progress_bar("Verifying the record first") as progress:
         outcome = office.count(remarks=remarks, progress=progress)
-    _say_what_is_left_out(directory, before, remarks)
+    _warn_of_omitted_remarks(directory, before, remarks)
     for sentence in outcome.refused:
         say("Refused: {sentence}", sentence=sentence)
     say_results(office.election.manifest, outcome, directory)
@@ -218,7 +225,7 @@ def finish(
     raise SystemExit(0 if report.verified else 1)
 
 
-def _say_what_is_left_out(directory: Path, before: str, remarks: str | None) -> None:
+def _warn_of_omitted_remarks(directory: Path, before: str, remarks: str | None) -> None:
     for line in before.splitlines():
         if remarks is not None and line not in remarks:
             notice("This observation is no longer in the minutes: {line}", line=line)

@@ -19,12 +19,12 @@ from evote.ballot.qr import draw_qr, verify_drawable
 from evote.board.ballot_lookup import FoundBallot, check_reference_in, find_code_in
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
-from evote.cli.disputes import complain, settle
-from evote.cli.terminal.console import moment, say, say_json
-from evote.cli.terminal.i18n import Misuse, Unchecked, spoken_text
-from evote.cli.terminal.options import A_FILE, folder_argument, json_option
-from evote.cli.terminal.path_arguments import given_record, record_option, verify_exist
-from evote.cli.terminal.secret_input import ask_unseen
+from evote.cli.disputes import judge_dispute, write_dispute
+from evote.cli.terminal.console import format_time, say, say_json
+from evote.cli.terminal.i18n import Misuse, Unchecked, translated
+from evote.cli.terminal.options import FILE_PATH, folder_argument, json_option
+from evote.cli.terminal.path_arguments import open_record_argument, record_option, verify_exist
+from evote.cli.terminal.secret_input import ask_without_echo
 from evote.documents.question_text import how_to_vote, with_candidates
 from evote.encoding.text import decode_text
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
@@ -41,7 +41,7 @@ from evote.storage.files import exists, read_document, write_durably
 from evote.wizard.prompts import ask
 
 _MAX_RECEIPT_BYTES = 1 << 20
-_OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)
+_LOOKS_LIKE_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)
 """Distinguishes a reference, even a truncated one, from a code: a long word or its label."""
 
 
@@ -59,13 +59,13 @@ _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MUL
 @click.option(
     "--ballot",
     "ballot_file",
-    type=A_FILE,
+    type=FILE_PATH,
     help="Keep the encrypted ballot in this file; if it was cast, the same command gives its receipt again.",
 )
 @click.option(
     "--qr",
     "qr_file",
-    type=A_FILE,
+    type=FILE_PATH,
     help="Save the reference's QR code to this file, .svg or .png (extra evote[qr]); needs --host.",
 )
 @click.option("--host", default="", help="Host of the page that checks references, e.g. vote.example.org.")
@@ -93,7 +93,11 @@ def vote(
         verify_drawable(qr_file.name, host)  # before anything is marked
     with BallotBox.open(directory) as box:
         box.publish()  # any ballots that are due
-        if ballot_file and exists(ballot_file) and (cast := _receipt_again(box, ballot_file, contest)):
+        if (
+            ballot_file
+            and exists(ballot_file)
+            and (cast := _receipt_of_saved_ballot(box, ballot_file, contest))
+        ):
             ballot, receipt = cast
         else:
             ballot, receipt = _cast(box, voter, contest, choice, ballot_file)
@@ -107,7 +111,7 @@ def vote(
         for line in lines:
             say(line)
     except OSError:
-        click.echo("\n".join(map(spoken_text, lines)), err=True)  # there is no second receipt
+        click.echo("\n".join(map(translated, lines)), err=True)  # there is no second receipt
         raise
     if qr_file is not None:
         write_durably(qr_file, draw_qr(qr_file.name, receipt.reference, host), mode=0o600)
@@ -127,13 +131,13 @@ def _cast(
         raise AlreadyVoted(
             "This voter has already voted in this contest; a vote is final.", check="BOX-7", subject=contest
         )
-    _show_place(election, slot, voter)
+    _show_voter_and_weight(election, slot, voter)
     if asking:
         chosen = _ask_choice(offered) if isinstance(offered, Contest) else _ask_answers(offered)
     elif choice and _strikes_out_all(chosen, offered):  # a choice that was given unseen is never repeated
-        click.echo(spoken_text("You struck out every name of the list: that vote is blank."), err=True)
+        click.echo(translated("You struck out every name of the list: that vote is blank."), err=True)
     ballot = encrypt_ballot(election, slot, chosen)
-    _keep(ballot_file, ballot)
+    _save_ballot(ballot_file, ballot)
     try:
         receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
     except InvalidBallot as refusal:
@@ -141,17 +145,19 @@ def _cast(
             raise
         say("Somebody has cast a copy of your ballot: report it. Yours is being re-encrypted.")
         ballot = encrypt_ballot(election, slot, chosen)
-        _keep(ballot_file, ballot)
+        _save_ballot(ballot_file, ballot)
         receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
     return ballot, receipt
 
 
 def _strikes_out_all(chosen: Choice, contest: AnyContest) -> bool:
-    lawful = dict(zip((one.id for one in contest.questions), chosen.answers_to(contest), strict=True))
+    lawful = dict(
+        zip((question.id for question in contest.questions), chosen.answers_to(contest), strict=True)
+    )
     return any(given.struck and not lawful[question].marked for question, given in chosen.given)
 
 
-def _show_place(election: PublicElection, slot: Slot, voter: str) -> None:
+def _show_voter_and_weight(election: PublicElection, slot: Slot, voter: str) -> None:
     """Show the voter's id and weight, and warn if few voters have that weight.
 
     The id goes only to a terminal, so that it is never saved in a file with the reference.
@@ -164,24 +170,26 @@ def _show_place(election: PublicElection, slot: Slot, voter: str) -> None:
     if sys.stderr.isatty():
         who = slot.voter or voter
         click.echo(
-            spoken_text("You vote as {voter}, weight {weight}.", voter=who, weight=slot.weight), err=True
+            translated("You vote as {voter}, weight {weight}.", voter=who, weight=slot.weight), err=True
         )
-    weights = next((one.voters_by_weight for one in manifest.roll if one.unit == slot.unit), Counter[int]())
+    weights = next(
+        (commitment.voters_by_weight for commitment in manifest.roll if commitment.unit == slot.unit),
+        Counter[int](),
+    )
     if len(weights) > 1 and weights[slot.weight] < max(FEW, manifest.counting.minimum):
-        click.echo(
-            spoken_text("Few voters have your number of votes: the result may reveal yours."), err=True
-        )
+        click.echo(translated("Few voters have your number of votes: the result may reveal yours."), err=True)
 
 
 def _ask_choice(contest: Contest) -> Choice:
     """Ask for a choice without echo until it is valid."""
-    for one in contest.lists:
-        say("  {id}: {name}", id=one.id, name=one.name)
+    for option in contest.lists:
+        say("  {id}: {name}", id=option.id, name=option.name)
     say("  blank")
     while True:
-        typed = ask_unseen(Phrase("Your choice (hidden):"), "--choice").strip()
+        typed = ask_without_echo(Phrase("Your choice (hidden):"), "--choice").strip()
         typed = next(
-            (one.id for one in contest.lists if one.name.casefold() == typed.casefold()), typed.lower()
+            (option.id for option in contest.lists if option.name.casefold() == typed.casefold()),
+            typed.lower(),
         )
         with suppress(ParameterError):  # its message would reveal the input
             contest.option(typed)
@@ -194,9 +202,13 @@ def _ask_answers(contest: QuestionContest) -> Choice:
     given: list[tuple[str, Answer]] = []
     for question in contest.questions:
         say("{text}", text=question.title)
-        for one in question.options:
-            say("  {id}: {name}", id=one.id, name=one.name if question.strike else with_candidates(one))
-            for place, candidate in enumerate(one.candidates if question.strike else (), 1):
+        for option in question.options:
+            say(
+                "  {id}: {name}",
+                id=option.id,
+                name=option.name if question.strike else with_candidates(option),
+            )
+            for place, candidate in enumerate(option.candidates if question.strike else (), 1):
                 say("    {place}. {name}", place=place, name=candidate.name)
         say(how_to_vote(question))
         if question.most > 1:
@@ -209,7 +221,7 @@ def _ask_answers(contest: QuestionContest) -> Choice:
         alone = contest.replace(id=question.id if contest.questions[1:] else contest.id, questions=[question])
         while True:
             try:
-                typed = ask_unseen(Phrase("Your choice (hidden):"), "--choice")
+                typed = ask_without_echo(Phrase("Your choice (hidden):"), "--choice")
                 given.append((question.id, Choice.from_text(typed, alone).answers_to(alone)[0]))
                 break
             except ParameterError as error:
@@ -219,7 +231,7 @@ def _ask_answers(contest: QuestionContest) -> Choice:
     return Choice("", given=tuple(given))
 
 
-def _keep(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
+def _save_ballot(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
     """Save a ballot, keeping any earlier one under another name because it may be evidence."""
     if ballot_file is None:
         return
@@ -231,7 +243,9 @@ def _keep(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
     write_durably(ballot_file, ballot.to_bytes(), mode=0o600)
 
 
-def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[EncryptedBallot, Receipt] | None:
+def _receipt_of_saved_ballot(
+    box: BallotBox, ballot_file: Path, contest: str
+) -> tuple[EncryptedBallot, Receipt] | None:
     """Return a saved ballot and its receipt if it is in the box. Never cast it: its choice cannot be checked."""
     ballot = EncryptedBallot(box.public, read_document(ballot_file, Ballot))
     if ballot.ballot.contest != contest:
@@ -257,19 +271,19 @@ def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[Enc
 @click.option(
     "--ballot",
     "ballot_file",
-    type=A_FILE,
+    type=FILE_PATH,
     help="With --complain: the encrypted ballot that was kept when it was cast.",
 )
 @click.option(
     "--complain",
     "out",
-    type=A_FILE,
+    type=FILE_PATH,
     help="Write a dispute file: reference, ballot and this record's checkpoints, no secret.",
 )
 @click.option(
     "--dispute",
     "dispute_file",
-    type=A_FILE,
+    type=FILE_PATH,
     help="Settle a dispute file: is the complaint made up, or the box altered?",
 )
 @json_option
@@ -291,15 +305,15 @@ def check(
 
     Example: evote check --record election/record
     """
-    folder = given_record(record)
+    folder = open_record_argument(record)
     verify_exist(ballot_file, dispute_file)
     election = folder.election()
     if dispute_file is not None:
-        raise SystemExit(settle(folder, election, dispute_file, as_json=as_json))
+        raise SystemExit(judge_dispute(folder, election, dispute_file, as_json=as_json))
     text = text or _ask_reference()
     if out is not None:
-        complain(folder, election, text, ballot_file, out, as_json=as_json)
-    look = _check_reference if _OF_A_REFERENCE.search(text) else _look_up
+        write_dispute(folder, election, text, ballot_file, out, as_json=as_json)
+    look = _check_reference if _LOOKS_LIKE_REFERENCE.search(text) else _look_up_code
     answer, lines, status = folder.while_still(partial(look, folder, election, text))
     if as_json:
         say_json(answer)
@@ -315,36 +329,36 @@ def _ask_reference() -> str:
         return ask("Ballot reference or code:")
     data = sys.stdin.buffer.read(_MAX_RECEIPT_BYTES + 1)
     if not data.strip() or len(data) > _MAX_RECEIPT_BYTES:
-        raise click.UsageError(spoken_text("Give a reference, a code, or --dispute FILE."))
+        raise click.UsageError(translated("Give a reference, a code, or --dispute FILE."))
     with suppress(UnicodeDecodeError):
         return decode_text(data).strip()
     return data.decode(errors="replace").strip()
 
 
-_Answer = tuple[dict[str, object], list[Phrase], int]
+_CheckResult = tuple[dict[str, object], list[Phrase], int]
 """For JSON; for people; the exit status."""
 
 
-def _look_up(folder: RecordFolder, election: PublicElection, text: str) -> _Answer:
+def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
     try:
         code = parse_code(text)
     except ParameterError as error:
         raise Misuse(error) from error
     matches = find_code_in(folder, election, code)
     lines = [Phrase("Ballots with this code in the published log: {number}.", number=len(matches))]
-    lines += [_describe(election, one) for one in matches]
+    lines += [_describe_ballot(election, match) for match in matches]
     if not matches:
         lines.append(Phrase("It is not published yet, or was mistyped; the full reference tells which."))
     answer: dict[str, object] = {
         "code": code,
         "found": len(matches),
-        "entries": [one.index for one in matches],
-        "ballots": [asdict(one) for one in matches],
+        "entries": [match.index for match in matches],
+        "ballots": [asdict(match) for match in matches],
     }
     return answer, lines, int(not matches)
 
 
-def _describe(election: PublicElection, found: FoundBallot) -> Phrase:
+def _describe_ballot(election: PublicElection, found: FoundBallot) -> Phrase:
     if not found.contest:
         return Phrase(
             "  Place {place}; this copy lacks the ballot itself, e.g. after the retention period.",
@@ -362,19 +376,19 @@ def _describe(election: PublicElection, found: FoundBallot) -> Phrase:
     )
 
 
-def _check_reference(folder: RecordFolder, election: PublicElection, text: str) -> _Answer:
+def _check_reference(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
     verdict = check_reference_in(folder, election, text, time.time())
     lines = [verdict.signature_phrase, verdict.presence_phrase]
     if verdict.overdue:
         lines.append(
             Phrase(
                 "It was promised by {time}; it is now {now}.",
-                time=moment(verdict.publish_by),
-                now=moment(int(time.time())),
+                time=format_time(verdict.publish_by),
+                now=format_time(int(time.time())),
             )
         )
     elif verdict.presence == "pending":
-        lines.append(Phrase("It will be published by {time}.", time=moment(verdict.publish_by)))
+        lines.append(Phrase("It will be published by {time}.", time=format_time(verdict.publish_by)))
     known = (
         Phrase("Event: {value}", value=verdict.event),
         Phrase("College: {value}", value=verdict.college),
@@ -382,7 +396,7 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
         Phrase("Section: {value}", value=verdict.section),
         Phrase("Code: {value}", value=verdict.code),
     )
-    lines += [one for one in known if one.values["value"]]
+    lines += [detail for detail in known if detail.values["value"]]
     if verdict.overdue:
         return (
             {**verdict.to_dict(), "unchecked": verdict.presence_sentence, "verified": None},

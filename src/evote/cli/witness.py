@@ -13,23 +13,23 @@ from evote.board.witness.collector import cosign_record
 from evote.board.witness.server import KEY_FILE, Witness
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal
-from evote.cli.terminal.options import A_FILE, A_FOLDER, Commands
+from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup
 from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
 from evote.phrases import printable
 from evote.storage.files import is_file, is_folder, write_durably
 
-_MOST_REQUESTS = 64
-folder_of_witness = click.argument("folder", type=A_FOLDER)
+_MAX_REQUESTS = 64
+witness_folder_argument = click.argument("folder", type=FOLDER_PATH)
 
 
-@click.group(cls=Commands)
+@click.group(cls=OrderedGroup)
 def witness() -> None:
     """A witness: cosigns the log of an election, so that nobody can be shown another one."""
 
 
 @witness.command()
-@folder_of_witness
+@witness_folder_argument
 @click.option(
     "--name", required=True, help="Name of the witness, e.g. observer.example/evote; without spaces."
 )
@@ -47,7 +47,7 @@ def new(folder: Path, name: str) -> None:
 
 
 @witness.command()
-@folder_of_witness
+@witness_folder_argument
 @click.option("--log", "logs", multiple=True, required=True, metavar="KEY_OR_RECORD",
               help="A log to witness: its key as text, or a record. Can be repeated.")  # fmt: skip
 @click.option("--listen", default="127.0.0.1:8765", show_default=True, metavar="HOST:PORT")
@@ -64,20 +64,20 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
         raise Refusal("A witness on the web needs uvicorn; to install it: pip install uvicorn") from None
     from evote.board.witness.asgi_app import WitnessApp
 
-    _verify_made(folder)
+    _verify_is_witness(folder)
     served = Witness(folder, [_log_key(text) for text in logs])
-    door = _open_door(listen)
+    door = _listening_socket(listen)
     host, port = door.getsockname()[:2]
     address = f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
     say("{name} is listening on {address}", name=served.key.name, address=address)
     config = uvicorn.Config(
         WitnessApp(served), log_level="warning", access_log=False, server_header=False,
-        limit_concurrency=_MOST_REQUESTS,
+        limit_concurrency=_MAX_REQUESTS,
     )  # fmt: skip
     uvicorn.Server(config).run(sockets=[door])
 
 
-def _verify_made(folder: Path) -> None:
+def _verify_is_witness(folder: Path) -> None:
     if not is_file(folder / KEY_FILE):
         raise WrongFile(
             "{folder} holds no witness; create one with: evote witness new {folder} --name NAME",
@@ -107,7 +107,7 @@ def _say_election(election: bytes, key: NoteKey) -> None:
     say_digest(election)
 
 
-def _open_door(listen: str) -> socket.socket:
+def _listening_socket(listen: str) -> socket.socket:
     host, _, port = listen.rpartition(":")
     host = host.removeprefix("[").removesuffix("]")
     if not host or not port.isascii() or not port.isdigit() or int(port) >= 1 << 16:
@@ -120,16 +120,16 @@ def _open_door(listen: str) -> socket.socket:
 
 
 @witness.command()
-@folder_of_witness
-@click.argument("record", type=A_FOLDER)
+@witness_folder_argument
+@click.argument("record", type=FOLDER_PATH)
 @click.option("--out", default="cosignature.txt", show_default=True,
-              type=A_FILE, help="Where to write the cosignature.")  # fmt: skip
+              type=FILE_PATH, help="Where to write the cosignature.")  # fmt: skip
 def cosign(folder: Path, record: Path, out: Path) -> None:
     """Cosign the checkpoint of a local record, without a network.
 
     Example: evote witness cosign witness record
     """
-    _verify_made(folder)
+    _verify_is_witness(folder)
     files = RecordFolder(record)
     election = files.election()
     key = log_key(election)

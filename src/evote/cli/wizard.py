@@ -12,9 +12,9 @@ from pathlib import Path
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box.phase import Phase, log_phase
-from evote.cli.terminal.console import moment, say
-from evote.cli.terminal.i18n import Refusal, spoken_text
-from evote.cli.terminal.keyboard import handling, keyboard
+from evote.cli.terminal.console import format_time, say
+from evote.cli.terminal.i18n import Refusal, translated
+from evote.cli.terminal.keyboard import keyboard, signal_handler
 from evote.cli.terminal.prompts import show_command, tell
 from evote.errors import StateError
 from evote.office.office import Office
@@ -28,11 +28,11 @@ from evote.wizard.tally import TallySession
 from evote.wizard.trustee import hold_trustee_session
 
 
-def hold_ceremony(directory: Path, actor: str) -> None:
+def run_ceremony_wizard(directory: Path, actor: str) -> None:
     """Run the bureau's session, or a trustee's in a copy. Requires a terminal and an election folder (BOX-12)."""
     read_draft(directory)
     if not ElectionFolder(directory).is_office:
-        _hold_trustee_session(directory, Phrase("evote ceremony {directory}", directory=directory))
+        _run_trustee_wizard(directory, Phrase("evote ceremony {directory}", directory=directory))
         return
     require_terminal(
         Phrase("evote roll import {directory} FILE", directory=directory),
@@ -43,12 +43,12 @@ def hold_ceremony(directory: Path, actor: str) -> None:
         Phrase("evote open {directory}", directory=directory),
     )
     office = Office(directory, actor, signed=True)
-    with leaving_cleanly(Phrase("evote ceremony {directory}", directory=directory)):
+    with resumable_session(Phrase("evote ceremony {directory}", directory=directory)):
         CeremonySession(office, Visitors(directory)).run()
     _say_end_of_ceremony(office)
 
 
-def hold_tally(directory: Path, actor: str) -> None:
+def run_tally_wizard(directory: Path, actor: str) -> None:
     """Run the bureau's session, or a trustee's in a copy. Requires a terminal.
 
     Raises:
@@ -62,7 +62,7 @@ def hold_tally(directory: Path, actor: str) -> None:
         Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
     )
     if not ElectionFolder(directory).is_office:
-        _hold_trustee_session(directory, Phrase("evote tally {directory}", directory=directory))
+        _run_trustee_wizard(directory, Phrase("evote tally {directory}", directory=directory))
         return
     election = ElectionFolder(directory).election()
     if log_phase(ElectionFolder(directory).private) in (LogPhase.EMPTY, LogPhase.SEALED):
@@ -72,7 +72,7 @@ def hold_tally(directory: Path, actor: str) -> None:
             check="ACT-3",
         )
     office = Office(directory, actor, signed=True, workers=None)
-    with leaving_cleanly(Phrase("evote tally {directory}", directory=directory)):
+    with resumable_session(Phrase("evote tally {directory}", directory=directory)):
         TallySession(office, election, Visitors(directory)).run()
     tell("Next, print the minutes, and sign them by hand:")
     show_command("evote minutes {directory} --out minutes", directory=office.folder)
@@ -82,20 +82,20 @@ def hold_tally(directory: Path, actor: str) -> None:
     show_command("evote archive {directory} --out FILE", directory=office.folder)
 
 
-def _hold_trustee_session(directory: Path, command: Phrase) -> None:
+def _run_trustee_wizard(directory: Path, command: Phrase) -> None:
     require_terminal(
         Phrase("evote ceremony check {directory} --share FILE --code-file FILE", directory=directory),
         Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
         Phrase("evote tally decrypt {directory} --share FILE --code-file FILE", directory=directory),
     )
-    with leaving_cleanly(command):
+    with resumable_session(command):
         hold_trustee_session(directory)
 
 
 @contextmanager
-def leaving_cleanly(command: Phrase) -> Iterator[None]:
+def resumable_session(command: Phrase) -> Iterator[None]:
     """On Ctrl-C, end of input or a closed terminal, show `command` as the way to resume and exit with status 1."""
-    with keyboard(), handling(signal.SIGHUP, leave), handling(signal.SIGTERM, leave):
+    with keyboard(), signal_handler(signal.SIGHUP, leave), signal_handler(signal.SIGTERM, leave):
         try:
             yield
         except (KeyboardInterrupt, EOFError) as left:
@@ -109,9 +109,9 @@ def leaving_cleanly(command: Phrase) -> Iterator[None]:
 def require_terminal(*commands: Phrase) -> None:
     """Raise `Refusal`, suggesting the unattended `commands`, unless standard input is a terminal."""
     if not sys.stdin.isatty():
-        lines = " " + "; ".join(spoken_text(one) for one in commands)
+        lines = " " + "; ".join(translated(command) for command in commands)
         raise Refusal(
-            spoken_text("A guided session needs a terminal. In a script, use:{commands}", commands=lines)
+            translated("A guided session needs a terminal. In a script, use:{commands}", commands=lines)
         )
 
 
@@ -130,12 +130,14 @@ def _say_end_of_ceremony(office: Office) -> None:
     if phase == Phase.SEALED:
         tell("Done: the election is sealed.")
         say_election_id(election)
-        tell("Next, on {time}, the bureau opens the vote:", time=moment(election.timetable.opens))
+        tell("Next, on {time}, the bureau opens the vote:", time=format_time(election.timetable.opens))
         show_command("evote ceremony {directory}", directory=directory)
         tell("If something must change before that, correct it and run the same command to seal again.")
         return
     tell("Done: the vote has been opened.")
-    tell("Next, on {time}, the bureau closes the vote and counts:", time=moment(election.timetable.closes))
+    tell(
+        "Next, on {time}, the bureau closes the vote and counts:", time=format_time(election.timetable.closes)
+    )
     show_command("evote tally {directory}", directory=directory)
     tell("Each trustee can show at any time that their share opens:")
     show_command("evote share check {directory} --share FILE", directory=directory)

@@ -20,8 +20,8 @@ import pytest
 from click.testing import CliRunner
 
 from evote.cli import main
-from evote.cli.terminal.console import moment
-from evote.cli.terminal.language_option import speaking
+from evote.cli.terminal.console import format_time
+from evote.cli.terminal.language_option import command_language
 from evote.documents.blocks import Moment
 from evote.documents.formatting import Wording
 from evote.languages import own_zone
@@ -152,12 +152,14 @@ def test_json_output_is_identical_in_every_language(tmp_path: Path, seal: str, e
 def test_cli_formats_times_in_selected_language(monkeypatch, language: str, written: str) -> None:
     """LNG-5"""
     monkeypatch.setenv("EVOTE_ZONE", "UTC")
-    with speaking(["--lang", language]):
+    with command_language(["--lang", language]):
         assert (
-            moment(int(datetime.fromisoformat("2024-06-18T17:00+00:00").timestamp())).replace("\u00a0", " ")
+            format_time(int(datetime.fromisoformat("2024-06-18T17:00+00:00").timestamp())).replace(
+                "\u00a0", " "
+            )
             == written
         )
-        first = moment(int(datetime.fromisoformat("2024-06-01T17:00+00:00").timestamp()))
+        first = format_time(int(datetime.fromisoformat("2024-06-01T17:00+00:00").timestamp()))
     assert first.startswith("1er juin" if language == "fr" else "1 June")
 
 
@@ -168,7 +170,7 @@ def test_cli_and_minutes_show_same_time_regardless_of_machine_zone(monkeypatch) 
         for machine in ("UTC", "Asia/Tokyo"):
             monkeypatch.setenv("TZ", machine)
             time.tzset()
-            assert moment(closes) == "18 June 2024 17:00 CEST"
+            assert format_time(closes) == "18 June 2024 17:00 CEST"
             assert Wording("en", own_zone()).write(Moment(closes)) == "18 June 2024 at 17:00"
     finally:
         monkeypatch.undo()
@@ -216,10 +218,10 @@ def test_progress_display_respects_no_color_and_dumb_terminal(
 ) -> None:
     """LNG-7: a dumb terminal is told in plain lines what goes on; colours are left out where they are not wanted."""
     script = (
-        "from evote.cli.terminal.console import progress_bar, waiting\n"
+        "from evote.cli.terminal.console import progress_bar, spinner\n"
         "with progress_bar('Verifying') as done:\n"
         "    done('x', 1, 2); input()\n"
-        "with waiting('Decrypting'):\n"
+        "with spinner('Decrypting'):\n"
         "    input()\n"
     )
     clean = {name: value for name, value in os.environ.items() if name not in ("TERM", "NO_COLOR")}

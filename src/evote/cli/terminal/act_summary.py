@@ -17,7 +17,7 @@ from evote.wizard.prompts import read_out
 
 
 @contextmanager
-def saying_what_waits(directory: Path, name: str) -> Iterator[None]:
+def showing_unsigned_act(directory: Path, name: str) -> Iterator[None]:
     """Show an act, and what comes next, when its step is refused because signatures are missing."""
     try:
         yield

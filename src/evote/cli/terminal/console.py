@@ -11,9 +11,7 @@ from typing import LiteralString
 
 from rich.console import Console
 
-from evote.cli.terminal.i18n import (
-    spoken_text,
-)
+from evote.cli.terminal.i18n import translated
 from evote.errors import ParameterError
 from evote.languages import hour_in_words
 from evote.phrases import Phrase, printable
@@ -28,14 +26,14 @@ class _Console(Console):
 
 
 console = _Console(highlight=False, soft_wrap=True, emoji=False)
-_GROUPS_A_LINE = 4
+_GROUPS_PER_LINE = 4
 
 
 def say(
     text: LiteralString | Phrase = "", plural: LiteralString = "", number: int = 1, /, **values: object
 ) -> None:
-    """Print a line in the language in use; arguments as for `spoken_text`."""
-    console.print(spoken_text(text, plural, number, **values), markup=False)
+    """Print a line in the language in use; arguments as for `translated`."""
+    console.print(translated(text, plural, number, **values), markup=False)
 
 
 def say_json(answer: Mapping[str, object]) -> None:
@@ -43,24 +41,24 @@ def say_json(answer: Mapping[str, object]) -> None:
     console.print(json.dumps(answer, sort_keys=True, ensure_ascii=False, default=str), markup=False)
 
 
-def spoken(digest: bytes) -> str:
+def format_digest(digest: bytes) -> str:
     """Format a digest in groups of four for reading aloud."""
     return digest.hex(" ", -2)
 
 
 def say_digest(digest: bytes) -> None:
     """Print a digest for reading aloud: groups of four, four groups a line."""
-    groups = spoken(digest).split()
-    for start in range(0, len(groups), _GROUPS_A_LINE):
-        console.print("    " + "  ".join(groups[start : start + _GROUPS_A_LINE]), markup=False)
+    groups = format_digest(digest).split()
+    for start in range(0, len(groups), _GROUPS_PER_LINE):
+        console.print("    " + "  ".join(groups[start : start + _GROUPS_PER_LINE]), markup=False)
 
 
-def moment(seconds: int) -> str:
+def format_time(seconds: int) -> str:
     """Format POSIX seconds in words, in the current language."""
-    return spoken_text(hour_in_words(seconds))
+    return translated(hour_in_words(seconds))
 
 
-def verify_is_no_record(directory: Path) -> None:
+def verify_not_a_record(directory: Path) -> None:
     """Raise `ParameterError` if a record was given instead of an election folder."""
     if is_file(directory / layout.SEAL):
         raise ParameterError(
@@ -78,19 +76,19 @@ def progress_bar(title: LiteralString | Phrase) -> Iterator[Callable[[str, int, 
     from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
     if terminal.is_dumb_terminal:
-        terminal.print(spoken_text(title), markup=False)
+        terminal.print(translated(title), markup=False)
     columns = (TextColumn("{task.description}"), BarColumn(), MofNCompleteColumn(), TimeRemainingColumn())
     with Progress(*columns, console=terminal, transient=True) as progress:
-        task = progress.add_task(spoken_text(title), total=None)
+        task = progress.add_task(translated(title), total=None)
         yield lambda _what, done, total: progress.update(task, completed=done, total=total)
 
 
 @contextmanager
-def waiting(title: LiteralString | Phrase) -> Iterator[None]:
+def spinner(title: LiteralString | Phrase) -> Iterator[None]:
     """Show a spinner on a terminal during work of unknown length."""
     terminal = Console(stderr=True)
     if terminal.is_dumb_terminal:
-        terminal.print(spoken_text(title), markup=False)
+        terminal.print(translated(title), markup=False)
     lively = terminal.is_terminal and not terminal.is_dumb_terminal
-    with terminal.status(spoken_text(title)) if lively else nullcontext():
+    with terminal.status(translated(title)) if lively else nullcontext():
         yield

@@ -17,18 +17,18 @@ from typing import Final
 
 import click
 
-from evote.cli.terminal.i18n import Refusal, Unchecked, spoken_text, visible
+from evote.cli.terminal.i18n import Refusal, Unchecked, escape_controls, translated
 from evote.errors import REFUSALS, EvoteError, NoRecord, TooEarly, VerificationError, storage_error
 from evote.interrupts import interrupts
 from evote.notices import Notices, gathered
 from evote.phrases import Phrase, printable
 
 _INTERRUPTED: Final = Phrase("Interrupted; run the command again to resume.")
-_MOST_NAMED: Final = 1000
+_MAX_LISTED: Final = 1000
 
 
 @contextmanager
-def in_one_sentence() -> Iterator[None]:
+def converting_errors() -> Iterator[None]:
     """Convert known errors and interrupts into `Refusal` or `Unchecked`."""
     try:
         yield
@@ -37,15 +37,15 @@ def in_one_sentence() -> Iterator[None]:
     except BrokenPipeError:  # the reader has closed the pipe
         raise SystemExit(Unchecked.exit_code) from None
     except (KeyboardInterrupt, Exception) as error:
-        if (answer := _answer(error)) is None:
+        if (answer := _as_refusal(error)) is None:
             raise
         raise answer from error
 
 
-def _answer(error: BaseException) -> Refusal | None:
+def _as_refusal(error: BaseException) -> Refusal | None:
     if isinstance(error, KeyboardInterrupt) and error.args:  # a step that cannot be resumed says what to do
         return Unchecked(error.args[0])
-    if interrupts.came or any(isinstance(one, KeyboardInterrupt) for one in (error, error.__context__)):
+    if interrupts.came or any(isinstance(cause, KeyboardInterrupt) for cause in (error, error.__context__)):
         return Unchecked(_INTERRUPTED)
     if isinstance(error, OSError) and not isinstance(error, EvoteError):
         error = storage_error(error, "{path}: {reason}.", path=printable(str(error.filename or "output")))
@@ -59,27 +59,27 @@ def _answer(error: BaseException) -> Refusal | None:
 
 
 @contextmanager
-def answering(context: click.Context) -> Iterator[None]:
+def running_command(context: click.Context) -> Iterator[None]:
     """Run a command and print its notices; under `--json`, also print as JSON why it gave no answer."""
     wants_json = "--json" in context.args  # a usage error comes before the option is parsed
     with gathered() as noticed:
         try:
-            with in_one_sentence(), interrupts:
-                from evote.cli.terminal.wizard_ui import Terminal
+            with converting_errors(), interrupts:
+                from evote.cli.terminal.wizard_ui import TerminalUI
                 from evote.wizard.ui import facing
 
-                with facing(Terminal()):
+                with facing(TerminalUI()):
                     yield
         except click.ClickException as answer:
             if wants_json:
                 with suppress(OSError):  # standard output may be what failed
-                    click.echo(json.dumps(_as_data(answer), ensure_ascii=False))
+                    click.echo(json.dumps(_failure_as_json(answer), ensure_ascii=False))
             raise
         finally:
-            _tell(noticed)
+            _print_notices(noticed)
 
 
-def _as_data(answer: click.ClickException) -> dict[str, object]:
+def _failure_as_json(answer: click.ClickException) -> dict[str, object]:
     """Describe a command's failure. `verified` is false only where evidence was examined and found wrong."""
     if isinstance(answer, Unchecked):
         return {"unchecked": answer.reason, "verified": None}
@@ -93,19 +93,19 @@ def _as_data(answer: click.ClickException) -> dict[str, object]:
     }
 
 
-def _tell(noticed: Notices) -> None:
-    lines = [spoken_text("Note: {note}", note=one) for one in noticed.sentences.values()]
+def _print_notices(noticed: Notices) -> None:
+    lines = [translated("Note: {note}", note=note) for note in noticed.sentences.values()]
     if names := sorted(noticed.left_alone):
-        lines.append(spoken_text("Ignored and not checked (system or editor leftovers, or copies):"))
-        lines += [f"  {name}" for name in names[:_MOST_NAMED]]
-    if len(names) > _MOST_NAMED:
-        lines.append(spoken_text("and {number} more", number=len(names) - _MOST_NAMED))
+        lines.append(translated("Ignored and not checked (system or editor leftovers, or copies):"))
+        lines += [f"  {name}" for name in names[:_MAX_LISTED]]
+    if len(names) > _MAX_LISTED:
+        lines.append(translated("and {number} more", number=len(names) - _MAX_LISTED))
     for line in lines:
-        click.echo(visible(line), err=True)
+        click.echo(escape_controls(line), err=True)
 
 
 @contextmanager
-def own_process() -> Iterator[None]:
+def standalone_process() -> Iterator[None]:
     """Set up and flush the standard streams, and keep a crash from exiting with the status that means "invalid"."""
     for name in ("stdin", "stdout", "stderr"):
         if getattr(sys, name) is None:  # closed: the next file opened would take its descriptor

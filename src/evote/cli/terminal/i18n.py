@@ -13,8 +13,8 @@ from evote.errors import EvoteError
 from evote.languages import Language, language_of_locale, say_in
 from evote.phrases import Phrase, printable
 
-_KEPT = ("\u00a0", "\u202f")
-_SPACES = re.compile("[\u00a0\u202f]|[^\u00a0\u202f]+")
+_NO_BREAK_SPACES = ("\u00a0", "\u202f")
+_SEGMENTS = re.compile("[\u00a0\u202f]|[^\u00a0\u202f]+")
 _language: Language | None = None
 
 
@@ -24,13 +24,13 @@ class Refusal(click.ClickException):
     exit_code = 1
 
     def __init__(self, text: LiteralString | Phrase | EvoteError, **values: object) -> None:
-        super().__init__(sentence_of(text) if isinstance(text, EvoteError) else spoken_text(text, **values))
+        super().__init__(format_error(text) if isinstance(text, EvoteError) else translated(text, **values))
         self.reason = str(Phrase(text, **values) if isinstance(text, str) else text)
         self.error = text if isinstance(text, EvoteError) else None
 
     def show(self, file: Any = None) -> None:
         """Print the sentence."""
-        click.echo(f"evote: {visible(self.message)}", file=file or sys.stderr)
+        click.echo(f"evote: {escape_controls(self.message)}", file=file or sys.stderr)
 
 
 class Misuse(Refusal):
@@ -56,20 +56,22 @@ class Unchecked(Refusal):
         self.reason = cause.reason
 
 
-def sentence_of(error: EvoteError) -> str:
+def format_error(error: EvoteError) -> str:
     """Format an error as one line, with its subject and check."""
-    text = spoken_text(error)
+    text = translated(error)
     told = error.subject in text or error.subject in str(error)
     where = "" if told else f"{error.subject}: "
     return f"{where}{text}" + (f" [{error.check}]" if error.check else "")
 
 
-def visible(text: str) -> str:
+def escape_controls(text: str) -> str:
     """Neutralise terminal control characters, keeping the non-breaking spaces of French punctuation."""
-    return _SPACES.sub(lambda found: found[0] if found[0] in _KEPT else printable(found[0]), text)
+    return _SEGMENTS.sub(
+        lambda found: found[0] if found[0] in _NO_BREAK_SPACES else printable(found[0]), text
+    )
 
 
-def use_language(language: Language | None) -> None:
+def set_language(language: Language | None) -> None:
     """Set the output language; None selects the locale's."""
     global _language  # noqa: PLW0603 - one process speaks to one person
     _language = language
@@ -85,7 +87,7 @@ def language_in_use() -> Language:
     return _language or language_of_locale()
 
 
-def spoken_text(
+def translated(
     text: LiteralString | Phrase | Exception, plural: LiteralString = "", number: int = 1, /, **values: object
 ) -> str:
     """Translate a template, phrase or error; `number` selects between `text` and `plural`."""

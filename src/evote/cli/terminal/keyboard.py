@@ -26,13 +26,13 @@ from rich.cells import cell_len
 
 from evote.interrupts import interrupts
 
-Shown = Callable[[str], str]
+Echo = Callable[[str], str]
 """Maps typed text to displayed text."""
 _INPUT, _LOCAL, _CONTROLS = 0, 3, 6
 _PAUSE: Final = 0.25  # seconds without a key: longer than any gap in a paste
-_END: Final = "\x04"
+_CTRL_D: Final = "\x04"
 _KEYS: Final = re.compile(r"\x1b(?:\[\[?[0-?]*[ -/]*[@-~]|O.)|\r\n|[^\x00-\x1f\x7f]+|.", re.DOTALL)
-_HALF_A_KEY: Final = re.compile(r"\x1b(\[[0-?]*|O)?\Z")
+_PARTIAL_ESCAPE: Final = re.compile(r"\x1b(\[[0-?]*|O)?\Z")
 
 
 class Keyboard:
@@ -67,8 +67,8 @@ class Keyboard:
     def taken(self) -> Iterator[None]:
         """Keep echo off, even after suspension to a shell, and always restore the terminal on exit."""
         with (
-            handling(signal.SIGCONT, self._resume),
-            handling(
+            signal_handler(signal.SIGCONT, self._resume),
+            signal_handler(
                 signal.SIGQUIT, lambda *_: signal.raise_signal(signal.SIGINT)
             ),  # a core file would hold secrets
         ):
@@ -81,14 +81,14 @@ class Keyboard:
     @contextmanager
     def lent(self) -> Iterator[None]:
         """Leave the terminal, and Ctrl-C, to another program."""
-        with handling(signal.SIGCONT, signal.SIG_DFL), handling(signal.SIGINT, lambda *_: None):
+        with signal_handler(signal.SIGCONT, signal.SIG_DFL), signal_handler(signal.SIGINT, lambda *_: None):
             try:
                 self._set(self._theirs)
                 yield
             finally:
                 self._set(self._ours)
 
-    def line(self, prompt: str, shown: Shown) -> str:
+    def line(self, prompt: str, shown: Echo) -> str:
         """Ask for a line, discarding type-ahead; raise `EOFError` on Ctrl-D or a closed terminal."""
         self._begin()
         lines = [""]
@@ -106,7 +106,7 @@ class Keyboard:
         def save() -> None:
             coming = [*lines]
             for key in self._keys:
-                coming[-1:] = [coming[-1], ""] if key[0] in "\r\n" else [_edited(coming[-1], key)]
+                coming[-1:] = [coming[-1], ""] if key[0] in "\r\n" else [_apply_key(coming[-1], key)]
             keep("\n".join(coming))
 
         with suppress(EOFError):
@@ -118,7 +118,7 @@ class Keyboard:
         self._keys.clear()
         self._resumed = False
 
-    def _type(self, prompt: str, lines: list[str], shown: Shown, save: Callable[[], None]) -> str:
+    def _type(self, prompt: str, lines: list[str], shown: Echo, save: Callable[[], None]) -> str:
         """Read keys into `lines[-1]` until Enter."""
         self._write(prompt)
         while True:
@@ -131,21 +131,21 @@ class Keyboard:
             if not heard:
                 continue
             key = self._keys.popleft()
-            if key[0] in "\r\n" or key == _END:
+            if key[0] in "\r\n" or key == _CTRL_D:
                 self._write("\n")
-                if key == _END:
+                if key == _CTRL_D:
                     raise EOFError
                 return lines[-1]
-            lines[-1] = _edited(lines[-1], key)
+            lines[-1] = _apply_key(lines[-1], key)
             if self._fresh:  # save before echoing: the window may close at any moment
                 save()
                 self._fresh = False
-            self._write(_change(before, shown(lines[-1])))
+            self._write(_redraw(before, shown(lines[-1])))
 
     def _listen(self) -> bool:
         """Wait a moment for keys; tell whether there are any."""
         typed = ""
-        while not self._keys and (not typed or _HALF_A_KEY.search(typed)):
+        while not self._keys and (not typed or _PARTIAL_ESCAPE.search(typed)):
             if interrupts.came:  # Python may have dropped it
                 raise KeyboardInterrupt
             if not select.select([self._descriptor], [], [], _PAUSE)[0]:
@@ -164,7 +164,7 @@ class Keyboard:
         raise EOFError
 
 
-def _edited(line: str, key: str) -> str:
+def _apply_key(line: str, key: str) -> str:
     """Apply a key to a line, ignoring arrows and other non-editing control keys."""
     if key in ("\x7f", "\b"):
         return line[:-1]
@@ -177,20 +177,21 @@ def _edited(line: str, key: str) -> str:
     return line + key if key >= " " or key == "\t" else line
 
 
-def _change(before: str, after: str) -> str:
+def _redraw(before: str, after: str) -> str:
     """Return the output that changes the displayed line from `before` to `after`."""
     same = next(
         (at for at, pair in enumerate(zip(before, after, strict=False)) if pair[0] != pair[1]),
         min(len(before), len(after)),
     )
     gone, added = (
-        "".join(one if one.isprintable() else " " for one in text[same:]) for text in (before, after)
+        "".join(character if character.isprintable() else " " for character in text[same:])
+        for text in (before, after)
     )
     return "\b \b" * cell_len(gone) + added
 
 
 @contextmanager
-def handling(number: int, handler: Any) -> Iterator[None]:
+def signal_handler(number: int, handler: Any) -> Iterator[None]:
     """Install a signal handler for this block; do nothing outside the main thread."""
     with ExitStack() as stack:
         if threading.current_thread() is threading.main_thread():
@@ -198,7 +199,7 @@ def handling(number: int, handler: Any) -> Iterator[None]:
         yield
 
 
-_taken: Final = ContextVar[Keyboard | None]("keyboard", default=None)
+_active: Final = ContextVar[Keyboard | None]("keyboard", default=None)
 
 
 @contextmanager
@@ -208,14 +209,14 @@ def keyboard(*, even_if_piped: bool = False) -> Iterator[Keyboard | None]:
     With `even_if_piped`, use the controlling terminal when standard input is redirected.
     """
     with ExitStack() as stack:
-        found = _taken.get()
-        if found is None and (found := _find(stack, even_if_piped=even_if_piped)):
+        found = _active.get()
+        if found is None and (found := _open_keyboard(stack, even_if_piped=even_if_piped)):
             stack.enter_context(found.taken())
-            stack.callback(_taken.reset, _taken.set(found))
+            stack.callback(_active.reset, _active.set(found))
         yield found
 
 
-def _find(stack: ExitStack, *, even_if_piped: bool) -> Keyboard | None:
+def _open_keyboard(stack: ExitStack, *, even_if_piped: bool) -> Keyboard | None:
     typed, encoding = sys.stdin.isatty(), sys.stdin.encoding
     if sys.stdin is not sys.__stdin__ or not (typed or even_if_piped):
         return None
@@ -227,6 +228,6 @@ def _find(stack: ExitStack, *, even_if_piped: bool) -> Keyboard | None:
     return Keyboard(descriptor, lambda text: screen.write(text.encode(encoding, "replace")))
 
 
-def is_attended() -> bool:
+def is_interactive() -> bool:
     """Tell whether somebody sees a question and can answer it."""
     return sys.stdin.isatty() and sys.stdout.isatty()

@@ -20,15 +20,15 @@ from typing import Any, Final, cast
 
 import click
 
-from evote.cli.terminal.i18n import language_in_use, spoken_text, use_language
+from evote.cli.terminal.i18n import language_in_use, set_language, translated
 from evote.languages import CATALOGUES, DOMAIN, LANGUAGES, Language
 
 _OPTION: Final = "--lang"
 
 
-def _chosen(_context: click.Context, _option: click.Parameter, value: str | None) -> None:
+def _on_lang_option(_context: click.Context, _option: click.Parameter, value: str | None) -> None:
     if value is not None:
-        use_language(cast("Language", value))
+        set_language(cast("Language", value))
 
 
 def _lang_option() -> click.Option:
@@ -37,12 +37,12 @@ def _lang_option() -> click.Option:
         type=click.Choice(LANGUAGES),
         expose_value=False,
         is_eager=True,
-        callback=_chosen,
+        callback=_on_lang_option,
         help="Output language; by default that of the locale.",
     )
 
 
-def _asked_for(arguments: Sequence[str]) -> Language | None:
+def _language_argument(arguments: Sequence[str]) -> Language | None:
     """Find `--lang` before the arguments are parsed, so that usage errors are translated too."""
     found: str | None = None
     for argument, following in pairwise([*arguments, ""]):
@@ -56,12 +56,12 @@ def _asked_for(arguments: Sequence[str]) -> Language | None:
 
 
 @contextmanager
-def speaking(arguments: Sequence[str]) -> Iterator[None]:
+def command_language(arguments: Sequence[str]) -> Iterator[None]:
     """Use the language of the arguments or the locale in this block, including for click's messages.
 
     Spec: LNG-2
     """
-    use_language(_asked_for(arguments))
+    set_language(_language_argument(arguments))
     before = gettext.textdomain(), gettext.bindtextdomain(DOMAIN), os.environ.get("LANGUAGE")
     gettext.bindtextdomain(DOMAIN, str(CATALOGUES))
     gettext.textdomain(DOMAIN)
@@ -74,7 +74,7 @@ def speaking(arguments: Sequence[str]) -> Iterator[None]:
         os.environ.pop("LANGUAGE")
         if before[2] is not None:
             os.environ["LANGUAGE"] = before[2]
-        use_language(None)
+        set_language(None)
 
 
 def localised(command: click.Command) -> click.Command:
@@ -83,19 +83,19 @@ def localised(command: click.Command) -> click.Command:
     Spec: LNG-3
     """
     spoken = copy.copy(command)
-    spoken.help = _translated(command.help)
-    spoken.short_help = _translated(command.short_help)
-    spoken.params = [_localised_parameter(one) for one in (*command.params, _lang_option())]
-    spoken.options_metavar = spoken_text("[OPTIONS]")
+    spoken.help = _translated_help(command.help)
+    spoken.short_help = _translated_help(command.short_help)
+    spoken.params = [_localised_parameter(parameter) for parameter in (*command.params, _lang_option())]
+    spoken.options_metavar = translated("[OPTIONS]")
     spoken._help_option = None  # noqa: SLF001 - click keeps it in the language in which it was first asked for
     if isinstance(spoken, click.Group):
-        spoken.subcommand_metavar = spoken_text("COMMAND [ARGS]...")
-        spoken.commands = {name: localised(one) for name, one in spoken.commands.items()}
+        spoken.subcommand_metavar = translated("COMMAND [ARGS]...")
+        spoken.commands = {name: localised(subcommand) for name, subcommand in spoken.commands.items()}
     return spoken
 
 
-def _translated(text: str | None) -> str | None:
-    return spoken_text(inspect.cleandoc(text)) if text else text
+def _translated_help(text: str | None) -> str | None:
+    return translated(inspect.cleandoc(text)) if text else text
 
 
 def _localised_parameter(parameter: click.Parameter) -> click.Parameter:
@@ -103,10 +103,10 @@ def _localised_parameter(parameter: click.Parameter) -> click.Parameter:
     if isinstance(parameter.type, click.Path):
         parameter.type.readable = False  # an unreadable file is not a usage error
     if isinstance(parameter, click.Option):
-        spoken.help = _translated(parameter.help)
+        spoken.help = _translated_help(parameter.help)
         valued = not (parameter.is_flag or parameter.count or isinstance(parameter.type, click.Choice))
         if valued and not parameter.is_bool_flag:
-            spoken.metavar = spoken_text(parameter.metavar or parameter.type.name.upper())
+            spoken.metavar = translated(parameter.metavar or parameter.type.name.upper())
     elif not isinstance(parameter.type, click.Choice):
-        spoken.metavar = spoken_text(parameter.metavar or str(parameter.name).upper())
+        spoken.metavar = translated(parameter.metavar or str(parameter.name).upper())
     return cast("click.Parameter", spoken)

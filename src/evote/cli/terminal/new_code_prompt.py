@@ -7,7 +7,7 @@ import signal
 from collections.abc import Callable
 
 from evote.cli.terminal.console import console
-from evote.cli.terminal.keyboard import handling
+from evote.cli.terminal.keyboard import signal_handler
 from evote.cli.terminal.prompts import ask_hidden, confirm, press_enter, tell
 from evote.errors import REFUSALS
 from evote.keys.activation_codes import random_code
@@ -52,7 +52,7 @@ def ask_new_code(
 def _show_once(name: str | Phrase, code: str) -> None:
     """Show a code on the alternate screen, so that it leaves no trace in the scrollback."""
     with (
-        handling(signal.SIGTSTP, signal.SIG_IGN),
+        signal_handler(signal.SIGTSTP, signal.SIG_IGN),
         console.screen(hide_cursor=False),
     ):  # Ctrl-Z would leave it there
         try:

@@ -12,18 +12,18 @@ import click
 from evote.cli.terminal.keyboard import keyboard
 from evote.phrases import printable
 
-A_FILE = click.Path(dir_okay=False, path_type=Path)
-A_FOLDER = click.Path(file_okay=False, path_type=Path)
+FILE_PATH = click.Path(dir_okay=False, path_type=Path)
+FOLDER_PATH = click.Path(file_okay=False, path_type=Path)
 
 
-def _silence_keys(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
+def _disable_echo(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
     """Turn echo off now, in case a code is typed before its prompt."""
     if code_file is None:
         context.find_root().with_resource(keyboard())
     return code_file
 
 
-folder_argument = click.argument("directory", metavar="DIR", type=A_FOLDER)
+folder_argument = click.argument("directory", metavar="DIR", type=FOLDER_PATH)
 
 
 json_option = click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
@@ -33,15 +33,15 @@ share_option = click.option(
     "--share",
     "share_file",
     required=True,
-    type=A_FILE,
+    type=FILE_PATH,
     help="Share file.",
 )
 
 
 code_file_option = click.option(
     "--code-file",
-    type=A_FILE,
-    callback=_silence_keys,
+    type=FILE_PATH,
+    callback=_disable_echo,
     help="Read the activation code from a file instead of asking.",
 )
 
@@ -53,7 +53,7 @@ signed_option = click.option(
 )
 
 
-def _user() -> str:
+def _login_name() -> str:
     """Return the current user's login name."""
     try:
         return printable(getuser()) or "unknown"
@@ -63,13 +63,13 @@ def _user() -> str:
 
 actor_option = click.option(
     "--actor",
-    default=_user,
+    default=_login_name,
     metavar="NAME",
     help="Name to enter in the published log of operations; by default this machine's user.",
 )
 
 
-class Commands(click.Group):
+class OrderedGroup(click.Group):
     """A group of commands, listed in the order of an election."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
@@ -86,7 +86,7 @@ workers_option = click.option(
 )
 
 
-class SessionCommands(Commands):
+class DefaultCommandGroup(OrderedGroup):
     """A group that treats an unknown command name as the folder for a guided session."""
 
     SESSION: ClassVar[str] = "guided"
@@ -106,6 +106,6 @@ class SessionCommands(Commands):
 
 out_option = click.option(
     "--out",
-    type=A_FOLDER,
+    type=FOLDER_PATH,
     help="Post to FOLDER/inbox instead, for evote collect, if DIR is read-only.",
 )

@@ -12,16 +12,16 @@ import click
 
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.cli.terminal.i18n import Misuse
-from evote.cli.terminal.options import A_FOLDER
+from evote.cli.terminal.options import FOLDER_PATH
 from evote.errors import NoRecord, StateError, TooEarly
 from evote.phrases import printable
 from evote.record import layout
 from evote.storage.files import exists
 
-record_option = click.option("--record", required=True, type=A_FOLDER, help="The record's folder.")
+record_option = click.option("--record", required=True, type=FOLDER_PATH, help="The record's folder.")
 
 
-def given_record(path: Path) -> RecordFolder:
+def open_record_argument(path: Path) -> RecordFolder:
     """Return the record at a path; raise `Misuse` if there is none."""
     folder = RecordFolder(path)
     try:
@@ -49,4 +49,4 @@ def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
         )
         raise Misuse(error)
     if sealed:
-        given_record(folder.record.path)
+        open_record_argument(folder.record.path)

@@ -20,8 +20,8 @@ from urllib.parse import unquote
 from rich.text import Text
 
 from evote.cli.terminal.console import console, say
-from evote.cli.terminal.i18n import spoken_text
-from evote.cli.terminal.keyboard import Shown, keyboard
+from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.keyboard import Echo, keyboard
 from evote.errors import StorageError
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists
@@ -43,7 +43,7 @@ def heading(title: LiteralString | Phrase, mode: Mode) -> None:
     say()
     say(line)
     say_mode(mode)
-    for part in _broken(spoken_text(title)):
+    for part in _wrap(translated(title)):
         console.print(Text(part, style="bold"), markup=False)
     say(line)
 
@@ -51,20 +51,20 @@ def heading(title: LiteralString | Phrase, mode: Mode) -> None:
 def say_mode(mode: Mode) -> None:
     """Show prominently whether this is a rehearsal or a real election."""
     if mode == "TEST":
-        line = spoken_text("*** REHEARSAL / TEST: THIS DOES NOT COUNT ***")
+        line = translated("*** REHEARSAL / TEST: THIS DOES NOT COUNT ***")
     else:
-        line = spoken_text("REAL ELECTION")
+        line = translated("REAL ELECTION")
     console.print(Text(line, style="bold"), markup=False)
 
 
 def tell(text: LiteralString | Phrase, **values: object) -> None:
     """Print a paragraph; on a terminal, wrap it and keep its indentation."""
-    body = spoken_text(text, **values)
-    for line in _broken(body):
+    body = translated(text, **values)
+    for line in _wrap(body):
         console.print(line, markup=False)
 
 
-def _broken(body: str) -> list[str]:
+def _wrap(body: str) -> list[str]:
     """Split text into lines, wrapping between words on a terminal."""
     lines = body.splitlines() or [""]
     if not console.is_terminal:
@@ -81,11 +81,11 @@ def _broken(body: str) -> list[str]:
 
 def show_command(text: LiteralString | Phrase, **values: object) -> None:
     """Show a command to type, on a line of its own, unbroken."""
-    console.print("    " + spoken_text(text, **values), markup=False)
+    console.print("    " + translated(text, **values), markup=False)
 
 
 def _with_default(question: LiteralString | Phrase, default: object) -> str:
-    return spoken_text(question) + (f" [{default}]" if default else "")
+    return translated(question) + (f" [{default}]" if default else "")
 
 
 def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
@@ -96,17 +96,17 @@ def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
     return _read(prompt, lambda typed: typed if fits(typed.strip()) else "*" * len(typed)).strip()
 
 
-def _read(prompt: str, shown: Shown) -> str:
+def _read(prompt: str, shown: Echo) -> str:
     while True:
         with keyboard() as keys, suppress(UnicodeDecodeError):
-            found = keys.line(_unbroken_words(prompt), shown) if keys else input(_unbroken_words(prompt))
+            found = keys.line(_format_prompt(prompt), shown) if keys else input(_format_prompt(prompt))
             if "\ufffd" not in found:
                 return found
         tell("This cannot be read; type it again.")
 
 
-def _unbroken_words(prompt: str) -> str:
-    return "\n".join(_broken(prompt)) + " "
+def _format_prompt(prompt: str) -> str:
+    return "\n".join(_wrap(prompt)) + " "
 
 
 def ask_path(
@@ -132,10 +132,10 @@ def ask_path(
 def _looks_like_a_path(typed: str) -> bool:
     path = pasted_path(typed)
     first = Path(*path.parts[: 1 + path.is_absolute()])
-    return typed == _BACK or path.suffix == ".share" or _is_there(first)
+    return typed == _BACK or path.suffix == ".share" or _may_exist(first)
 
 
-def _is_there(path: Path) -> bool:
+def _may_exist(path: Path) -> bool:
     try:
         return exists(path)
     except StorageError:  # opening it will say why
@@ -151,16 +151,16 @@ def pasted_path(typed: str) -> Path:
     with suppress(ValueError):  # not a single shell word
         (word,) = shlex.split(typed)
         readings += [word] if re.search(r"""\\\W|'"'""", typed) else []
-    paths = [Path(os.path.expanduser(one)) for one in readings]  # noqa: PTH111 - leaves an unknown user as it is
-    return next(filter(_is_there, paths), paths[-1])
+    paths = [Path(os.path.expanduser(reading)) for reading in readings]  # noqa: PTH111 - leaves an unknown user as it is
+    return next(filter(_may_exist, paths), paths[-1])
 
 
 def confirm(question: LiteralString | Phrase) -> bool:
     """Ask a yes/no question, with no default."""
     while True:
-        prompt = spoken_text("{question} (yes/no)", question=_phrase(question))
+        prompt = translated("{question} (yes/no)", question=_phrase(question))
         found = ask_line(
-            prompt, lambda typed: any(one.startswith(typed.lower()) for one in _YES + _NO)
+            prompt, lambda typed: any(word.startswith(typed.lower()) for word in _YES + _NO)
         ).lower()
         if found in _YES + _NO:
             return found in _YES
@@ -174,7 +174,7 @@ def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
     for number, way in enumerate(ways, 1):
         tell("  {number}. {way}", number=number, way=way)
     while True:
-        found = ask_line(spoken_text("Your choice (number):"), _NUMBER.fullmatch).removesuffix(".")
+        found = ask_line(translated("Your choice (number):"), _NUMBER.fullmatch).removesuffix(".")
         if found.isdecimal() and _NUMBER.fullmatch(found) and 1 <= int(found) <= len(ways):
             return int(found) - 1
         tell("Type a number from 1 to {most}.", most=len(ways))
@@ -182,7 +182,7 @@ def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
 
 def ask_hidden(question: LiteralString | Phrase) -> str:
     """Ask for a secret without echoing it."""
-    return _read(spoken_text(question), lambda _: "")
+    return _read(translated(question), lambda _: "")
 
 
 def ask_new_secret(question: LiteralString | Phrase) -> str:
@@ -198,4 +198,4 @@ def _phrase(text: LiteralString | Phrase) -> Phrase:
 
 def press_enter(what: LiteralString | Phrase) -> None:
     """Wait for the Enter key."""
-    ask_line(spoken_text(what), lambda _: False)
+    ask_line(translated(what), lambda _: False)

@@ -25,9 +25,9 @@ def write_observations(remarks: Remarks) -> str:
     if remarks.has_draft():
         tell("These observations were saved earlier; they are not in the minutes yet.")
     elif not remarks.proposed():
-        _type(remarks)
+        _add_typed(remarks)
     while True:
-        lines = _lines(remarks)
+        lines = _saved_lines(remarks)
         tell("The observations, as they will be published:" if lines else "There are no observations.")
         tell_each(f"({number}) {line}" for number, line in enumerate(lines, 1))
         complete: Way = (
@@ -36,7 +36,7 @@ def write_observations(remarks: Remarks) -> str:
         )
         ways: list[Way] = [
             complete,
-            (Phrase("Type or paste more"), partial(_type, remarks)),
+            (Phrase("Type or paste more"), partial(_add_typed, remarks)),
             (Phrase("Add them from a text file"), partial(_add_file, remarks)),
             (Phrase("Remove one"), partial(_remove, remarks)),
             (Phrase("Correct them in an editor"), partial(_edit, remarks)),
@@ -46,11 +46,11 @@ def write_observations(remarks: Remarks) -> str:
         done = attempt(
             way[1], help_text=Phrase("Your text is saved in {file}.", file=remarks.file), other=BACK
         )
-        if done and way is complete and _lines(remarks) == lines:
+        if done and way is complete and _saved_lines(remarks) == lines:
             return "\n".join(lines)
 
 
-def _lines(remarks: Remarks) -> list[str]:
+def _saved_lines(remarks: Remarks) -> list[str]:
     text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.load_draft().splitlines())))
     for line in faulty:
         tell("Line {line} held a character that cannot be published; it was replaced by a space.", line=line)
@@ -58,8 +58,8 @@ def _lines(remarks: Remarks) -> list[str]:
     return list(filter(str.strip, text.splitlines()))
 
 
-def _type(remarks: Remarks) -> None:
-    lines = _lines(remarks)
+def _add_typed(remarks: Remarks) -> None:
+    lines = _saved_lines(remarks)
     tell("Type or paste them; finish with an empty line. You can then use a file or an editor.")
     with keyboard() as keys:
         if keys is not None:
@@ -67,14 +67,14 @@ def _type(remarks: Remarks) -> None:
 
 
 def _add_file(remarks: Remarks) -> None:
-    lines = _lines(remarks)
+    lines = _saved_lines(remarks)
     remarks.save_draft("\n".join([*lines, read_text(ask_path("Text file:"))]))
 
 
 def _remove(remarks: Remarks) -> None:
-    lines = _lines(remarks)
+    lines = _saved_lines(remarks)
     chosen = choose(
-        "Which one?", [*(Phrase("{text}", text=shorten(one, 70, placeholder="…")) for one in lines), BACK]
+        "Which one?", [*(Phrase("{text}", text=shorten(line, 70, placeholder="…")) for line in lines), BACK]
     )
     if chosen < len(lines) and confirm(Phrase("Remove '{line}'?", line=lines[chosen])):
         remarks.save_draft("\n".join([*lines[:chosen], *lines[chosen + 1 :]]))

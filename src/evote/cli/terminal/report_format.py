@@ -6,7 +6,7 @@ from __future__ import annotations
 from rich.table import Table
 
 from evote.cli.terminal.console import console
-from evote.cli.terminal.i18n import spoken_text, visible
+from evote.cli.terminal.i18n import escape_controls, translated
 from evote.cli.terminal.prompts import tell
 from evote.phrases import Phrase
 from evote.verify import Report
@@ -31,34 +31,34 @@ def print_steps(report: Report) -> None:
     """Print a report without its verdict."""
     table = Table(show_edge=False, box=None, padding=(0, 2, 0, 0))
     table.add_column(justify="right")
-    table.add_column(spoken_text("Check"))
-    table.add_column(spoken_text("Rules"))
-    table.add_column(spoken_text("Examined"), justify="right")
-    table.add_column(spoken_text("Seconds"), justify="right")
+    table.add_column(translated("Check"))
+    table.add_column(translated("Rules"))
+    table.add_column(translated("Examined"), justify="right")
+    table.add_column(translated("Seconds"), justify="right")
     table.add_column(justify="right")
     for step in report.steps:
         failed = Phrase("{number} FAILED", "{number} FAILED", len(step.failures))
         table.add_row(
             str(step.number),
-            spoken_text(step.title),
+            translated(step.title),
             step.checks,
             str(step.count),
-            spoken_text("{seconds:.2f}", seconds=step.seconds),
-            spoken_text(failed if step.failures else "ok"),
+            translated("{seconds:.2f}", seconds=step.seconds),
+            translated(failed if step.failures else "ok"),
         )
     console.print(table)
     for step in report.steps:
         for finding in step.shortened:
-            tell_finding(finding)
+            print_finding(finding)
     for remark in report.remarks:
         tell("Note: {note}", note=remark)
     tell(_STATES[report.stage].filled(election=report.election or Phrase("unknown")))
 
 
-def tell_finding(finding: Finding) -> None:
+def print_finding(finding: Finding) -> None:
     """Print a finding with its location and rule."""
     where = "" if finding.subject in finding.detail else f"{finding.subject}: "
-    detail = visible(spoken_text(finding.phrase))
+    detail = escape_controls(translated(finding.phrase))
     tell("FAILED {rule}  {where}{detail}", rule=finding.check, where=where, detail=detail)
 
 
@@ -82,6 +82,7 @@ def report_data(report: Report) -> dict[str, object]:
             for step in report.steps
         ],
         "failures": [
-            {"check": one.check, "subject": one.subject, "detail": one.detail} for one in report.failures
+            {"check": finding.check, "subject": finding.subject, "detail": finding.detail}
+            for finding in report.failures
         ],
     }

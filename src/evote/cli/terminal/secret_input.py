@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from evote.cli.terminal.i18n import Refusal, spoken_text
+from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.keyboard import keyboard
 from evote.encoding.text import text_of
 from evote.errors import ParameterError
@@ -26,20 +26,20 @@ def ask_code(name: str | Phrase, code_file: Path | None) -> str:
     return _ask(Phrase("Activation code for {name}:", name=name), "--code-file", twice=False)
 
 
-def ask_unseen(question: Phrase, option: str) -> str:
+def ask_without_echo(question: Phrase, option: str) -> str:
     """Ask for a possibly empty line without echo; suggest `option` if there is no terminal."""
     return _ask(question, option, twice=False, empty=True)
 
 
 def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> str:
     while True:
-        answer = _ask_once(spoken_text(question), option)
+        answer = _ask_once(translated(question), option)
         if not answer and not empty:
-            click.echo(spoken_text("Type an answer, then press Enter; Ctrl-C quits."), err=True)
-        elif not twice or _ask_once(spoken_text("Type it again:"), option) == answer:
+            click.echo(translated("Type an answer, then press Enter; Ctrl-C quits."), err=True)
+        elif not twice or _ask_once(translated("Type it again:"), option) == answer:
             return answer
         else:
-            click.echo(spoken_text("The entries do not match; type both again."), err=True)
+            click.echo(translated("The entries do not match; type both again."), err=True)
 
 
 def _ask_once(question: str, option: str) -> str:

@@ -6,7 +6,7 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-from evote.cli.terminal.console import moment, say
+from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.secret_input import ask_code
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee import Trustee
@@ -14,7 +14,7 @@ from evote.record.keys import KeyRecord
 from evote.record.quorum import role_name
 
 
-def open_holder(
+def unlock_share(
     directory: Path, share_file: Path, code_file: Path | None, keys: KeyRecord, out: Path | None
 ) -> Trustee:
     """Open a share with the code from `code_file` or a prompt."""
@@ -29,6 +29,6 @@ def check_share(holder: Trustee) -> None:
         "The share of {name} ({role}) opens and is the sealed one: {time}.",
         name=holder.person.name,
         role=role_name(holder.person.role),
-        time=moment(int(time.time())),
+        time=format_time(int(time.time())),
     )
     say("The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path)

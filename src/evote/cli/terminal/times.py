@@ -8,12 +8,12 @@ from typing import Any
 
 import click
 
-from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.i18n import translated
 from evote.languages import odd_offset, own_zone
 from evote.notices import notice
 
 
-class Hour(click.ParamType[int]):
+class TimeParameter(click.ParamType[int]):
     """A time: `2024-06-18 18:00` in the display time zone, or with an offset, `2024-06-18T18:00+02:00`."""
 
     name = "HOUR"
@@ -27,7 +27,7 @@ class Hour(click.ParamType[int]):
         except ValueError:
             found = None
         if found is None or ":" not in str(value):
-            self.fail(spoken_text("Write the date and time as in 2024-06-18 18:00."), param, ctx)
+            self.fail(translated("Write the date and time as in 2024-06-18 18:00."), param, ctx)
         if found.tzinfo is not None:
             if 1 < found.year < 9999 and (doubt := odd_offset(found)):
                 notice("{doubt}.", doubt=doubt)
@@ -35,7 +35,7 @@ class Hour(click.ParamType[int]):
         found = found.replace(tzinfo=own_zone())
         if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:
             self.fail(
-                spoken_text("The clocks change at that time; add the offset, as in 2024-10-27T02:30+01:00."),
+                translated("The clocks change at that time; add the offset, as in 2024-10-27T02:30+01:00."),
                 param,
                 ctx,
             )

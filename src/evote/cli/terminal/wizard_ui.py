@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from evote.cli.terminal import console, new_code_prompt, prompts
-from evote.cli.terminal.i18n import language_in_use, spoken_text
+from evote.cli.terminal.i18n import language_in_use, translated
 from evote.languages import Language
 from evote.phrases import Phrase, printable
 from evote.wizard.ui import FindShare, Front, Wanted
@@ -21,12 +21,12 @@ if TYPE_CHECKING:  # every command loads this module
     from evote.verify.report import Report
 
 
-class Terminal(Front):
+class TerminalUI(Front):
     """Plain text in reading order, and typed answers."""
 
     is_terminal = True
     show_digest = staticmethod(console.say_digest)
-    waiting = staticmethod(console.waiting)
+    waiting = staticmethod(console.spinner)
     progress = staticmethod(console.progress_bar)
     confirm = staticmethod(prompts.confirm)
     choose = staticmethod(prompts.choose)
@@ -77,7 +77,7 @@ class Terminal(Front):
         print_report(report)
 
     def ask(self, question: Phrase) -> str:
-        return prompts.ask_line(spoken_text(question))
+        return prompts.ask_line(translated(question))
 
     def ask_observations(self, remarks: Remarks) -> str:
         from evote.cli.terminal.remarks_prompt import write_observations

@@ -24,7 +24,7 @@ _SECONDS: Final = 10
 T = TypeVar("T")
 
 
-def _in_time(question: Callable[[], T]) -> T:
+def _with_timeout(question: Callable[[], T]) -> T:
     """Run a call in a thread that is abandoned if it hangs; dask's own timeouts do not cover every step."""
     answer = Future[T]()
 
@@ -46,22 +46,22 @@ class _Workers:
         self._seen: dict[str, float] = {}
 
     def all(self) -> dict[str, Any]:
-        return dict(_in_time(lambda: self._client.sync(self._client.scheduler.identity))["workers"])
+        return dict(_with_timeout(lambda: self._client.sync(self._client.scheduler.identity))["workers"])
 
     def go_on(self) -> bool:
         """Tell whether every worker with tasks is running and has been seen since the last call."""
         try:
-            workers, held = self.all(), _in_time(self._client.processing)
+            workers, held = self.all(), _with_timeout(self._client.processing)
         except Exception:  # noqa: BLE001 - the scheduler is gone, however that shows
             return False
-        before, self._seen = self._seen, {name: one["last_seen"] for name, one in workers.items()}
-        working = {name for name in _running(workers) if self._seen[name] != before.get(name)}
+        before, self._seen = self._seen, {name: worker["last_seen"] for name, worker in workers.items()}
+        working = {name for name in _running_threads(workers) if self._seen[name] != before.get(name)}
         return bool(working) and all(name in working for name, tasks in held.items() if tasks)
 
 
-def _running(workers: dict[str, Any]) -> dict[str, int]:
+def _running_threads(workers: dict[str, Any]) -> dict[str, int]:
     """Return the threads of each worker that is not paused."""
-    return {name: one["nthreads"] for name, one in workers.items() if one["status"] == "running"}
+    return {name: worker["nthreads"] for name, worker in workers.items() if worker["status"] == "running"}
 
 
 @contextmanager
@@ -74,7 +74,7 @@ def cluster_engine(address: str, source: str) -> Iterator[Engine]:
     logging.disable()  # the report mentions lost workers, and the cluster keeps its own logs
     warnings.filterwarnings("ignore", module="distributed")
     try:
-        client = _in_time(lambda: cast("Any", Client)(address, timeout=_SECONDS, set_as_default=False))
+        client = _with_timeout(lambda: cast("Any", Client)(address, timeout=_SECONDS, set_as_default=False))
         workers = _Workers(client)
         found = workers.all()
     except Exception as error:  # noqa: BLE001 - each mistake in an address has an error of its own
@@ -88,11 +88,11 @@ def cluster_engine(address: str, source: str) -> Iterator[Engine]:
             raise CouldNotCheck(
                 "The cluster at {address} has no workers; start some.", address=printable(address)
             )
-        if threads := sum(_running(found).values()):
+        if threads := sum(_running_threads(found).values()):
             yield Engine(client.get_executor(), threads, source, alive=workers.go_on)
         else:
             notice("All workers of the cluster are paused, so everything was verified here.")
             yield Engine()
     finally:
         with suppress(Exception):  # a failed disconnection does not affect the verdict
-            _in_time(client.close)
+            _with_timeout(client.close)

@@ -10,9 +10,9 @@ from typing import LiteralString
 import click
 
 from evote.cli.terminal.console import progress_bar, say_json
-from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import json_option, workers_option
-from evote.cli.terminal.path_arguments import given_record, verify_exist
+from evote.cli.terminal.path_arguments import open_record_argument, verify_exist
 from evote.cli.terminal.report_format import print_report, report_data
 from evote.cli.verify.cluster import cluster_engine
 from evote.cli.verify.explain import explain
@@ -23,8 +23,8 @@ from evote.verify.report import STAGES, Stage
 ELECTION_ID_BYTES = 32
 
 
-def _misuse(sentence: LiteralString) -> click.UsageError:
-    return click.UsageError(spoken_text(sentence))
+def _usage_error(sentence: LiteralString) -> click.UsageError:
+    return click.UsageError(translated(sentence))
 
 
 @click.command()
@@ -80,22 +80,22 @@ def verify(
     """
     if rule is not None:
         if expected is not None or cluster or since is not None:
-            raise _misuse("--explain only works with --until, --workers and --json.")
+            raise _usage_error("--explain only works with --until, --workers and --json.")
         if record is not None:
-            given_record(record)
+            open_record_argument(record)
         raise SystemExit(explain(rule, record, until, workers, as_json=as_json))
     if record is None:
-        raise _misuse("Specify the record folder.")
+        raise _usage_error("Specify the record folder.")
     if str(record).startswith(("http:", "https:")):
-        raise _misuse(
+        raise _usage_error(
             "RECORD must be a folder. To verify a URL, use tools/verify_record.py from the sources."
         )
-    election = _election_id(expected)
+    election = _parse_election_id(expected)
     if cluster and since is not None:
-        raise _misuse("--since relies on what this machine has verified itself: use it without --dask.")
+        raise _usage_error("--since relies on what this machine has verified itself: use it without --dask.")
     if source and not cluster:
-        raise _misuse("--bundles-from is for cluster workers: add --dask.")
-    given_record(record)
+        raise _usage_error("--bundles-from is for cluster workers: add --dask.")
+    open_record_argument(record)
     verify_exist(since)
     chosen = cluster_engine(cluster, source or str(record.resolve())) if cluster else local_engine(workers)
     certificates = None if cluster else Certificates.of_user()  # a cluster's results are not kept
@@ -109,11 +109,11 @@ def verify(
     raise SystemExit(0 if report.verified else 1)
 
 
-def _election_id(expected: str | None) -> bytes:
+def _parse_election_id(expected: str | None) -> bytes:
     try:
         election = bytes.fromhex("".join((expected or "").split()))
     except ValueError:
         election = b""
     if expected is not None and len(election) != ELECTION_ID_BYTES:
-        raise _misuse("An election id is 64 hexadecimal digits.")
+        raise _usage_error("An election id is 64 hexadecimal digits.")
     return election

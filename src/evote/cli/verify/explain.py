@@ -7,8 +7,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
-from evote.cli.terminal.i18n import spoken_text, visible
-from evote.cli.terminal.report_format import tell_finding
+from evote.cli.terminal.i18n import escape_controls, translated
+from evote.cli.terminal.report_format import print_finding
 from evote.errors import REFUSALS
 from evote.phrases import Phrase
 from evote.verify import Means
@@ -35,14 +35,16 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
             report, state = examine(record, until, Means(engine), progress)
         with suppress(*REFUSALS):  # the example itself is wrong; the finding says how
             values = list(values_seen(rule, report, state)) if state is not None else []
-    wrong = [one for one in report.failures if rule in (one.check, one.check.partition("-")[0])]
+    wrong = [
+        finding for finding in report.failures if rule in (finding.check, finding.check.partition("-")[0])
+    ]
     if as_json:
         say_json(
             {
                 "rule": rule,
                 "text": text,
-                "values": [{"name": name, "value": _whole(value)} for name, value in values],
-                "failures": [{"subject": one.subject, "detail": one.detail} for one in wrong],
+                "values": [{"name": name, "value": _as_hex(value)} for name, value in values],
+                "failures": [{"subject": finding.subject, "detail": finding.detail} for finding in wrong],
             }
         )
         return int(record is not None and not report.verified)
@@ -51,17 +53,17 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
         say()
         say("In this record:" if values else "This check has no values of its own to show in this record.")
         for name, value in values:
-            console.print(f"  {name} = {_short(value)}", markup=False)
-        for one in wrong:
-            tell_finding(one)
+            console.print(f"  {name} = {_abbreviated(value)}", markup=False)
+        for finding in wrong:
+            print_finding(finding)
         if not wrong:
             say("No violation of {rule} was found.", rule=rule)
-        if others := {one.check for one in report.failures if one not in wrong}:
+        if others := {finding.check for finding in report.failures if finding not in wrong}:
             say("The record fails other checks: {checks}.", checks=", ".join(sorted(others)))
     return int(record is not None and not report.verified)
 
 
-def _whole(value: object) -> object:
+def _as_hex(value: object) -> object:
     """Format a number or digest as whole hexadecimal bytes; leave text unchanged."""
     if isinstance(value, str):
         return value
@@ -69,12 +71,12 @@ def _whole(value: object) -> object:
     return digits.zfill(len(digits) + len(digits) % 2)
 
 
-def _short(value: object) -> str:
+def _abbreviated(value: object) -> str:
     """Abbreviate a long number to its first and last digits and its bit length."""
     if isinstance(value, int):
         return str(value)
-    text = str(_whole(value))
+    text = str(_as_hex(value))
     if isinstance(value, str) or len(text) <= 2 * _SHOWN_DIGITS + 16:
-        return visible(text)
+        return escape_controls(text)
     shown = f"{text[:_SHOWN_DIGITS]}…{text[-_SHOWN_DIGITS:]}"
-    return spoken_text(Phrase("{shown} ({bits} bits)", shown=shown, bits=int(text, 16).bit_length()))
+    return translated(Phrase("{shown} ({bits} bits)", shown=shown, bits=int(text, 16).bit_length()))

@@ -12,9 +12,9 @@ from typing import Final
 import click
 
 from evote.board.record_folder import MAX_FILE_BYTES
-from evote.cli.terminal.console import console, moment, say, spoken
-from evote.cli.terminal.i18n import spoken_text, visible
-from evote.cli.terminal.options import A_FILE
+from evote.cli.terminal.console import console, format_digest, format_time, say
+from evote.cli.terminal.i18n import escape_controls, translated
+from evote.cli.terminal.options import FILE_PATH
 from evote.crypto.signed_notes import parse_signature, split_note
 from evote.encoding import decode_base64url
 from evote.errors import EncodingError, ParameterError
@@ -55,13 +55,13 @@ _KINDS: Final = {
     "evote/end": Phrase("The end of the record: every file with its SHA-256 (END)."),
 }
 _TIMES: Final = {"time", "times", "opens", "closes", "grace_ends", "opened", "closed", "start", "end"}
-_MANY: Final = 6
+_MAX_ITEMS: Final = 6
 _SHORT_BYTES: Final = 16
 _INDENT: Final = "  "
 
 
 @click.command()
-@click.argument("file", type=A_FILE)
+@click.argument("file", type=FILE_PATH)
 @click.option("--all", "everything", is_flag=True, help="Show long lists in full.")
 def inspect(file: Path, *, everything: bool) -> None:
     """Show any file of a record in plain words. Nothing is verified: use evote verify for that.
@@ -69,62 +69,62 @@ def inspect(file: Path, *, everything: bool) -> None:
     Example: evote inspect election/record/results/cspm-2-france.json
     """
     data = read_bounded(file, max(MAX_FILE_BYTES, MAX_BALLOT_BUNDLE_BYTES))
-    say("SHA-256: {digest}", digest=spoken(hashlib.sha256(data).digest()))
-    most = len(data) if everything else _MANY
-    for line in _reader_of(file)(file, data, most):
+    say("SHA-256: {digest}", digest=format_digest(hashlib.sha256(data).digest()))
+    most = len(data) if everything else _MAX_ITEMS
+    for line in _formatter_for(file)(file, data, most):
         console.print(line, markup=False)
 
 
-_Reader = Callable[[Path, bytes, int], Iterator[str]]
+_Formatter = Callable[[Path, bytes, int], Iterator[str]]
 
 
-def _reader_of(file: Path) -> _Reader:
+def _formatter_for(file: Path) -> _Formatter:
     parts = file.absolute().parts
     if "ballots" in parts and file.suffix != ".json":
-        return _ballots
+        return _format_ballot_bundle
     if "tile" in parts:
-        return _entries if "entries" in parts else _hashes
+        return _format_entry_bundle if "entries" in parts else _format_hash_tile
     if file.suffix == ".json":
-        return _document
-    return _note if file.name == CHECKPOINT or "checkpoints" in parts else _text
+        return _format_document
+    return _format_checkpoint if file.name == CHECKPOINT or "checkpoints" in parts else _format_text
 
 
-def _document(file: Path, data: bytes, most: int) -> Iterator[str]:
-    value = _json(file, data)
+def _format_document(file: Path, data: bytes, most: int) -> Iterator[str]:
+    value = _parse_json(file, data)
     kind = _KINDS.get(str(value.get("type"))) if isinstance(value, dict) else None
-    yield spoken_text(kind or "A file of another kind.")
-    yield from _lines("", value, most)
+    yield translated(kind or "A file of another kind.")
+    yield from _format_json("", value, most)
 
 
-def _lines(name: str, value: object, most: int, depth: int = 0) -> Iterator[str]:
+def _format_json(name: str, value: object, most: int, depth: int = 0) -> Iterator[str]:
     """Format a JSON value with one line per field or flat list, expanding nested lists item by item."""
     margin = _INDENT * depth
     if isinstance(value, dict):
         if name:
             yield f"{margin}{name}:"
         for key, inner in value.items():
-            yield from _lines(visible(key), inner, most, depth + bool(name))
-    elif isinstance(value, list) and any(isinstance(one, dict | list) for one in value):
-        for place, one in enumerate(value[:most], 1):
-            yield from _lines(f"{name} {place}", one, most, depth)
-        yield from _more(margin, len(value) - most)
+            yield from _format_json(escape_controls(key), inner, most, depth + bool(name))
+    elif isinstance(value, list) and any(isinstance(item, dict | list) for item in value):
+        for place, item in enumerate(value[:most], 1):
+            yield from _format_json(f"{name} {place}", item, most, depth)
+        yield from _omitted_line(margin, len(value) - most)
     elif isinstance(value, list):
-        said = ", ".join(_said(name, one) for one in value[:most])
+        said = ", ".join(_format_scalar(name, item) for item in value[:most])
         yield f"{margin}{name}: {said or '–'}"
-        yield from _more(margin, len(value) - most)
+        yield from _omitted_line(margin, len(value) - most)
     else:
-        yield f"{margin}{name}: {_said(name, value)}"
+        yield f"{margin}{name}: {_format_scalar(name, value)}"
 
 
-def _more(margin: str, number: int) -> Iterator[str]:
+def _omitted_line(margin: str, number: int) -> Iterator[str]:
     if number > 0:
-        yield margin + spoken_text("… and {number} more (--all shows them)", number=number)
+        yield margin + translated("… and {number} more (--all shows them)", number=number)
 
 
-def _said(name: str, value: object) -> str:
+def _format_scalar(name: str, value: object) -> str:
     """Format a value, with times in words and bytes in hexadecimal."""
     if isinstance(value, int) and not isinstance(value, bool) and name in _TIMES and value:
-        return moment(value)
+        return format_time(value)
     if not isinstance(value, str):
         return json.dumps(value)
     if value != value.lower():  # random base64 almost always has a capital letter
@@ -133,57 +133,57 @@ def _said(name: str, value: object) -> str:
         except EncodingError:
             found = b""
         if len(found) >= _SHORT_BYTES:
-            return _bytes(found)
-    return visible(value) or "–"
+            return _format_bytes(found)
+    return escape_controls(value) or "–"
 
 
-def _bytes(data: bytes) -> str:
+def _format_bytes(data: bytes) -> str:
     if len(data) <= 2 * _SHORT_BYTES:
-        return spoken(data)
-    return spoken_text(
+        return format_digest(data)
+    return translated(
         "{size} bytes, {start} … {end}",
         size=len(data),
-        start=spoken(data[: _SHORT_BYTES // 2]),
-        end=spoken(data[-_SHORT_BYTES // 2 :]),
+        start=format_digest(data[: _SHORT_BYTES // 2]),
+        end=format_digest(data[-_SHORT_BYTES // 2 :]),
     )
 
 
-def _note(_file: Path, data: bytes, _most: int) -> Iterator[str]:
+def _format_checkpoint(_file: Path, data: bytes, _most: int) -> Iterator[str]:
     text, signatures = split_note(data)
-    yield spoken_text(
+    yield translated(
         "A checkpoint of the log: its name, how many entries it has, their root, signatures (BRD-7)."
     )
-    yield from map(visible, text.splitlines())
+    yield from map(escape_controls, text.splitlines())
     for line in signatures:
         name, key_id, _ = parse_signature(line)
-        yield spoken_text("signed by {name}, key {key}", name=visible(name), key=key_id.hex())
+        yield translated("signed by {name}, key {key}", name=escape_controls(name), key=key_id.hex())
 
 
-def _hashes(file: Path, data: bytes, most: int) -> Iterator[str]:
+def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
     level, number, width = place_of(file.as_posix())
-    yield spoken_text(
+    yield translated(
         "A tile: {number} hash of level {level} of the log's tree (BRD-10).",
         "A tile: {number} hashes of level {level} of the log's tree (BRD-10).",
         width,
         level=level,
     )
-    for place, one in enumerate(split_hashes(data)[:most], number * TILE_WIDTH):
-        yield f"{place}: {spoken(one)}"
-    yield from _more("", width - most)
+    for place, digest in enumerate(split_hashes(data)[:most], number * TILE_WIDTH):
+        yield f"{place}: {format_digest(digest)}"
+    yield from _omitted_line("", width - most)
 
 
-def _entries(file: Path, data: bytes, most: int) -> Iterator[str]:
+def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
     _, number, width = place_of(file.as_posix())
-    yield spoken_text("A bundle of {entries} of the log (BRD-11).", entries=entries_in_words(width))
+    yield translated("A bundle of {entries} of the log (BRD-11).", entries=entries_in_words(width))
     for place, line in enumerate(unpack_entries(data, width)[:most], number * TILE_WIDTH):
         entry = Entry.from_bytes(line)
-        yield f"{place}: {entry.kind} {spoken(entry.digest)}"
-    yield from _more("", width - most)
+        yield f"{place}: {entry.kind} {format_digest(entry.digest)}"
+    yield from _omitted_line("", width - most)
 
 
-def _ballots(file: Path, data: bytes, most: int) -> Iterator[str]:
+def _format_ballot_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
     _, number, width = place_of(file.as_posix())
-    yield spoken_text(
+    yield translated(
         "A bundle of the ballots named in {entries} of the log (BRD-12).", entries=entries_in_words(width)
     )
     position, shown = 0, 0
@@ -192,12 +192,12 @@ def _ballots(file: Path, data: bytes, most: int) -> Iterator[str]:
         position = start + int.from_bytes(data[position:start], "big")
         if position > start and shown < most:
             shown += 1
-            yield from _lines(
-                spoken_text("ballot {place}", place=place), _json(file, data[start:position]), most
+            yield from _format_json(
+                translated("ballot {place}", place=place), _parse_json(file, data[start:position]), most
             )
 
 
-def _json(file: Path, data: bytes) -> object:
+def _parse_json(file: Path, data: bytes) -> object:
     if (
         data.count(b"{") + data.count(b"[") > len(data) // 12 + 100_000
     ):  # each takes up to 200 bytes of memory
@@ -210,8 +210,8 @@ def _json(file: Path, data: bytes) -> object:
         raise EncodingError("{file} is not JSON.", file=file, check="ENC-1") from None
 
 
-def _text(_file: Path, data: bytes, _most: int) -> Iterator[str]:
+def _format_text(_file: Path, data: bytes, _most: int) -> Iterator[str]:
     try:
-        yield from map(visible, data.decode().splitlines())
+        yield from map(escape_controls, data.decode().splitlines())
     except UnicodeDecodeError:
         raise ParameterError("This is not text.") from None

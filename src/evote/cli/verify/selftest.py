@@ -93,27 +93,32 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(content.read() if content else b"")
     specimens = [Specimen(**entry) for entry in json.loads((folder / INDEX).read_bytes())]
-    for one in specimens:
-        for name, target in one.links.items():
-            path = folder / one.name / name
+    for specimen in specimens:
+        for name, target in specimen.links.items():
+            path = folder / specimen.name / name
             path.parent.mkdir(parents=True, exist_ok=True)
             path.symlink_to(target)
     return specimens
 
 
-def ask_evote(folder: Path, one: Specimen) -> Judgement:
+def run_own_verifier(folder: Path, specimen: Specimen) -> Judgement:
     """Verify a record with this installation."""
-    report = audit_record(folder / one.name, until=one.until, election=bytes.fromhex(one.election))
+    report = audit_record(
+        folder / specimen.name, until=specimen.until, election=bytes.fromhex(specimen.election)
+    )
     return Judgement(report.verified, tuple(dict.fromkeys(finding.check for finding in report.failures)))
 
 
-def ask_another(command: Sequence[str], folder: Path, one: Specimen) -> Judgement:
+def run_external_verifier(command: Sequence[str], folder: Path, specimen: Specimen) -> Judgement:
     """Run another verifier with the options of `evote verify`; raise `Refusal` if it cannot be started."""
-    options = ["--until", one.until] if one.until != "end" else []
-    options += ["--election", one.election] if one.election else []
+    options = ["--until", specimen.until] if specimen.until != "end" else []
+    options += ["--election", specimen.election] if specimen.election else []
     try:
         run = subprocess.run(
-            [*command, *options, str(folder / one.name)], capture_output=True, check=False, timeout=_SECONDS
+            [*command, *options, str(folder / specimen.name)],
+            capture_output=True,
+            check=False,
+            timeout=_SECONDS,
         )
     except subprocess.TimeoutExpired:
         return Judgement(None)
@@ -125,15 +130,15 @@ def ask_another(command: Sequence[str], folder: Path, one: Specimen) -> Judgemen
     return Judgement(verdict, complaint=printable(said[-1]) if verdict is None and said else "")
 
 
-def is_judged_rightly(one: Specimen, answer: Judgement) -> bool:
+def is_judged_correctly(specimen: Specimen, answer: Judgement) -> bool:
     """Tell whether the verdict is right and, where the checks are known, for the right reason."""
-    if answer.verified is not one.right:
+    if answer.verified is not specimen.right:
         return False
-    return not answer.checks or not set(answer.checks).isdisjoint(one.checks)
+    return not answer.checks or not set(answer.checks).isdisjoint(specimen.checks)
 
 
 @contextmanager
-def _place(out: Path | None) -> Iterator[Path]:
+def _work_folder(out: Path | None) -> Iterator[Path]:
     """Yield an empty folder: a new one that is kept, or a temporary one."""
     if out is None:
         with tempfile.TemporaryDirectory(prefix="evote-selftest-") as folder:
@@ -164,23 +169,27 @@ def selftest(out: Path | None, verifier: str | None, *, as_json: bool) -> None:
     """
     command = shlex.split(verifier) if verifier else []
     wrong, answers = 0, []
-    with _place(out) as folder:
-        for one in unpack(folder):
-            answer = ask_another(command, folder, one) if command else ask_evote(folder, one)
-            rightly = is_judged_rightly(one, answer)
+    with _work_folder(out) as folder:
+        for specimen in unpack(folder):
+            answer = (
+                run_external_verifier(command, folder, specimen)
+                if command
+                else run_own_verifier(folder, specimen)
+            )
+            rightly = is_judged_correctly(specimen, answer)
             wrong += not rightly
-            answers.append(_as_dict(one, answer, rightly=rightly))
+            answers.append(_as_dict(specimen, answer, rightly=rightly))
             if not as_json:
-                _say_answer(one, answer, rightly=rightly)
+                _say_judgement(specimen, answer, rightly=rightly)
     if as_json:
         say_json({"passed": not wrong, "records": answers})
     else:
-        _say_verdict(len(answers), wrong)
+        _say_summary(len(answers), wrong)
     raise SystemExit(1 if wrong else 0)
 
 
-def _say_answer(one: Specimen, answer: Judgement, *, rightly: bool) -> None:
-    named = [check for check in answer.checks if check in one.checks] or answer.checks
+def _say_judgement(specimen: Specimen, answer: Judgement, *, rightly: bool) -> None:
+    named = [check for check in answer.checks if check in specimen.checks] or answer.checks
     verdict = {
         True: Phrase("Verified."),
         False: Phrase("Refused by {check}.", check=named[0]) if named else Phrase("Refused."),
@@ -189,21 +198,21 @@ def _say_answer(one: Specimen, answer: Judgement, *, rightly: bool) -> None:
         else Phrase("No verdict."),
     }[answer.verified]
     due = Phrase("")
-    if not rightly and one.right:
+    if not rightly and specimen.right:
         due = Phrase(" It must be verified.")
     elif not rightly:
-        due = Phrase(" It must be refused by {checks}.", checks=", ".join(one.checks))
+        due = Phrase(" It must be refused by {checks}.", checks=", ".join(specimen.checks))
     say(
         "{mark}  {name}: {sentence} {verdict}{due}",
         mark=Phrase("ok   ") if rightly else Phrase("WRONG"),
-        name=one.name,
-        sentence=SENTENCES.get(one.name, one.sentence),
+        name=specimen.name,
+        sentence=SENTENCES.get(specimen.name, specimen.sentence),
         verdict=verdict,
         due=due,
     )
 
 
-def _say_verdict(records: int, wrong: int) -> None:
+def _say_summary(records: int, wrong: int) -> None:
     if wrong:
         say("FAILED: {wrong} of {records} records were judged wrongly. Do not rely on this verifier.",
             wrong=wrong, records=records)  # fmt: skip
@@ -211,13 +220,13 @@ def _say_verdict(records: int, wrong: int) -> None:
         say("PASSED: all {records} records were judged correctly.", records=records)
 
 
-def _as_dict(one: Specimen, answer: Judgement, *, rightly: bool) -> dict[str, object]:
+def _as_dict(specimen: Specimen, answer: Judgement, *, rightly: bool) -> dict[str, object]:
     return {
-        "name": one.name,
-        "right": one.right,
-        "sentence": one.sentence,
-        "attack": one.attack,
-        "expected": list(one.checks),
+        "name": specimen.name,
+        "right": specimen.right,
+        "sentence": specimen.sentence,
+        "attack": specimen.attack,
+        "expected": list(specimen.checks),
         "verified": answer.verified,
         "checks": list(answer.checks),
         "judged_rightly": rightly,
