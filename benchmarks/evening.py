@@ -32,7 +32,7 @@ from evote.office.setup.folder import create_election_folder, import_roll
 from evote.office.setup.sealing import seal_election
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.verify.local_workers import local_engine
-from evote.verify.report import silent
+from evote.verify.report import no_progress
 
 _COUNTS = "counts.json"
 
@@ -103,7 +103,7 @@ def cast(folder: Path, parameters: str, voters: int | None) -> None:
     with BallotBox.open(folder) as box:
         box.open_vote()
     with local_engine(None) as engine:
-        cast_all(folder, plan, engine, silent)
+        cast_all(folder, plan, engine, no_progress)
     counts = {contest.id: plan.counts(contest) for contest in draft.contests}
     (folder / _COUNTS).write_text(json.dumps(counts))
     sys.stdout.write(f"{plan.electors} electors, {len(plan.choices)} voters, {plan.ballots} ballots cast.\n")

@@ -24,7 +24,7 @@ from benchmarks.filled import CONTEST, FilledBox
 from benchmarks.report import _number, _table
 
 from evote.box import BallotBox
-from evote.verify import Means, audit_record
+from evote.verify import VerifyOptions, audit_record
 from evote.verify.local_workers import local_engine
 
 PROCESSES, THREADS, WARM_UP, LEAST, LOOKS = 2, 32, 60, 400, 20
@@ -134,7 +134,7 @@ def _measure_growth(folder: Path, found: Waiting, references: Sequence[str]) -> 
         voters = [f"v{number * found.ballots // LOOKS}" for number in range(LOOKS)]
         found.seconds["proof of attendance"] = _median(lambda one: box.prove_attendance(one, CONTEST), voters)
     with found.timed("verification"), local_engine(PROCESSES) as engine:
-        report = audit_record(folder / "record", until="closed", means=Means(engine))
+        report = audit_record(folder / "record", until="closed", means=VerifyOptions(engine))
     if not report.verified:
         raise SystemExit(f"The record is wrong: {report.failures}")
 

@@ -8,8 +8,8 @@ from pathlib import Path
 from evote.documents.render import all_documents
 from evote.office.archive.writer import pack_record
 from evote.storage.files import write_durably
-from evote.verify.log import Progress
-from evote.verify.report import silent
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
 
 
 def published(election: Path) -> Path:
@@ -22,7 +22,7 @@ def is_published(election: Path) -> bool:
     return (published(election) / "record.tar").is_file()
 
 
-def publish(election: Path, progress: Progress = silent) -> bool:
+def publish(election: Path, progress: Progress = no_progress) -> bool:
     """Verify the record, then write minutes, tables and an archive of it; tell whether it verified."""
     documents, verified = all_documents(election, None, progress)
     if verified:

@@ -20,7 +20,7 @@ from evote.proofs.selection import SelectionProof, SelectionStatement
 from evote.record.ballot import BallotProof
 from evote.record.key_share import KeyShare
 from evote.record.keys import CertificateRecord, DrillContribution, DrillShares, KeyShareSecret
-from evote.verify.parallel.cache import Certificate, History, PartsDone, VerifiedPart
+from evote.verify.parallel.cache import Certificate, PartJournal, VerifiedPart, VerifiedRoot
 
 __all__ = [
     "Announcement",
@@ -35,18 +35,18 @@ __all__ = [
     "DrawingSecret",
     "DrillContribution",
     "DrillShares",
-    "History",
     "KeyShare",
     "KeyShareSecret",
     "LogPrefix",
     "ModulusCertificate",
     "NoteSigner",
-    "PartsDone",
+    "PartJournal",
     "Position",
     "PublicKey",
     "Revelation",
     "SelectionProof",
     "SelectionStatement",
     "VerifiedPart",
+    "VerifiedRoot",
     "WitnessKey",
 ]

@@ -19,7 +19,7 @@ from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
 from evote.verify import audit_record, verify_proposed_closing
-from evote.verify.acts import verify_closing_form, verify_opening_act, verify_seal
+from evote.verify.signed_acts import verify_closing_form, verify_opening_act, verify_seal
 from records.honest import small_bureau
 from support.forgery import refused
 from support.simulator import (

@@ -105,13 +105,13 @@ def test_longest_french_demo_summary_fits_80_by_24_screen(monkeypatch) -> None:
 
 @pytest.mark.usefixtures("without_typst")
 def test_demo_verifies_final_record_once_without_cache(monkeypatch) -> None:
-    audits, examine = [], audit.examine
+    audits, examine = [], audit.run_audit
 
     def noting(path, until, means, progress):
         audits.append((until, means.trusting, means.certificates))
         return examine(path, until, means, progress)
 
-    monkeypatch.setattr(audit, "examine", noting)
+    monkeypatch.setattr(audit, "run_audit", noting)
     result = run_demo("--template", "association", "--voters", "3")
     assert [one for one in audits if one[0] == "end"] == [("end", False, None)]
     assert any(line.startswith("    Median grade: ") for line in last_screen(result))

@@ -13,7 +13,7 @@ from evote.errors import StateError
 from evote.office.lots.corrections import correct_drawing
 from evote.office.setup.candidate_lists import drawing_tables
 from evote.office.setup.folder import create_election_folder
-from evote.verify.lots_summary import tell_drawings
+from evote.verify.lot_drawing_summary import describe_drawings
 from evote.wizard.lots import hold_drawings
 from evote.wizard.manual_lots import corrections
 from evote.wizard.runner import Leave
@@ -68,11 +68,11 @@ def test_one_drawing_orders_all_contests_with_same_lists_and_informs_signers(fol
     assert_one_order(folder)
     few, source, copy = drawings = read_draft(folder).drawings
     assert [one.method for one in drawings] == ["by-hand", "commit-reveal", "by-hand"]
-    told = " ".join(map(str, tell_drawings(drawings)))
+    told = " ".join(map(str, describe_drawings(drawings)))
     assert "The lists of three are in the order drawn for two" in told
     assert "by hand" not in told
     for forged in ([few, copy], [source, copy.replace(order=copy.order[::-1])]):
-        assert "no drawing here gives that order" in " ".join(map(str, tell_drawings(forged)))
+        assert "no drawing here gives that order" in " ".join(map(str, describe_drawings(forged)))
     assert corrections(folder, [one.subject for one in drawings], "bea") == []
     with pytest.raises(StateError) as refusal:
         correct_drawing(folder, copy.subject, copy.order[::-1], "Why not.", actor="bea", language="en")

@@ -16,10 +16,10 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from evote.board.http_fetch import WebAnswer
+from evote.board.http_fetch import HttpResponse
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness import client, collector
-from evote.board.witness.client import ask_server
+from evote.board.witness.client import http_request
 from evote.board.witness.quorum import count_cosignatures
 from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessKey, read_cosignatures
@@ -42,7 +42,7 @@ KEY = LOG.note_key.to_text()
 
 
 def post(url: str, data: bytes):
-    return ask_server(f"{url}/add-checkpoint", 1 << 16, DEADLINE, data)
+    return http_request(f"{url}/add-checkpoint", 1 << 16, DEADLINE, data)
 
 
 def test_witness_new_creates_private_key_and_refuses_overwrite(tmp_path) -> None:
@@ -69,8 +69,8 @@ def test_witness_server_cosigns_valid_checkpoint_and_rejects_bad_requests(tmp_pa
         assert post(url, FOREST.submission(7, 9, branch=1).to_bytes()).status == 422
         assert post(url, b"x" * 140_000).status == 413
         assert post(url, b"").status == 400
-        assert ask_server(f"{url}/add-checkpoint", 1000, DEADLINE).status == 405
-        assert ask_server(url, 1000, DEADLINE).status == 404
+        assert http_request(f"{url}/add-checkpoint", 1000, DEADLINE).status == 405
+        assert http_request(url, 1000, DEADLINE).status == 404
 
 
 @pytest.mark.parametrize(
@@ -175,11 +175,11 @@ class Network:
         yield
         del self._witnesses[port]
 
-    def ask(self, url: str, _limit: int, _seconds: float, body: bytes) -> WebAnswer:
+    def ask(self, url: str, _limit: int, _seconds: float, body: bytes) -> HttpResponse:
         if (witness := self._witnesses.get(urlsplit(url).port)) is None:
             raise StorageError("Connection refused")
         answer = witness.add_checkpoint(body)
-        return WebAnswer(answer.status, answer.content_type, answer.body.encode())
+        return HttpResponse(answer.status, answer.content_type, answer.body.encode())
 
 
 @pytest.fixture(params=["in process", pytest.param("real servers", marks=pytest.mark.e2e)])
@@ -191,7 +191,7 @@ def serve(request, monkeypatch):
     if request.param == "real servers":
         return serving
     network = Network()
-    monkeypatch.setattr(client, "ask_server", network.ask)
+    monkeypatch.setattr(client, "http_request", network.ask)
     return network.serving
 
 

@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from evote.encoding import canonical_json, decode_base64url, encode_base64url
-from evote.verify import Engine, Means, audit_record
+from evote.verify import Engine, VerifyOptions, audit_record
 from support.simulator import World, contest, draft, sealed_manifest
 from support.waiting import DEADLINE, wait_until
 
@@ -92,7 +92,7 @@ def world(tmp_path_factory) -> World:
 
 @pytest.fixture(scope="module")
 def expected(world) -> list[tuple[str, str, str]]:
-    report = audit_record(world.record.path, until="open", means=Means(Engine()))
+    report = audit_record(world.record.path, until="open", means=VerifyOptions(Engine()))
     found = [(one.check, one.subject, one.detail) for one in report.failures]
     assert [check for check, _, _ in found] == ["SEL-3", "SEL-3"]
     return found
@@ -201,7 +201,7 @@ def test_mismatched_or_paused_dask_workers_do_not_change_verdict(world, expected
     with client_of(cluster.address) as client:
         newer, older = client.nthreads()
         client.run(exec, LENIENT + "engine._own_software = bytes", {}, workers=[newer])
-        client.run(exec, LENIENT + "del engine.verify_as", {}, workers=[older])
+        client.run(exec, LENIENT + "del engine.verify_part_in_worker", {}, workers=[older])
         found, notes = verdict(verify(world, cluster.address))
         assert found == expected
         assert any("other software" in note for note in notes)
@@ -225,7 +225,7 @@ def test_dask_and_local_verification_agree_on_mutated_ballots(cluster, tmp_path)
         numbers[0] = encode_base64url(bytes(data))
         ballots[place] = canonical_json(value)
     mutated.publish(ballots)
-    report = audit_record(mutated.record.path, until="open", means=Means(Engine()))
+    report = audit_record(mutated.record.path, until="open", means=VerifyOptions(Engine()))
     here = [(one.check, one.subject, one.detail) for one in report.failures]
     assert len(here) == BALLOTS // 2
     found, notes = verdict(verify(mutated, cluster.address))

@@ -32,7 +32,7 @@ from evote.record import layout
 from evote.record.tally import AnyOutcome
 from evote.seats.audience import union_audience
 from evote.verify import audit_record
-from evote.verify.rule_notes import rule_notes
+from evote.verify.outdated_rules import outdated_rule_notes
 from records import reference_council
 from records.councils import TRUSTEE, Ballots, Json, random_ballots, random_council
 from records.reference_council import question, votes_for
@@ -134,7 +134,7 @@ def compare(one: Round) -> dict[str, AnyOutcome]:
     )
     assert shares == SECOND.audience(judge.manifest.contests) == one.audience
     judge.note_rules()
-    notes = " ".join(map(str, rule_notes(manifest, outcomes))), " ".join(judge.notes)
+    notes = " ".join(map(str, outdated_rule_notes(manifest, outcomes))), " ".join(judge.notes)
     assert [words in notes[0] for words in NOTES] == [words in notes[1] for words in NOTES.values()]
     return outcomes
 

@@ -14,7 +14,7 @@ from evote.board.trustee_inbox import post
 from evote.crypto.primes import safe_prime
 from evote.errors import ParameterError, StateError, StorageError
 from evote.record.share_statements import ShareCheck
-from evote.verify import Means, audit_since
+from evote.verify import VerifyOptions, audit_since
 from evote.verify.rule_lookup import rule_text
 from records.selftest_archive import unpacked
 
@@ -55,7 +55,7 @@ def test_small_prime_uncached_audit_and_symlinked_inbox_raise_their_check_ids(tm
         safe_prime(63)
     assert caught.value.check == "PAR-2"
     with pytest.raises(StateError) as without:
-        audit_since(tmp_path, tmp_path, means=Means())
+        audit_since(tmp_path, tmp_path, means=VerifyOptions())
     assert without.value.check == "REC-8"
     statement = ShareCheck.make(election=b"e" * 32, trustee="ada", time=1, signature=b"")
     assert post(tmp_path / "here", "ada", "checked.json", statement).is_file()

@@ -12,7 +12,7 @@ import httpx
 import pytest
 import uvicorn
 
-from evote.board.http_fetch import WebAnswer
+from evote.board.http_fetch import HttpResponse
 from evote.board.witness import client as asking
 from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessKey, read_cosignatures
@@ -93,10 +93,10 @@ def test_witness_rejects_unknown_logs_and_malformed_requests(witness) -> None:
 def test_witness_client_retries_from_log_size_reported_by_witness(witness, key, monkeypatch) -> None:
     asked = []
 
-    def ask_server(url: str, limit: int, seconds: float, body: bytes) -> WebAnswer:
+    def http_request(url: str, limit: int, seconds: float, body: bytes) -> HttpResponse:
         asked.append(body.partition(b"\n")[0])
         answer = witness.post(url, content=body)
-        return WebAnswer(answer.status_code, answer.headers["content-type"], answer.content)
+        return HttpResponse(answer.status_code, answer.headers["content-type"], answer.content)
 
     def ask(size: int, branch: int = 0) -> asking.Reply:
         head, entry = FOREST.checkpoint(size, branch), WitnessEntry.make(key=key.to_text(), url=URL)
@@ -104,7 +104,7 @@ def test_witness_client_retries_from_log_size_reported_by_witness(witness, key, 
             entry, head.sign(LOG), head, lambda old: FOREST.submission(old, size, branch).proof, 1
         )
 
-    monkeypatch.setattr(asking, "ask_server", ask_server)
+    monkeypatch.setattr(asking, "http_request", http_request)
     assert all(ask(size).line for size in (7, 9))
     assert asked == [b"old 0", b"old 0", b"old 7"]
     restored, forked = ask(8), ask(10, branch=1)

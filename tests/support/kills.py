@@ -38,7 +38,7 @@ from evote.record.reference import current_reference_key
 from evote.storage import folder as folder_storage
 from evote.storage.key_files import load_key
 from evote.verify import audit_record
-from evote.verify.report import silent
+from evote.verify.report import no_progress
 from support.concurrent_voting import verify_keys_once
 
 CRASHED = 77
@@ -119,12 +119,12 @@ def close_vote(folder: Path) -> None:
 
 def start(folder: Path) -> None:
     """Make the sums."""
-    start_tally(folder, silent)
+    start_tally(folder, no_progress)
 
 
 def finish(folder: Path) -> None:
     """Adopt the waiting minutes and end the record."""
-    finish_tally(folder, silent)
+    finish_tally(folder, no_progress)
 
 
 def signed(folder: Path) -> bool:

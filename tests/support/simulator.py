@@ -77,7 +77,7 @@ from evote.record.keys import Drill, KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.record.turnout import ContestTurnout, TurnoutCell, turnout_span
 from evote.verify import verify_closing
-from evote.verify.parallel.duplicates import Squares
+from evote.verify.parallel.duplicates import DuplicateFinder
 from support.seeding import seed_dealer
 from vectors.cases.seeded_random import PRIMES
 
@@ -580,9 +580,9 @@ def audit_ballots(
     for index, data in enumerate(ballots):
         auditor.add(index, data)
     auditor.finish()
-    with Squares() as squares:
+    with DuplicateFinder() as squares:
         squares.add(bytes(auditor.squares))
-        found = {one.index: one.check for one in [*auditor.findings, *squares.copies()]}
+        found = {one.index: one.check for one in [*auditor.findings, *squares.duplicates()]}
         return auditor, [(check, index) for index, check in sorted(found.items())]
 
 

@@ -12,7 +12,7 @@ from evote.board.draft_file import read_draft
 from evote.errors import ParameterError, StateError, TooEarly, VerificationError
 from evote.manifest import Question, QuestionContest
 from evote.manifest.motions import motion_answers
-from evote.verify.report import Report, raise_first
+from evote.verify.report import Report, raise_first_finding
 
 
 @pytest.mark.parametrize(
@@ -68,4 +68,4 @@ def test_printed_verification_report_begins_with_verdict() -> None:
 
 def test_verifying_closing_of_open_vote_raises_too_early() -> None:
     with pytest.raises(TooEarly, match="the vote is not closed yet"):
-        raise_first(Report("closed", "open"))
+        raise_first_finding(Report("closed", "open"))

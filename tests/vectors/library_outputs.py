@@ -20,7 +20,7 @@ from unittest.mock import patch
 from evote.ballot import Choice, EncryptedBallot, encrypt, encrypt_ballot
 from evote.ballot.qr import reference_url
 from evote.board.log_reader import LogReader
-from evote.board.witness.protocol import Submission, judge_growth
+from evote.board.witness.protocol import Submission, consistency_refusal
 from evote.crypto.ciphertext_group import PublicKey, verification_base
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fixed_base import chain_power, signed_power
@@ -99,10 +99,10 @@ from evote.record.turnout import merge_hours, turnout_span
 from evote.seats import ListTally, allocate_seats, votes_of_unions
 from evote.seats.audience import union_audience
 from evote.tally.combine import open_sum
-from evote.verify.acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
 from evote.verify.dkg import verify_sealed_circle
-from evote.verify.parallel.duplicates import Squares
+from evote.verify.parallel.duplicates import DuplicateFinder
+from evote.verify.signed_acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
 from support.list_seats import derive_seats
 
 Given = Mapping[str, Any]
@@ -443,7 +443,7 @@ def witness_requests(given: Given) -> Gives:
     checkpoint = Checkpoint.from_note(asked.note, NoteKey.from_text(given["key"]))
     known = given["known"]
     before = Checkpoint(checkpoint.origin, known["size"], bytes_of(known["root"]))
-    refusal = judge_growth(asked, checkpoint, before)
+    refusal = consistency_refusal(asked, checkpoint, before)
     return {"status": refusal.status if refusal else 200}
 
 
@@ -555,9 +555,9 @@ def sums(given: Given) -> Gives:
     for index, one in enumerate(given["ballots"]):
         auditor.add(index, canonical_json(one))
     auditor.finish()
-    with Squares() as squares:
+    with DuplicateFinder() as squares:
         squares.add(bytes(auditor.squares))
-        for finding in [*auditor.findings, *squares.copies()]:
+        for finding in [*auditor.findings, *squares.duplicates()]:
             raise VerificationError(finding.detail, check=finding.check)
     closing = ClosingPoint(given["closing_size"], bytes_of(given["closing_root"]), 0)
     return {"sums": [plain(one) for one in expected_sums(election, closing, auditor.tallies).values()]}

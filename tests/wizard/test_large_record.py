@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from benchmarks.synthetic import make_record
 
-from evote.verify import Certificates, Means, verify_closing
+from evote.verify import VerificationCache, VerifyOptions, verify_closing
 from support.waiting import DEADLINE, wait_until
 
 MOST_MEGABYTES = 400
@@ -79,8 +79,8 @@ def check(record: Path, ballots: int) -> list[int]:
 
 
 @pytest.fixture
-def own() -> Certificates:
-    return Certificates.of_user()
+def own() -> VerificationCache:
+    return VerificationCache.of_user()
 
 
 @pytest.mark.exhaustive
@@ -92,7 +92,7 @@ def test_large_record_verification_uses_flat_memory_and_resumes_after_kill(tmp_p
     assert all(much < little + 25 for little, much in zip(before, after, strict=True))
     for path in (large.record.path / "ballots").iterdir():  # the certificate counts: no ballot is read again
         path.write_bytes(b"") if path.is_file() else None
-    sums = verify_closing(large.record.path, means=Means(certificates=own, trusting=True)).sums
+    sums = verify_closing(large.record.path, means=VerifyOptions(certificates=own, trusting=True)).sums
     assert sums["one-all"].ballots == 27_000
 
 

@@ -20,7 +20,7 @@ from django.utils.translation import gettext_lazy as _
 from evote.errors import EvoteError
 from evote.languages import Language, in_zone
 from evote.manifest import Election
-from evote.verify.log import Progress
+from evote.verify.log_audit import Progress
 from evote.wizard.prompts import failure_in_words
 from evote.wizard.runner import KEPT, Leave
 from voting_site.desk.display_names import with_names

@@ -17,7 +17,7 @@ from evote.manifest import Mode
 from evote.office.count.remarks import Remarks, publishable_remarks, tidy_remarks
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists, is_file, is_folder, make_folder, remove_tree, write_durably
-from evote.verify.log import Progress
+from evote.verify.log_audit import Progress
 from evote.verify.report import Report
 from evote.wizard.runner import Leave
 from evote.wizard.ui import Back, FindShare, Front, Wanted

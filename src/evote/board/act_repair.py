@@ -10,7 +10,7 @@ import hashlib
 from collections.abc import Iterator
 from contextlib import suppress
 
-from evote.board.damage_check import write_again
+from evote.board.damage_check import restore_signed_file
 from evote.board.log_reader import LogReader
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, RecordFolder
@@ -26,7 +26,7 @@ from evote.storage.key_files import load_key
 from evote.storage.location import Location, name_below
 
 
-def mend_acts(directory: Location) -> None:
+def repair_acts(directory: Location) -> None:
     """Restore each file that is only the beginning of its copy; in the record, only if the log vouches for the copy.
 
     An altered file is left as it is, for the verifier to report.
@@ -41,7 +41,7 @@ def mend_acts(directory: Location) -> None:
             continue
         with suppress(*REFUSALS):  # the step that needs the file names it
             if hashlib.sha256(data).digest() in _signed_digests(home):
-                write_again(home.record.path, name_below(home.record.path, path), data)
+                restore_signed_file(home.record.path, name_below(home.record.path, path), data)
 
 
 def _truncated(home: ElectionFolder) -> Iterator[tuple[Location, bytes]]:

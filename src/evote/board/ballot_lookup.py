@@ -16,7 +16,7 @@ from dataclasses import asdict, dataclass
 from functools import partial
 from typing import ClassVar, Final, Literal
 
-from evote.board.log_cache import KnownLog, places_of
+from evote.board.log_cache import LogCache, indices_of
 from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash
@@ -187,7 +187,7 @@ class FoundBallot:
 
 
 def check_reference_in(
-    folder: RecordFolder, election: PublicElection, text: str, now: float, known: KnownLog | None = None
+    folder: RecordFolder, election: PublicElection, text: str, now: float, known: LogCache | None = None
 ) -> ReferenceVerdict:
     """Check a reference against a record.
 
@@ -257,7 +257,7 @@ def _date_of(folder: RecordFolder, acts: list[Entry]) -> int:
 
 
 def _find_signed(
-    folder: RecordFolder, election: PublicElection, reference: Reference, known: KnownLog | None
+    folder: RecordFolder, election: PublicElection, reference: Reference, known: LogCache | None
 ) -> SignedReference | None:
     """Return the verified reference, or None if no key of this election signed it."""
     try:
@@ -268,9 +268,9 @@ def _find_signed(
         return None
 
 
-def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | None) -> list[Entry]:
+def _verify_amended(log: LogReader, election: PublicElection, known: LogCache | None) -> list[Entry]:
     """Verify the whole log and its list of amendments (ACT-7), and return its non-ballot entries."""
-    acts = (known or KnownLog()).acts(log)
+    acts = (known or LogCache()).acts(log)
     amended = [entry.digest for entry in acts if entry.kind == Kind.AMEND]
     if amended != [one.digest() for one in election.amendments]:
         raise BoardInconsistency(
@@ -280,7 +280,7 @@ def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | 
 
 
 def find_code_in(
-    folder: RecordFolder, election: PublicElection, code: str, known: KnownLog | None = None
+    folder: RecordFolder, election: PublicElection, code: str, known: LogCache | None = None
 ) -> tuple[FoundBallot, ...]:
     """Return every published ballot with this short code. A code is a label, never evidence.
 
@@ -306,7 +306,7 @@ def find_code_in(
 
 
 def _matches(
-    log: LogReader, code: bytes, code_of: Callable[[bytes], bytes], known: KnownLog | None
+    log: LogReader, code: bytes, code_of: Callable[[bytes], bytes], known: LogCache | None
 ) -> list[tuple[int, bytes]]:
     """Return the index and leaf hash of every entry with this code."""
     if known:
@@ -318,12 +318,12 @@ def _matches(
     return [(index, leaf) for index, leaf in leaves if code_of(leaf) == code]
 
 
-def _place_of(log: LogReader, leaf: bytes, known: KnownLog | None) -> int:
+def _place_of(log: LogReader, leaf: bytes, known: LogCache | None) -> int:
     """Return the index of a leaf hash, or -1."""
     if known:
         with suppress(*_DAMAGED):
             return known.find(log, leaf)
-    return next((first + place for first, tile in _tiles(log) for place in places_of(leaf, tile)), -1)
+    return next((first + place for first, tile in _tiles(log) for place in indices_of(leaf, tile)), -1)
 
 
 def _tiles(log: LogReader) -> Iterator[tuple[int, bytes]]:

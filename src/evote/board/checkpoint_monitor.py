@@ -14,7 +14,7 @@ from glob import escape
 from itertools import count
 from pathlib import Path
 
-from evote.board.http_fetch import ask_server
+from evote.board.http_fetch import http_request
 from evote.crypto.merkle import tree_consistency, tree_root, verify_consistency
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, InvalidSignature
@@ -32,14 +32,14 @@ Fetch = Callable[[str, int], bytes]
 
 
 @dataclass(frozen=True, slots=True)
-class Watch:
+class CheckpointUpdate:
     """The previously saved checkpoint (None on the first run) and the published one that replaced it."""
 
     saved: Checkpoint | None
     current: Checkpoint
 
 
-def open_place(place: str) -> Fetch:
+def record_fetcher(place: str) -> Fetch:
     """Return a function that reads a record's untrusted files from a folder or an http(s) address."""
     if not place.startswith(("http://", "https://")):
         return lambda path, limit: read_bounded(Path(place) / path, limit)
@@ -48,7 +48,7 @@ def open_place(place: str) -> Fetch:
     def fetch(path: str, limit: int) -> bytes:
         past_caches = f"?{secrets.token_hex(8)}" if path == CHECKPOINT and path in asked else ""
         asked.add(path)
-        answer = ask_server(f"{base}/{path}{past_caches}", limit, _SECONDS)
+        answer = http_request(f"{base}/{path}{past_caches}", limit, _SECONDS)
         if answer.status != 200:
             raise CouldNotCheck(
                 "{base}/{path}: status {status}.",
@@ -72,14 +72,14 @@ def sealed_log_key(fetch: Fetch) -> NoteKey:
     return NoteKey.from_text(Seal.from_bytes(fetch(layout.SEAL, Seal.max_bytes)).log_key)
 
 
-def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> Watch:
+def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> CheckpointUpdate:
     """Verify that the published log extends the saved checkpoint, then save the new one.
 
     On a conflict the saved file is unchanged, and the published note goes to `<file>.conflict`, `.conflict-2` and so
     on. A shorter checkpoint may be stale, so it is kept until it can be checked against a longer log.
 
     Args:
-        fetch: From `open_place`.
+        fetch: From `record_fetcher`.
         key: The log's key, pinned by the caller.
         saved_file: Holds the checkpoint note of the last run; made at the first one.
 
@@ -117,7 +117,7 @@ def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> Watch:
         if not _continues(shorter, current, fetch):
             raise _conflict(saved_file, shorter.size, note, read_bounded(path, MAX_NOTE_BYTES))
         remove_file(path)  # it was a stale copy
-    return Watch(saved, current)
+    return CheckpointUpdate(saved, current)
 
 
 def _conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> BoardInconsistency:

@@ -34,7 +34,7 @@ EVIDENCE: Final = "evidence"
 """Folder under `private` that keeps the contents of damaged files."""
 
 
-def damaged(path: Location) -> StateError:
+def damaged_file_error(path: Location) -> StateError:
     """Return the error for a damaged file."""
     name = printable(path)
     return StateError(
@@ -45,7 +45,7 @@ def damaged(path: Location) -> StateError:
     )
 
 
-def write_again(record: Location, name: str, data: bytes) -> None:
+def restore_signed_file(record: Location, name: str, data: bytes) -> None:
     """Restore a file to the contents the log signed and tell the user; altered bytes are kept as evidence."""
     path, found = record / name, b""
     with suppress(WrongFile):
@@ -61,7 +61,7 @@ def write_again(record: Location, name: str, data: bytes) -> None:
     )
 
 
-def sound_entries(folder: Location, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
+def read_intact_entries(folder: Location, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
     """Return the entries of a bundle, if they have these leaf hashes."""
     with suppress(*REFUSALS):
         data = read_bounded(folder / entries_path(number, len(leaves)), MAX_ENTRY_BUNDLE_BYTES)
@@ -71,7 +71,7 @@ def sound_entries(folder: Location, number: int, leaves: Sequence[bytes]) -> lis
     return None
 
 
-def sound_ballots(folder: Location, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
+def read_intact_ballots(folder: Location, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
     """Return the ballots of a bundle, if they match its entries."""
     digests = [entry.ballot_digest for entry in entries]
     with suppress(*REFUSALS):
@@ -79,10 +79,10 @@ def sound_ballots(folder: Location, number: int, entries: Sequence[Entry]) -> li
     return None
 
 
-def sound_bundles(folder: Location, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
+def read_intact_bundles(folder: Location, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
     """Return an entry bundle and its ballot bundle; raise StateError unless they match the leaves (ANS-4)."""
-    if (entries := sound_entries(folder, number, leaves)) is None:
-        raise damaged(folder / entries_path(number, len(leaves)))
-    if (ballots := sound_ballots(folder, number, entries)) is None:
-        raise damaged(folder / ballots_path(number, len(leaves)))
+    if (entries := read_intact_entries(folder, number, leaves)) is None:
+        raise damaged_file_error(folder / entries_path(number, len(leaves)))
+    if (ballots := read_intact_ballots(folder, number, entries)) is None:
+        raise damaged_file_error(folder / ballots_path(number, len(leaves)))
     return pack_entries([entry.to_bytes() for entry in entries]), b"".join(map(pack_ballot, ballots))

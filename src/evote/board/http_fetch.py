@@ -26,7 +26,7 @@ class _NoRedirect(urllib.request.HTTPRedirectHandler):
 
 
 @dataclass(frozen=True, slots=True)
-class WebAnswer:
+class HttpResponse:
     """An HTTP response with any status."""
 
     status: int
@@ -48,7 +48,7 @@ def _opener() -> urllib.request.OpenerDirector:
     return opener
 
 
-def ask_server(url: str, limit: int, seconds: float, body: bytes | None = None) -> WebAnswer:
+def http_request(url: str, limit: int, seconds: float, body: bytes | None = None) -> HttpResponse:
     """Send one request and read the answer.
 
     Args:
@@ -72,10 +72,10 @@ def ask_server(url: str, limit: int, seconds: float, body: bytes | None = None) 
         request = urllib.request.Request(url, data=body, headers=headers)  # noqa: S310 - checked above
         try:
             with _opener().open(request, timeout=seconds) as answer:
-                return WebAnswer(answer.status, _kind(answer.headers), _read(answer, limit, seconds))
+                return HttpResponse(answer.status, _kind(answer.headers), _read(answer, limit, seconds))
         except urllib.error.HTTPError as error:
             with error:
-                return WebAnswer(error.code, _kind(error.headers), _read(error, limit, seconds))
+                return HttpResponse(error.code, _kind(error.headers), _read(error, limit, seconds))
     except (OSError, ValueError, HTTPException) as error:
         raise CouldNotCheck(
             "{url} does not answer ({reason}).",

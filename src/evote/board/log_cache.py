@@ -18,7 +18,7 @@ from evote.record.log_entry import Entry, Kind
 _ANOTHER_LOG: Final = ("BRD-3", "BRD-15")
 
 
-class KnownLog:
+class LogCache:
     """A thread-safe cache of a log's leaf hashes and non-ballot entries.
 
     It takes 32 bytes per entry, and 7 more after a search by code. On a damaged log, methods raise as
@@ -38,7 +38,7 @@ class KnownLog:
         """Return the index of a leaf hash, or -1."""
         with self._lock:
             self._follow(log)
-            return next(places_of(leaf, self._leaves), -1)
+            return next(indices_of(leaf, self._leaves), -1)
 
     def find_code(
         self, log: LogReader, code: bytes, code_of: Callable[[bytes], bytes]
@@ -48,7 +48,7 @@ class KnownLog:
             self._follow(log)
             for place in range(len(self._codes) // len(code), self._prefix.size):
                 self._codes += code_of(self._leaf(place))
-            return [(place, self._leaf(place)) for place in places_of(code, self._codes)]
+            return [(place, self._leaf(place)) for place in indices_of(code, self._codes)]
 
     def _leaf(self, place: int) -> bytes:
         return bytes(self._leaves[place * HASH_BYTES : (place + 1) * HASH_BYTES])
@@ -82,7 +82,7 @@ class KnownLog:
         self._prefix = prefix
 
 
-def places_of(item: bytes, row: bytes | bytearray) -> Iterator[int]:
+def indices_of(item: bytes, row: bytes | bytearray) -> Iterator[int]:
     """Yield every index of an item in a concatenation of items of the same length."""
     at = row.find(item)
     while at >= 0:

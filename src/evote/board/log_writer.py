@@ -16,7 +16,7 @@ from contextlib import ExitStack, suppress
 from types import TracebackType
 from typing import LiteralString, Self
 
-from evote.board.damage_check import sound_bundles
+from evote.board.damage_check import read_intact_bundles
 from evote.board.log_reader import read_checkpoint
 from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, writer_lock
 from evote.board.record_folder import ElectionFolder
@@ -244,7 +244,7 @@ class LogWriter:
         """Write all tiles and bundles of the log with the lines appended; return its edge."""
         edge = self._edge.fork()
         number, width = divmod(edge.size, TILE_WIDTH)
-        entries, ballots = sound_bundles(self.folder, number, edge.levels[0]) if width else (b"", b"")
+        entries, ballots = read_intact_bundles(self.folder, number, edge.levels[0]) if width else (b"", b"")
         while lines:
             chunk, lines = lines[: TILE_WIDTH - width], lines[TILE_WIDTH - width :]
             written = [entry.to_bytes() for entry, _ in chunk]

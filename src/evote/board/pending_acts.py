@@ -89,7 +89,7 @@ def _rank(name: str) -> tuple[int, int]:
 
 
 @dataclass(slots=True)
-class Signing:
+class CollectedSignatures:
     """An act with the valid signatures received so far.
 
     Attributes:
@@ -133,13 +133,13 @@ class ActsFolder(Generic[Location_co]):
         known = filter(_is_act, (path.name.removesuffix(".json") for path in paths_in(self._acts, "*.json")))
         return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
 
-    def still_waits(self, name: str, act: SignedAct) -> bool:
+    def is_still_pending(self, name: str, act: SignedAct) -> bool:
         """Tell whether the pending act is still this one, whoever has signed it since."""
         return self.has(name) and self.read_any(name).signed_bytes() == act.signed_bytes()
 
-    def verify_still_waits(self, name: str, act: SignedAct) -> None:
+    def verify_still_pending(self, name: str, act: SignedAct) -> None:
         """Raise StateError if the pending act has changed (ACT-8)."""
-        if not self.still_waits(name, act):
+        if not self.is_still_pending(name, act):
             raise StateError(
                 "The act has changed since it was shown, so nothing was signed; read it again.", check="ACT-8"
             )
@@ -200,7 +200,7 @@ class ActsFolder(Generic[Location_co]):
         self._home.keep_copy(path, data)
         write_durably(path, data)
 
-    def renew(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
+    def first_not_withdrawn(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
         """Call `make` with the first second from `moment` on at which the act differs from all withdrawn proposals.
 
         Raises:
@@ -241,7 +241,7 @@ class ActsFolder(Generic[Location_co]):
             if event.operation == "act-withdrawn"
         }
 
-    def look(self, name: str, keys: KeyRecord) -> Signing:
+    def signatures_received(self, name: str, keys: KeyRecord) -> CollectedSignatures:
         """Return the pending act with the signatures received so far, without writing anything.
 
         An act that has a lawful quorum takes no more signatures, so its bytes stay fixed. `keys` must be verified.
@@ -264,14 +264,14 @@ class ActsFolder(Generic[Location_co]):
                     act = act.with_signatures(posted.verify(keys, act))
             except REFUSALS as error:
                 refused.append(Phrase("{trustee}: {error}", trustee=trustee.name, error=error))
-        return Signing(act, describe_need(keys, act.signers), refused)
+        return CollectedSignatures(act, describe_need(keys, act.signers), refused)
 
-    def collect(self, name: str, keys: KeyRecord) -> Signing:
-        """Save the posted signatures into the pending act; see `look`.
+    def collect(self, name: str, keys: KeyRecord) -> CollectedSignatures:
+        """Save the posted signatures into the pending act; see `signatures_received`.
 
         Spec: ACT-8
         """
-        collected = self.look(name, keys)
+        collected = self.signatures_received(name, keys)
         if collected.act != self.read_any(name):
             self._write(self.path(name), collected.act)
         return collected
@@ -303,7 +303,7 @@ class ActsFolder(Generic[Location_co]):
 
     def is_signed(self, name: str, keys: KeyRecord) -> bool:
         """Tell whether somebody has signed the pending act."""
-        return bool(self.look(name, keys).act.signatures)
+        return bool(self.signatures_received(name, keys).act.signatures)
 
     def clear(self, name: str) -> None:
         """Remove a proposal and its signatures once it is in force or withdrawn. Safe to repeat."""

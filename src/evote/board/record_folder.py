@@ -306,7 +306,7 @@ class _OwnRecord(RecordFolder[Location_co]):
         return super().write(name, document)
 
 
-def counted_beside(directory: Location, manifest: Manifest) -> RecordFolder | None:
+def fallback_count_folder(directory: Location, manifest: Manifest) -> RecordFolder | None:
     """Return the folder of a count made while the log was unwritable; None until it is complete.
 
     Spec: RES-5

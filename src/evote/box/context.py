@@ -16,12 +16,12 @@ from pathlib import Path
 from typing import Self, cast
 
 from evote.board import LogWriter
-from evote.board.act_repair import mend_acts
+from evote.board.act_repair import repair_acts
 from evote.board.log_state import LOG_KEY
 from evote.board.operations_journal import Journal
 from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.witness.collector import CosignResult, cosign_published, verify_newest
+from evote.board.witness.collector import CosignResult, cosign_published, verify_no_rollback
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
@@ -104,7 +104,7 @@ class BoxContext:
         from evote.box.stores.connect import open_stores, resolve_locations  # loads SQLAlchemy
 
         private = private_folder(directory)
-        mend_acts(directory)
+        repair_acts(directory)
         known = resolve_locations(private, places or StoreLocations())
         create = log_phase(private) == LogPhase.EMPTY
         if known.spare and create:
@@ -253,13 +253,13 @@ class BoxContext:
         if not count_cosignatures(self.record, self.manifest, CHECKPOINT).complete:
             self.ask_witnesses()
 
-    def verify_newest(self) -> None:
+    def verify_no_rollback(self) -> None:
         """Raise `StateError` at start-up if a witness has cosigned a longer log than this one.
 
         Spec: BRD-18
         """
         if log_phase(self.private) in (LogPhase.VOTING, LogPhase.CLOSED):
-            verify_newest(self.record, self.election, self.private, seconds=_SECONDS_AT_START)
+            verify_no_rollback(self.record, self.election, self.private, seconds=_SECONDS_AT_START)
 
     def log(self) -> LogWriter:
         """Open the log for writing and repair its last bundles; refuse an outdated copy (BOX-4, BRD-18)."""

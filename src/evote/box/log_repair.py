@@ -11,8 +11,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from evote.board import Entry, Kind, LogWriter
-from evote.board.act_repair import mend_acts
-from evote.board.damage_check import damaged, sound_ballots, sound_entries, write_again
+from evote.board.act_repair import repair_acts
+from evote.board.damage_check import (
+    damaged_file_error,
+    read_intact_ballots,
+    read_intact_entries,
+    restore_signed_file,
+)
 from evote.board.log_reader import LogReader, read_checkpoint
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
@@ -56,12 +61,12 @@ def repair_log(log: LogWriter, urn: SealedBallots) -> None:
     repair_tiles(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
         _mend(log, urn, number)
-    mend_acts(log.folder.parent)
+    repair_acts(log.folder.parent)
     logged = {entry.digest for entry in log.acts()}
     with suppress(*REFUSALS):  # a damaged journal is reported at the next operation
         for event, data in read_chain(ElectionFolder(log.folder.parent).private / layout.EVENTS):
             if event.digest() in logged:
-                write_again(log.folder, layout.event_path(event.number), data)
+                restore_signed_file(log.folder, layout.event_path(event.number), data)
 
 
 def repair_tiles(record: Location, signer: NoteSigner) -> None:
@@ -81,10 +86,12 @@ def repair_tiles(record: Location, signer: NoteSigner) -> None:
             if head.size > state.size or tree_root(head.size, nodes) != head.root:
                 return  # the state file is out of date
             for name, data in files.items():
-                write_again(record, name, data)
+                restore_signed_file(record, name, data)
             if head.size < state.size:
                 remove_file(record / CHECKPOINT)
-                write_again(record, CHECKPOINT, Checkpoint(signer.name, state.size, state.root).sign(signer))
+                restore_signed_file(
+                    record, CHECKPOINT, Checkpoint(signer.name, state.size, state.root).sign(signer)
+                )
 
 
 def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]]:
@@ -102,22 +109,22 @@ def _mend(log: LogWriter, urn: SealedBallots, number: int) -> None:
     tile = log.folder / tile_path(0, number, width)
     leaves = split_hashes(read_bounded(tile, TILE_BYTES))
     if len(leaves) != width:
-        raise damaged(tile)
-    entries = sound_entries(log.folder, number, leaves)
+        raise damaged_file_error(tile)
+    entries = read_intact_entries(log.folder, number, leaves)
     if entries is None:
         try:  # the tile may be what is damaged
             LogReader(log.folder, log.signer.note_key).inclusion_proof(number * TILE_WIDTH)
         except VerificationError:
-            raise damaged(tile) from None
+            raise damaged_file_error(tile) from None
         entries = _entries_again(log, urn, number, leaves)
-    if sound_ballots(log.folder, number, entries) is None:
+    if read_intact_ballots(log.folder, number, entries) is None:
         path = log.folder / ballots_path(number, width)
         if log.phase == LogPhase.ENDED and not exists(path):
             return  # ballots are withdrawn after the archive period
         ballots = [
             _ballot(urn, entry.digest, path) if entry.kind == Kind.BALLOT else b"" for entry in entries
         ]
-        write_again(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, ballots)))
+        restore_signed_file(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, ballots)))
 
 
 def _entries_again(log: LogWriter, urn: SealedBallots, number: int, leaves: Sequence[bytes]) -> list[Entry]:
@@ -125,9 +132,9 @@ def _entries_again(log: LogWriter, urn: SealedBallots, number: int, leaves: Sequ
     possible = _possible_entries(RecordFolder(log.folder), urn)
     found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
     if len(found) < len(wanted):
-        raise damaged(log.folder / name)
+        raise damaged_file_error(log.folder / name)
     entries = [found[leaf] for leaf in leaves]
-    write_again(log.folder, name, pack_entries([entry.to_bytes() for entry in entries]))
+    restore_signed_file(log.folder, name, pack_entries([entry.to_bytes() for entry in entries]))
     return entries
 
 
@@ -143,5 +150,5 @@ def _possible_entries(record: RecordFolder, urn: SealedBallots) -> Iterator[Entr
 def _ballot(urn: SealedBallots, digest: bytes, bundle: Location) -> bytes:
     stored = urn.get(digest)
     if stored is None or hashlib.sha256(stored.body).digest() != digest:
-        raise damaged(bundle)
+        raise damaged_file_error(bundle)
     return stored.body

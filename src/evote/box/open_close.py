@@ -34,7 +34,7 @@ from evote.record.attendance import UnitTrees
 from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
 from evote.record.turnout import turnout_span
-from evote.verify.acts import verify_opening_act
+from evote.verify.signed_acts import verify_opening_act
 
 
 def _needs_signatures(context: BoxContext, name: str, *, signed: bool) -> bool:
@@ -110,7 +110,7 @@ def _opening(context: BoxContext) -> Opening:
             verify_opening_act(election, waiting, signed=False)
             return waiting
     moment = max(now, hours.opens) if election.manifest.mode == "REAL" else now
-    return context.acts.renew(OPEN, lambda time: _make_opening(context, time), moment)
+    return context.acts.first_not_withdrawn(OPEN, lambda time: _make_opening(context, time), moment)
 
 
 def _make_opening(context: BoxContext, moment: int) -> Opening:
@@ -237,7 +237,9 @@ def _closing(context: BoxContext) -> Closing:
     if waiting is None:
         publish_rest(context)
         earliest = max(int(context.clock()), context.record.read(layout.OPEN, Opening).time)
-        return context.acts.renew(CLOSE, lambda time: _make_closing(context, trees, time), earliest)
+        return context.acts.first_not_withdrawn(
+            CLOSE, lambda time: _make_closing(context, trees, time), earliest
+        )
     if _make_closing(context, trees, waiting.time) != waiting.replace(signatures=()):
         raise StateError(
             "The pending closing no longer matches the register, box and timetable. Withdraw it and close "

@@ -25,7 +25,7 @@ from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.storage.location import as_location
-from evote.verify.parallel.process_pool import Processes
+from evote.verify.parallel.process_pool import RespawningPool
 
 _Source = (
     str | tuple[tuple[str, bytes], ...]
@@ -54,7 +54,7 @@ class _Verdict:
     reason: Phrase = field(default_factory=lambda: Phrase(""))
 
 
-class ProofProcesses(Processes):
+class ProofProcesses(RespawningPool):
     """A pool of processes that verify ballot proofs. A killed process is replaced without voters noticing.
 
     Create the pool in each worker of a web server, after the fork. It ends with the worker. A process has three

@@ -14,7 +14,7 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Final, Literal, Self
 
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
-from evote.board.log_cache import KnownLog
+from evote.board.log_cache import LogCache
 from evote.board.witness.collector import CosignResult
 from evote.box import casting, locks, open_close, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
@@ -60,7 +60,7 @@ class BallotBox:
     def __init__(self, context: BoxContext) -> None:
         self._opened = context
         self._is_closed = False
-        self._known_log = KnownLog()
+        self._known_log = LogCache()
 
     @property
     def _context(self) -> BoxContext:
@@ -103,7 +103,7 @@ class BallotBox:
             as_location(folder), StoreLocations(register, box, str(spare)), clock, proofs, on_alert
         )
         try:
-            context.verify_newest()
+            context.verify_no_rollback()
             verify_at_start(context)
             with suppress(EvoteError):  # the error is raised again when the trees are needed
                 cache_missing_trees(context)

@@ -80,7 +80,9 @@ def _sign(holder: Trustee, proposal: Proposal) -> None:
     """Sign an act and report the signatures still needed."""
     path, trustee, keys = holder.sign(proposal), holder.person, proposal.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
-    need = describe_need(keys, {*ActsFolder(holder.folder).look(proposal.name, keys).act.signers, trustee.id})
+    need = describe_need(
+        keys, {*ActsFolder(holder.folder).signatures_received(proposal.name, keys).act.signers, trustee.id}
+    )
     if not ElectionFolder(holder.out or holder.folder).is_office:
         say("Give {inbox} to the bureau.", inbox=path.parents[1])
     if need:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.checkpoint_monitor import open_place, sealed_log_key, watch_log
+from evote.board.checkpoint_monitor import record_fetcher, sealed_log_key, watch_log
 from evote.board.record_folder import ElectionFolder
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures
 from evote.cli.terminal.console import say, say_digest, verify_not_a_record
@@ -75,7 +75,7 @@ def monitor(place: str, saved: Path, pinned: str) -> None:
 
     Example: evote board monitor https://vote.example/record --saved checkpoint.saved
     """
-    fetch = open_place(place)
+    fetch = record_fetcher(place)
     try:
         with converting_errors():
             key = NoteKey.from_text(pinned) if pinned else sealed_log_key(fetch)

@@ -43,7 +43,7 @@ from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
 from evote.record.tally import QuestionOutcome
 from evote.storage.files import exists, write_durably
-from evote.verify import Engine, Means, Report, audit_record
+from evote.verify import Engine, Report, VerifyOptions, audit_record
 from evote.verify.local_workers import local_engine
 from evote.wizard.results_summary import say_result, say_results
 
@@ -176,7 +176,7 @@ def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, rep
     else:
         say_results(election.manifest, outcome, folder)
     with _timed_section("Verification from the record alone"), progress_bar("Verifying") as bar:
-        report = audit_record(office.record, progress=bar, means=Means(engine))
+        report = audit_record(office.record, progress=bar, means=VerifyOptions(engine))
     print_steps(report)
     if not report.verified:
         say("NOT VERIFIED")

@@ -17,8 +17,8 @@ from evote.office.office import Office
 from evote.office.trustee import Trustee
 from evote.record.keys import KeyRecord
 from evote.storage.files import write_durably
-from evote.verify.log import Progress
-from evote.verify.report import silent
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
 
 QUORUM: Final = ("garnier", "moreau", "roux")  # the templates' secretary and two delegates
 
@@ -40,7 +40,7 @@ def deal(folder: Path) -> None:
     write_durably(shares / "codes.tsv", lines.encode(), mode=0o600)
 
 
-def drill(folder: Path, progress: Progress = silent) -> None:
+def drill(folder: Path, progress: Progress = no_progress) -> None:
     """Hold the drill with every trustee."""
     keys = read_keys(folder)  # verified by the dealer, and again by `Office.drill`
     trustees = (_open_share(folder, keys, one, code) for one, code in _read_codes(folder).items())
@@ -55,7 +55,7 @@ def _open_share(folder: Path, keys: KeyRecord, trustee: str, code: str) -> Trust
     return Trustee.open(folder, folder / "shares" / f"{trustee}.share", code, keys=keys)
 
 
-def hold_tally(folder: Path, progress: Progress = silent, workers: int | None = None) -> Outcome:
+def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | None = None) -> Outcome:
     """Let a quorum decrypt, or everybody if the bureau is another, and count. A ballot is verified once."""
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)

@@ -18,7 +18,7 @@ from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.contests import AnyContest
 from evote.manifest.questions import Answer, Question
 from evote.verify import Engine
-from evote.verify.log import Progress
+from evote.verify.log_audit import Progress
 
 FIRST_VOTER = 1_000_000_000
 _IN_A_CHUNK = 2  # voters per worker task; few, so that the workers finish together and stop promptly

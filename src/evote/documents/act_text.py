@@ -40,7 +40,7 @@ from evote.record.signatures import SignedAct
 from evote.record.tally import SeatsRecord
 from evote.software import software
 from evote.verify.dkg import describe_circle
-from evote.verify.lots_summary import tell_drawings
+from evote.verify.lot_drawing_summary import describe_drawings
 
 Lines = Iterator[Phrase | bytes]
 """Sentences, and digests to compare aloud."""
@@ -120,7 +120,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
             yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
     yield from describe_doubts(namesakes(manifest.questions))
     yield from describe_minimum(manifest)
-    yield from tell_drawings(manifest.drawings, manifest)
+    yield from describe_drawings(manifest.drawings, manifest)
     if election.keys.is_distributed:
         yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
     if circle:
@@ -267,7 +267,7 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
             yield from _describe_answers(name, one)
         for sentence in tell_mandates(election.manifest, outcomes, one.contest.id):
             yield Phrase("    {lists}", lists=sentence)
-    yield from tell_drawings(
+    yield from describe_drawings(
         [drawing for one in contests for drawing in one.drawings.values()], election.manifest
     )
     if act.remarks:

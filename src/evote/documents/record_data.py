@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from evote.board.operations_journal import read_chain
-from evote.board.record_folder import RecordFolder, counted_beside
+from evote.board.record_folder import RecordFolder, fallback_count_folder
 from evote.documents.outcome_text import votes_to_win
 from evote.errors import StateError
 from evote.manifest import Drawing, Option, Question, SeatsRule
@@ -26,10 +26,10 @@ from evote.record.share_statements import ShareDestruction
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats.mandates import elected_places
 from evote.seats.strike_outs import order_names
-from evote.verify import Means, audit_record
-from evote.verify.audit import audit_count, examine
+from evote.verify import VerifyOptions, audit_record
+from evote.verify.audit import audit_count, run_audit
 from evote.verify.file_inventory import verify_entries
-from evote.verify.log import Progress
+from evote.verify.log_audit import Progress
 from evote.verify.report import Report
 from evote.verify.tally_files import read_ties
 
@@ -159,14 +159,14 @@ class Reading:
         return self.contests[place]
 
 
-def verify_so_far(path: Path, progress: Progress, means: Means) -> Report:
+def verify_so_far(path: Path, progress: Progress, means: VerifyOptions) -> Report:
     """Verify an untrusted record: in full if it is final, otherwise up to the closing plus any published count.
 
     Spec: DOC-4
     """
     if RecordFolder(path).has(layout.END):
         return audit_record(path, progress=progress, means=means)
-    report, state = examine(path, "closed", means, progress)
+    report, state = run_audit(path, "closed", means, progress)
     if state is not None:
         state.folder = _counted(state.folder, state.election)
         if state.folder.path == path:
@@ -185,7 +185,7 @@ def _counted(record: RecordFolder, election: PublicElection) -> RecordFolder:
     """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
     if record.has(layout.minutes_path(election.manifest.contests[0].id)):
         return record
-    return counted_beside(record.path.parent, election.manifest) or record
+    return fallback_count_folder(record.path.parent, election.manifest) or record
 
 
 def read_record(path: Path, report: Report) -> Reading:

@@ -24,9 +24,9 @@ from evote.phrases import printable
 from evote.record import layout
 from evote.storage.files import exists, is_file, write_durably
 from evote.verify.local_workers import local_engine
-from evote.verify.log import Progress
-from evote.verify.options import Means
-from evote.verify.report import Report, silent
+from evote.verify.log_audit import Progress
+from evote.verify.options import VerifyOptions
+from evote.verify.report import Report, no_progress
 
 
 def record_in(folder: Path) -> Path:
@@ -37,15 +37,15 @@ def record_in(folder: Path) -> Path:
     raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")
 
 
-def read_verified(folder: Path, workers: int | None = None, progress: Progress = silent) -> Reading:
+def read_verified(folder: Path, workers: int | None = None, progress: Progress = no_progress) -> Reading:
     """Verify and read a record, given it or its election folder."""
     record = record_in(folder)
     with local_engine(workers) as engine:
-        return read_record(record, verify_so_far(record, progress, Means(engine)))
+        return read_record(record, verify_so_far(record, progress, VerifyOptions(engine)))
 
 
 def all_documents(
-    folder: Path, workers: int | None, progress: Progress = silent
+    folder: Path, workers: int | None, progress: Progress = no_progress
 ) -> tuple[dict[str, bytes], bool]:
     """Return the minutes and results by file name, and whether the record verified (the documents say if not).
 

@@ -20,7 +20,6 @@ from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import KeyRecord
 from evote.record.log_entry import Kind
 from evote.record.signatures import ActSignature, SignedAct
-from evote.verify.acts import verify_amendment_in_time
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,
@@ -28,9 +27,10 @@ from evote.verify.claims.proposed_acts import (
     verify_proposed_seal,
 )
 from evote.verify.dkg import verify_sealed_circle
-from evote.verify.log import Progress
-from evote.verify.options import Means
-from evote.verify.report import silent
+from evote.verify.log_audit import Progress
+from evote.verify.options import VerifyOptions
+from evote.verify.report import no_progress
+from evote.verify.signed_acts import verify_amendment_in_time
 
 _CLOCKS_DIFFER: Final = 300  # seconds
 
@@ -54,7 +54,12 @@ def verify_proposed_amendment(election: PublicElection, amendment: Amendment) ->
 
 
 def verify_pending_act(
-    folder: ActsFolder, name: str, now: float, *, means: Means | None = None, progress: Progress = silent
+    folder: ActsFolder,
+    name: str,
+    now: float,
+    *,
+    means: VerifyOptions | None = None,
+    progress: Progress = no_progress,
 ) -> tuple[SignedAct, PublicElection]:
     """Verify a pending act against the trustee's untrusted copy of the record, before it is shown and signed.
 

@@ -16,7 +16,7 @@ from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.board.draft_file import read_draft
 from evote.board.log_state import STATE_FILE
 from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
-from evote.board.record_folder import ElectionFolder, RecordFolder, counted_beside
+from evote.board.record_folder import ElectionFolder, RecordFolder, fallback_count_folder
 from evote.board.trustee_inbox import inbox_folder, share_name
 from evote.board.witness.quorum import count_cosignatures
 from evote.box.consistency import verify_unchanged_since_sealing
@@ -285,7 +285,7 @@ def _decryption(folder: ElectionFolder, election: PublicElection) -> Agenda | No
 
 
 def _count(folder: ElectionFolder, election: PublicElection) -> Agenda:
-    if is_without_service(folder) and counted_beside(folder.path, election.manifest):
+    if is_without_service(folder) and fallback_count_folder(folder.path, election.manifest):
         wait = Wait("service", Phrase("the office's private folder, from a backup, to end the log"))
         return Agenda("write_minutes", Phrase("evote minutes {directory} --out FOLDER"), (wait,))
     with suppress(*REFUSALS):  # the count rewrites a damaged call for lots, or names the file
@@ -349,7 +349,7 @@ def _with_acts(directory: Location, agenda: Agenda, *, signed: bool) -> Agenda:
 def _waiting_act(folder: ActsFolder, name: str, *, signed: bool) -> tuple[Wait, Phrase]:
     """Return what an act waits for, and the command that comes next."""
     election = folder.election_of(name)
-    keys, signing, what = election.keys, folder.look(name, election.keys), act_name(name)
+    keys, signing, what = election.keys, folder.signatures_received(name, election.keys), act_name(name)
     given, need = signing.act.signers, signing.need
     free = election.manifest.mode == "TEST" and not signed and bool(amendment_number(name)) and not given
     if need and not free:

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from typing import Final
 
 from evote.board import Entry, Kind
-from evote.board.act_repair import mend_acts
+from evote.board.act_repair import repair_acts
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.pending_acts import CLOSE, ActsFolder, amendment_name
@@ -86,7 +86,7 @@ def _propose(
     private, record = private_folder(directory), ElectionFolder(directory).record
     with locks.sequencer_lock(private):
         _verify_amendable(private)
-        mend_acts(directory)
+        repair_acts(directory)
         election = record.election()
         _ = election.in_force
         with open_log(directory) as log:
@@ -105,7 +105,7 @@ def _propose(
             change=make(election),
             signatures=(),
         )
-        act = folder.renew(name, lambda time: act.replace(time=time), int(now))
+        act = folder.first_not_withdrawn(name, lambda time: act.replace(time=time), int(now))
         _verify_in_time(folder, election, act.change, now)
         with proposing():
             election.verify_proposed(act)
@@ -177,7 +177,7 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
     private, folder = private_folder(directory), ActsFolder(directory)
     with locks.sequencer_lock(private):
         _verify_amendable(private)
-        mend_acts(directory)
+        repair_acts(directory)
         election, record = folder.record.election(), folder.record
         with open_log(directory) as log:
             publish_events(record, Journal(private), log)  # raises if the journal is damaged

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from evote.board.ceremony_folder import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
-from evote.board.damage_check import damaged
+from evote.board.damage_check import damaged_file_error
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
@@ -228,7 +228,7 @@ def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -
             data != there and there.startswith(data) and "checkpoint" not in name
         )  # checkpoints may gain cosignatures
         if is_cut or not data:
-            raise damaged(directory / name)
+            raise damaged_file_error(directory / name)
     record = ElectionFolder(directory).record
     record.log(record.election()).verify_log()
 

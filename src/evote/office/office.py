@@ -9,7 +9,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, Generic, Self, TypedDict, Unpack, cast, overload
 
-from evote.board.act_repair import mend_acts
+from evote.board.act_repair import repair_acts
 from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
@@ -65,10 +65,10 @@ from evote.software import software
 from evote.storage.files import is_file
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import audit_record
-from evote.verify.local_workers import local_engine, trusting_means
-from evote.verify.log import Progress
-from evote.verify.options import Means
-from evote.verify.report import Report, Stage, silent
+from evote.verify.local_workers import local_engine, options_with_cache
+from evote.verify.log_audit import Progress
+from evote.verify.options import VerifyOptions
+from evote.verify.report import Report, Stage, no_progress
 
 Codes = Mapping[str, str]
 
@@ -132,7 +132,7 @@ class Office(Generic[LocationT_co]):
     def open(cls, folder: Any, **settings: Unpack[Settings]) -> Office[Location]:
         """Continue with an existing election. By default, a bureau that signed the seal goes on signing."""
         found = ElectionFolder(as_location(folder))
-        mend_acts(found.path)
+        repair_acts(found.path)
         if found.is_sealed:
             settings.setdefault("signed", bool(found.record.read(layout.SEAL, Seal).signatures))
         else:
@@ -268,7 +268,7 @@ class Office(Generic[LocationT_co]):
             hand_out_together(self.folder, dealt, out, self.actor, clock=self.clock)
         return {trustee: out / f"{trustee}.share" for trustee in dealt.files}
 
-    def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = silent) -> None:
+    def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
         """Show that every required quorum can open the key; absent trustees have called `Trustee.drill`."""
         trustees, done = list(present), 0
         for trustee in trustees * 2:  # the drill has two rounds
@@ -338,7 +338,7 @@ class Office(Generic[LocationT_co]):
     def withdraw(self, act: str, *, reason: str = "") -> None:
         """Withdraw a proposal that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
         private_folder(self.folder)  # refuses a mistyped path
-        mend_acts(self.folder)
+        repair_acts(self.folder)
         withdraw_act(self.folder, act, actor=self.actor, reason=reason, now=self.clock())
 
     def export(self, stick: LocationLike) -> Exported:
@@ -351,13 +351,13 @@ class Office(Generic[LocationT_co]):
             self.folder, as_location(stick), new_key=new_key, actor=self.actor, clock=self.clock
         )
 
-    def start_count(self, *, progress: Progress = silent) -> VerifiedClosing:
+    def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
         """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
-        mend_acts(self.folder)
-        with trusting_means(self.workers) as means:
+        repair_acts(self.folder)
+        with options_with_cache(self.workers) as means:
             return start_tally(self.folder, progress, means, actor=self.actor, clock=self.clock)
 
-    def count(self, *, remarks: str | None = None, progress: Progress = silent) -> Outcome[LocationT_co]:
+    def count(self, *, remarks: str | None = None, progress: Progress = no_progress) -> Outcome[LocationT_co]:
         """Open the sums that a quorum has decrypted, allocate the seats, adopt the minutes and end the log.
 
         Where the bureau signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes before
@@ -367,9 +367,9 @@ class Office(Generic[LocationT_co]):
             TooEarly: The vote is not closed (ACT-1, END-1).
             StateError: No quorum has decrypted yet (RES-3), or a tie needs `draw_by_hand` first (SEA-6).
         """
-        mend_acts(self.folder)
+        repair_acts(self.folder)
         remarks = Remarks(self.folder).validated_change(remarks)
-        with trusting_means(self.workers) as means:
+        with options_with_cache(self.workers) as means:
             outcome = finish_tally(
                 self.folder,
                 progress,
@@ -381,13 +381,13 @@ class Office(Generic[LocationT_co]):
             )
         return cast("Outcome[LocationT_co]", outcome)
 
-    def verify(self, *, until: Stage = "end", progress: Progress = silent) -> Report:
+    def verify(self, *, until: Stage = "end", progress: Progress = no_progress) -> Report:
         """Audit the record from its files alone, as anybody can; `until` is as in `audit_record`."""
         with local_engine(self.workers) as engine:
-            return audit_record(self.record, until=until, progress=progress, means=Means(engine))
+            return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
 
     def write_minutes(
-        self, file: LocationLike, *, language: Language | None = None, progress: Progress = silent
+        self, file: LocationLike, *, language: Language | None = None, progress: Progress = no_progress
     ) -> Report:
         """Verify the record and write its minutes as `.html` or `.pdf`; if it does not verify, they say so."""
         from evote.documents.render import write_minutes
@@ -409,7 +409,7 @@ class Office(Generic[LocationT_co]):
         return replace(self, folder=folder)
 
     def archive(
-        self, out: LocationLike, keepers: Codes, *, reason: str = "", progress: Progress = silent
+        self, out: LocationLike, keepers: Codes, *, reason: str = "", progress: Progress = no_progress
     ) -> Archived:
         """Write the bundle to keep, as a folder or `.tar` file. Return its contents and whether the record verifies.
 

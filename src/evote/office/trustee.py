@@ -41,9 +41,9 @@ from evote.record.signatures import SignedAct
 from evote.storage.files import is_folder
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import verify_closing
-from evote.verify.local_workers import trusting_means
-from evote.verify.log import Progress
-from evote.verify.report import silent
+from evote.verify.local_workers import options_with_cache
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,13 +69,13 @@ class Proposal:
         name: str,
         *,
         workers: int | None = 1,
-        progress: Progress = silent,
+        progress: Progress = no_progress,
         clock: Clock = system_clock,
     ) -> Self:
         """Read and verify one act, and check its date against `clock`; this needs no share."""
         acts = ActsFolder(as_location(folder))
         _verify_is_election(acts.directory)
-        with trusting_means(workers) as means:
+        with options_with_cache(workers) as means:
             act, election = verify_pending_act(acts, name, clock(), means=means, progress=progress)
         circle = acts.proposed_circle() if name == SEAL else None
         return cls(name, act, election, tuple(describe_act(act, election, acts.record, circle)))
@@ -187,7 +187,7 @@ class Trustee(Generic[LocationT_co]):
         progress = read_drill_progress(self.folder, self._keys, self.out)
         return take_part_in_drill(self.folder, self._keys, self._share, progress, self.out)
 
-    def acts(self, *, workers: int | None = 1, progress: Progress = silent) -> list[Proposal]:
+    def acts(self, *, workers: int | None = 1, progress: Progress = no_progress) -> list[Proposal]:
         """Verify and return all acts that wait for signatures."""
         names = ActsFolder(self.folder).proposed()
         return [
@@ -198,7 +198,7 @@ class Trustee(Generic[LocationT_co]):
     def sign(self, proposal: Proposal) -> LocationT_co:
         """Sign an act unless it has changed since it was read (ACT-8). Return the file posted."""
         Remarks(self.folder).verify_no_draft()
-        ActsFolder(self.folder).verify_still_waits(proposal.name, proposal.act)
+        ActsFolder(self.folder).verify_still_pending(proposal.name, proposal.act)
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
         return cast(
             "LocationT_co", ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
@@ -215,7 +215,7 @@ class Trustee(Generic[LocationT_co]):
         *,
         common_machine: bool = False,
         workers: int | None = 1,
-        progress: Progress = silent,
+        progress: Progress = no_progress,
     ) -> int:
         """Decrypt this trustee's part of every sum, and return the number of sums. A share opens one box only (SHR-5).
 
@@ -238,14 +238,14 @@ class Trustee(Generic[LocationT_co]):
         return len(made)
 
     def destroy(
-        self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = silent
+        self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = no_progress
     ) -> LocationT_co:
         """Overwrite the share file and post a signed statement; refused while it may be needed (KEY-12).
 
         With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
         """
         election, target = ElectionFolder(self.folder).election(), self.out or self.folder
-        with trusting_means(workers) as means:
+        with options_with_cache(workers) as means:
             verify_share_not_needed(self.folder, election, self._share, progress, means)
         statement = sign_destruction_statement(
             election, self._share, self.clock(), "by-hand" if by_hand else "overwritten"
@@ -258,7 +258,7 @@ class Trustee(Generic[LocationT_co]):
 
 def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
     """Verify a folder's record up to its closing, and add up its ballots; this needs no share."""
-    with trusting_means(workers) as means:
+    with options_with_cache(workers) as means:
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
 
 
@@ -267,7 +267,7 @@ def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterat
     record, acts = ElectionFolder(directory).record, ActsFolder(directory)
 
     def is_due(name: str) -> bool:
-        signing = acts.look(name, keys)
+        signing = acts.signatures_received(name, keys)
         return bool(signing.need) and trustee not in signing.act.signers
 
     if not record.has(layout.SEAL) or record.election().keys != keys:

@@ -15,9 +15,9 @@ from evote.verify.claims.proposed_acts import (
     verify_proposed_seal,
 )
 from evote.verify.incremental import audit_since
-from evote.verify.log import Progress
-from evote.verify.options import Means
-from evote.verify.parallel.cache import Certificates
+from evote.verify.log_audit import Progress
+from evote.verify.options import VerifyOptions
+from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine
 from evote.verify.report import Finding, Report, Stage, Step
 
@@ -31,7 +31,9 @@ __all__ = [
     "Report",
     "Stage",
     "Step",
+    "VerificationCache",
     "VerifiedClosing",
+    "VerifyOptions",
     "audit_record",
     "audit_since",
     "verify_closing",
@@ -41,3 +43,8 @@ __all__ = [
     "verify_proposed_seal",
     "verify_record",
 ]
+
+Means = VerifyOptions
+"""The former name of `VerifyOptions`."""
+Certificates = VerificationCache
+"""The former name of `VerificationCache`."""

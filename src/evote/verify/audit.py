@@ -31,26 +31,26 @@ from evote.record.keys import Drill
 from evote.record.log_entry import Kind
 from evote.record.tally import Sum
 from evote.storage.location import RecordSource, StoragePath
-from evote.verify.acts import (
+from evote.verify.closing_checkpoint import audit_closing_checkpoint, audit_cosignatures
+from evote.verify.dkg import audit_circle
+from evote.verify.event_chain import audit_events, verify_not_withdrawn
+from evote.verify.file_inventory import verify_attachments, verify_entries, verify_known_files
+from evote.verify.incomplete_copy import report_empty_files, verify_not_being_written
+from evote.verify.log_audit import LogAudit, Progress
+from evote.verify.options import AuditState, VerifyOptions
+from evote.verify.parallel.cache import Certificate
+from evote.verify.parallel.engine import Engine
+from evote.verify.report import STAGES, Report, Stage, Step, no_progress, raise_first_finding
+from evote.verify.report_notes import add_notes
+from evote.verify.share_destruction import audit_destructions
+from evote.verify.signed_acts import (
     audit_amendments,
-    audit_bureau,
+    audit_bureau_signatures,
     verify_amendment_order,
     verify_closing_act,
     verify_opening_act,
     verify_seal,
 )
-from evote.verify.closing import audit_closing_checkpoint, audit_cosignatures
-from evote.verify.dkg import audit_circle
-from evote.verify.events import audit_events, verify_not_withdrawn
-from evote.verify.file_inventory import verify_entries, verify_known_files, verify_professions
-from evote.verify.incomplete_copy import stop_at_an_empty_file, verify_at_rest
-from evote.verify.log import LogAudit, Progress
-from evote.verify.options import AuditState, Means
-from evote.verify.parallel.cache import Certificate
-from evote.verify.parallel.engine import Engine
-from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
-from evote.verify.report_notes import add_notes
-from evote.verify.share_destruction import audit_destructions
 from evote.verify.tally_files import (
     audit_end,
     audit_outcomes,
@@ -66,8 +66,8 @@ def audit_record(
     *,
     until: Stage = "end",
     election: bytes | str = b"",
-    progress: Progress = silent,
-    means: Means | None = None,
+    progress: Progress = no_progress,
+    means: VerifyOptions | None = None,
 ) -> Report:
     """Verify a record and report every finding; never raises on bad evidence.
 
@@ -91,7 +91,7 @@ def audit_record(
     Spec: the catalogue of checks in record.md
     """
     election = election_id(election)
-    report = examine(path, until, means or Means(), progress)[0]
+    report = run_audit(path, until, means or VerifyOptions(), progress)[0]
     if election:
         with report.step("The election is the one expected", "ACT-1") as step, step.finding(layout.SEAL):
             if report.election != election.hex():
@@ -100,7 +100,7 @@ def audit_record(
 
 
 def verify_record(
-    path: RecordSource, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = silent
+    path: RecordSource, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = no_progress
 ) -> None:
     """Verify a record, raising an error if it is invalid.
 
@@ -109,11 +109,11 @@ def verify_record(
         TooEarly: The record has not reached the stage (ACT-1, END-1).
         NoRecord, ParameterError, CouldNotCheck: As in `audit_record`.
     """
-    raise_first(audit_record(path, until=until, election=election, progress=progress))
+    raise_first_finding(audit_record(path, until=until, election=election, progress=progress))
 
 
 def verify_closing(
-    path: RecordSource, *, progress: Progress = silent, means: Means | None = None
+    path: RecordSource, *, progress: Progress = no_progress, means: VerifyOptions | None = None
 ) -> VerifiedClosing:
     """Verify a record up to its closing and recompute the sums that the sealed plan opens.
 
@@ -130,8 +130,8 @@ def verify_closing(
 
     Spec: SUM-1, SUM-2
     """
-    report, state = examine(path, "closed", means or Means(), progress)
-    raise_first(report)
+    report, state = run_audit(path, "closed", means or VerifyOptions(), progress)
+    raise_first_finding(report)
     if state is None or state.point is None or state.opening is None or state.closing is None:
         raise TooEarly("The vote is not closed.", check="END-1")
     state.verify_one_history()
@@ -139,8 +139,8 @@ def verify_closing(
     return VerifiedClosing(state.election, state.point, state.opening, state.closing, sums)
 
 
-def examine(
-    path: RecordSource, until: Stage, means: Means, progress: Progress
+def run_audit(
+    path: RecordSource, until: Stage, means: VerifyOptions, progress: Progress
 ) -> tuple[Report, AuditState | None]:
     """Verify an untrusted record; return the report and the audit state, or None if it stopped before the log.
 
@@ -163,13 +163,15 @@ def examine(
     except OSError as error:  # for example in the temporary folder
         raise CouldNotCheck("System error: {reason}.", reason=reason_of(error), check="ANS-1") from None
     if report.failures:
-        verify_at_rest(folder, head, report)
-        stop_at_an_empty_file(folder, report)
+        verify_not_being_written(folder, head, report)
+        report_empty_files(folder, report)
     report.left_alone = sorted(noticed.left_alone)
     return report, state
 
 
-def _examine(report: Report, folder: RecordFolder, means: Means, progress: Progress) -> AuditState | None:
+def _examine(
+    report: Report, folder: RecordFolder, means: VerifyOptions, progress: Progress
+) -> AuditState | None:
     with report.step("Seal, manifest and keys belong together", "ACT-1 ENC") as step:
         election = _read_election(folder, step)
     if election is None:
@@ -312,7 +314,7 @@ def _audit_acts(report: Report, state: AuditState) -> None:
             with step.finding("ballots"):
                 verify_ballots_so_far(state.election.manifest, state.tallies)
         acts = {layout.SEAL: state.election.seal, layout.OPEN: state.opening, layout.CLOSE: state.closing}
-        audit_bureau(state.election, acts, step)
+        audit_bureau_signatures(state.election, acts, step)
 
 
 def _audit_files(report: Report, state: AuditState) -> None:
@@ -323,7 +325,7 @@ def _audit_files(report: Report, state: AuditState) -> None:
         verify_entries(state.folder, state.entries, step, whole=whole)
         with step.finding(layout.AMENDMENTS):
             verify_amendment_order(state.amended, state.digests(Kind.AMEND))
-        verify_professions(state.folder, state.election, step)
+        verify_attachments(state.folder, state.election, step)
 
 
 def audit_count(report: Report, state: AuditState) -> None:
@@ -357,7 +359,7 @@ def _audit_end(report: Report, state: AuditState) -> None:
             state.minutes = folder.read(layout.MINUTES, MinutesAct)
             verify_minutes_act(folder, election, closing, state.minutes, signed=False)
             verify_not_withdrawn(MINUTES, state.minutes, state.withdrawn)
-        audit_bureau(election, {layout.MINUTES: state.minutes}, step)
+        audit_bureau_signatures(election, {layout.MINUTES: state.minutes}, step)
         state.destroyed = audit_destructions(folder, election, step)
     with report.step("The record is complete and ended", "END") as step:
         audit_end(folder, election, step)

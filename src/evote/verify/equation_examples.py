@@ -31,7 +31,7 @@ NamedValue = tuple[str, object]
 """A label in the specification's notation, and a number, digest or text."""
 
 
-def values_seen(rule: str, report: Report, state: AuditState) -> Iterator[NamedValue]:
+def equation_values(rule: str, report: Report, state: AuditState) -> Iterator[NamedValue]:
     """Yield the values, if any, that a rule such as `SEL-4` compares; raise EvoteError if they are unreadable.
 
     Spec: REC-6

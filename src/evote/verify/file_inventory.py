@@ -110,7 +110,7 @@ def _files_of(folder: RecordFolder, kind: Kind) -> list[str]:
     return [name] if name and folder.has(name) else []
 
 
-def verify_professions(folder: RecordFolder, election: PublicElection, step: Step) -> None:
+def verify_attachments(folder: RecordFolder, election: PublicElection, step: Step) -> None:
     """Check the professions de foi against the manifest, and the note to the reader.
 
     Spec: REC-4, REC-5

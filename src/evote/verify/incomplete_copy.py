@@ -22,7 +22,7 @@ _STRANGE: Final = ("REC-1", "BRD-14")
 """Rules broken by a file that should not exist."""
 
 
-def verify_at_rest(folder: RecordFolder, head: bytes, report: Report) -> None:
+def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) -> None:
     """Raise CouldNotCheck if a record failed because it changed or the office is still publishing it.
 
     `head` is its checkpoint from before the verification.
@@ -47,7 +47,7 @@ def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:
     return is_log_name(name) and not is_link(folder.path / name)
 
 
-def stop_at_an_empty_file(folder: RecordFolder, report: Report) -> None:
+def report_empty_files(folder: RecordFolder, report: Report) -> None:
     """Report an empty file as such, and drop later failed steps, which would wrongly blame the bureau."""
     for step in report.steps:
         if empty := {one.subject for one in step.failures if holds(folder.path / one.subject, b"")}:

@@ -15,19 +15,19 @@ from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.record.checkpoint import Checkpoint
 from evote.storage.location import RecordSource, as_location
 from evote.verify.audit import audit_record
-from evote.verify.log import Progress
-from evote.verify.options import Means
-from evote.verify.report import Report, Stage, silent
+from evote.verify.log_audit import Progress
+from evote.verify.options import VerifyOptions
+from evote.verify.report import Report, Stage, no_progress
 
 
 def audit_since(
     path: RecordSource,
     older: RecordSource,
     *,
-    means: Means,
+    means: VerifyOptions,
     until: Stage = "end",
     election: bytes | str = b"",
-    progress: Progress = silent,
+    progress: Progress = no_progress,
 ) -> Report:
     """Verify what was added to a record since an older copy, and that nothing else changed.
 

@@ -8,10 +8,10 @@ from contextlib import contextmanager
 
 from evote.cpu_count import free_cores
 from evote.crypto.thread_pool import thread_limit
-from evote.verify.options import Means
-from evote.verify.parallel.cache import Certificates
+from evote.verify.options import VerifyOptions
+from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine
-from evote.verify.parallel.process_pool import Processes
+from evote.verify.parallel.process_pool import RespawningPool
 
 _WORTH_WORKERS = 1000  # entries; fewer take less time than starting a worker
 
@@ -29,7 +29,7 @@ def _processes(count: int) -> Iterator[Engine]:
         yield Engine()
         return
     try:
-        pool = Processes(count)
+        pool = RespawningPool(count)
     except (OSError, ImportError):  # no semaphores on this machine: use one process
         yield Engine()
         return
@@ -40,7 +40,7 @@ def _processes(count: int) -> Iterator[Engine]:
 
 
 @contextmanager
-def trusting_means(workers: int | None = 1) -> Iterator[Means]:
+def options_with_cache(workers: int | None = 1) -> Iterator[VerifyOptions]:
     """Verify with local workers, and skip what this user has verified before."""
     with local_engine(workers) as engine:
-        yield Means(engine, Certificates.of_user(), trusting=True)
+        yield VerifyOptions(engine, VerificationCache.of_user(), trusting=True)

@@ -17,12 +17,12 @@ from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.tally import AnyOutcome
-from evote.verify.parallel.cache import Certificate, Certificates
+from evote.verify.parallel.cache import Certificate, VerificationCache
 from evote.verify.parallel.engine import Engine
 
 
 @dataclass(frozen=True, slots=True)
-class Means:
+class VerifyOptions:
     """The resources used to verify a record; they never change the verdict.
 
     Attributes:
@@ -33,7 +33,7 @@ class Means:
     """
 
     engine: Engine = field(default_factory=Engine)
-    certificates: Certificates | None = None
+    certificates: VerificationCache | None = None
     trusting: bool = False
     earlier: Checkpoint | None = None
 
@@ -49,7 +49,7 @@ class AuditState:
     folder: RecordFolder
     election: PublicElection
     amended: PublicElection
-    means: Means
+    means: VerifyOptions
     certificate: Certificate | None = None
     entries: list[tuple[Kind, bytes]] = field(default_factory=list)
     ballots: BallotsHead | None = None

@@ -28,7 +28,7 @@ _NOT_YET: Final[dict[Stage, Phrase]] = {
 }
 
 
-def silent(what: str, done: int, total: int) -> None:
+def no_progress(what: str, done: int, total: int) -> None:
     """Report no progress."""
 
 
@@ -172,7 +172,7 @@ class Report:
         return bool(self.steps) and not self.failures and STAGES.index(self.stage) >= STAGES.index(self.until)
 
 
-def raise_first(report: Report) -> None:
+def raise_first_finding(report: Report) -> None:
     """Raise VerificationError for a report's first finding, or TooEarly if the stage was not reached (END-1)."""
     if report.failures and report.steps[-1].checks != "END-1":  # its advice only suits `evote verify`
         first = report.failures[0]

@@ -16,10 +16,10 @@ from evote.phrases import Phrase, printable, utc
 from evote.record import layout
 from evote.record.incidents import Incident, incidents
 from evote.record.tally import Result
-from evote.verify.lots_summary import tell_drawings
+from evote.verify.lot_drawing_summary import describe_drawings
 from evote.verify.options import AuditState
+from evote.verify.outdated_rules import outdated_rule_notes
 from evote.verify.report import Report
-from evote.verify.rule_notes import rule_notes
 
 _INCIDENTS: Final = {
     "resealed": Phrase("The seal replaces an earlier one. Reason: {reason}"),
@@ -62,9 +62,9 @@ def add_notes(report: Report, state: AuditState) -> None:
     if report.stage == "end" and not report.failures:
         _note_stray_strike_outs(report, state)
     _note_company(report, manifest)
-    report.remarks += rule_notes(manifest, state.outcomes)
+    report.remarks += outdated_rule_notes(manifest, state.outcomes)
     for drawings in (manifest.drawings, state.ties):
-        report.remarks += tell_drawings(drawings)
+        report.remarks += describe_drawings(drawings)
 
 
 def _note_company(report: Report, manifest: Manifest) -> None:

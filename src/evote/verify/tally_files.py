@@ -22,9 +22,9 @@ from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.minutes import KeyHolder, minutes_kind
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum
-from evote.verify.acts import verify_bureau
 from evote.verify.file_inventory import file_digest
 from evote.verify.report import Step
+from evote.verify.signed_acts import verify_bureau_signatures
 
 
 def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> None:
@@ -153,7 +153,7 @@ def verify_minutes_act(
     if act.minutes != expected_minutes(folder, election):
         raise TallyMismatch("The minutes that the act adopts differ from those in the record.", check="MIN-2")
     if signed:
-        verify_bureau(election, act)
+        verify_bureau_signatures(election, act)
 
 
 def _is_of_log(name: str) -> bool:

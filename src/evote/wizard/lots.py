@@ -14,7 +14,7 @@ from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.shared_order import leading, share_order
 from evote.office.setup.candidate_lists import apply_drawing
 from evote.phrases import Phrase
-from evote.verify.lots_summary import list_names, title_of
+from evote.verify.lot_drawing_summary import drawing_title, list_names
 from evote.wizard.manual_lots import ask_names, election_of, enter_by_hand, titles_of
 from evote.wizard.prompts import Way, ask, confirm, offer, read_aloud, tell, tell_each
 from evote.wizard.runner import LATER, leave
@@ -30,7 +30,7 @@ def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
         if table.drawn():
             tell(
                 "Lots were already drawn between these same lists of {contest}; that order stands.",
-                contest=title_of(election, table.subject),
+                contest=drawing_title(election, table.subject),
             )
     session = _Drawings(directory, election, together=ordering)
     while True:

@@ -18,7 +18,7 @@ from evote.manifest.lots import tidy_name
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.corrections import correct_drawing
 from evote.phrases import Phrase, printable
-from evote.verify.lots_summary import is_copy, list_names, title_of
+from evote.verify.lot_drawing_summary import drawing_title, is_copied_drawing, list_names
 from evote.wizard.prompts import BACK, Way, ask, choose, confirm, tell, tell_each
 from evote.wizard.ui import front
 
@@ -91,7 +91,7 @@ def _shown(election: Election, subject: DrawingSubject, item: str) -> Phrase:
 
 def titles_of(election: Election, subjects: Iterable[DrawingSubject]) -> str:
     """Return the titles of what is drawn."""
-    return ", ".join(title_of(election, one) for one in subjects)
+    return ", ".join(drawing_title(election, one) for one in subjects)
 
 
 def _confirm(election: Election, subjects: Sequence[DrawingSubject], order: Sequence[Phrase]) -> bool:
@@ -154,7 +154,7 @@ def _hats_used(election: Election, drawings: Sequence[Drawing]) -> list[_Hat]:
 def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[Way]:
     """Return a menu entry for correcting a drawing by hand, if there is such a drawing."""
     drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
-    by_hand = [one for one in drawings if one.method == "by-hand" and not is_copy(one)]
+    by_hand = [one for one in drawings if one.method == "by-hand" and not is_copied_drawing(one)]
 
     def correct() -> None:
         election = election_of(directory, by_hand[0].subject)

@@ -114,7 +114,7 @@ class Counted:
     def _sign(self, *, ended: bool) -> GuidedStep:
         folder, keys = ActsFolder(self.office.folder), self.election.keys
         waits = folder.has(MINUTES) and not ended
-        missing = folder.look(MINUTES, keys).need if waits else None
+        missing = folder.signatures_received(MINUTES, keys).need if waits else None
 
         def sign() -> None:
             if folder.has(MINUTES) and folder.is_withdrawn(MINUTES):  # the withdrawal was interrupted

@@ -99,7 +99,7 @@ class _Signing:
 
     def _still_to_sign(self) -> list[TrusteeRecord]:
         self._verify_unchanged()
-        collected = self.folder.look(self.proposal.name, self.keys)
+        collected = self.folder.signatures_received(self.proposal.name, self.keys)
         if not collected.need:
             return []
         for sentence in collected.refused:
@@ -109,7 +109,7 @@ class _Signing:
 
     def _verify_unchanged(self) -> None:
         objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).has_draft()
-        if objected or not self.folder.still_waits(self.proposal.name, self.proposal.act):
+        if objected or not self.folder.is_still_pending(self.proposal.name, self.proposal.act):
             raise Overtaken
 
     def _sign(self, trustee: TrusteeRecord) -> None:

@@ -16,7 +16,7 @@ from evote.phrases import Phrase
 if TYPE_CHECKING:  # every command loads this module
     from evote.manifest import Mode
     from evote.office.count.remarks import Remarks
-    from evote.verify.log import Progress
+    from evote.verify.log_audit import Progress
     from evote.verify.report import Report
 
 Wanted = Literal["roll", "stick", "home of a share"]

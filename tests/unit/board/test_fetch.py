@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from evote.board import http_fetch
-from evote.board.http_fetch import ask_server
+from evote.board.http_fetch import http_request
 from evote.errors import StorageError
 
 
@@ -27,7 +27,7 @@ def _answer(body: bytes, announced: int, status: int = 200):
 @pytest.mark.parametrize("status", [200, 409])
 def test_fetch_returns_status_content_type_and_full_body(local_web, status: int) -> None:
     with local_web.answering(_answer(b"twelve bytes", 12, status)) as url:
-        answer = ask_server(url, 12, 5, b"question")
+        answer = http_request(url, 12, 5, b"question")
     assert (answer.status, answer.content_type, answer.body) == (status, "text/plain", b"twelve bytes")
 
 
@@ -35,12 +35,12 @@ def test_fetch_returns_status_content_type_and_full_body(local_web, status: int)
 def test_fetch_of_truncated_response_raises_storage_error(local_web, status: int) -> None:
     """The server was killed while it answered."""
     with local_web.answering(_answer(b"twelve bytes", 13, status)) as url, pytest.raises(StorageError):
-        ask_server(url, 100, 5)
+        http_request(url, 100, 5)
 
 
 def test_fetch_of_oversized_response_raises_storage_error(local_web) -> None:
     with local_web.answering(_answer(b"twelve bytes", 12)) as url, pytest.raises(StorageError):
-        ask_server(url, 11, 5)
+        http_request(url, 11, 5)
 
 
 def test_fetch_of_too_slow_response_raises_storage_error(local_web, monkeypatch) -> None:
@@ -48,16 +48,16 @@ def test_fetch_of_too_slow_response_raises_storage_error(local_web, monkeypatch)
     monkeypatch.setattr(http_fetch, "_CHUNK", 1)
     monkeypatch.setattr(http_fetch, "time", SimpleNamespace(monotonic=count().__next__))
     with local_web.answering(_answer(b"twelve bytes", 12)) as url:
-        assert ask_server(url, 100, 12).body == b"twelve bytes"
+        assert http_request(url, 100, 12).body == b"twelve bytes"
         with pytest.raises(StorageError, match="too slow"):
-            ask_server(url, 100, 11)
+            http_request(url, 100, 11)
 
 
 def test_fetch_from_silent_server_times_out(local_web) -> None:
     local_web.patient = False
     silent = local_web.answering(lambda _: local_web.ended.wait())
     with silent as url, pytest.raises(StorageError, match="timed out"):
-        ask_server(url, 100, 0.001)
+        http_request(url, 100, 0.001)
 
 
 @pytest.mark.parametrize(
@@ -66,4 +66,4 @@ def test_fetch_from_silent_server_times_out(local_web) -> None:
 def test_fetch_of_invalid_or_unreachable_url_raises_storage_error(local_web, tmp_path, url: str) -> None:
     (file := tmp_path / "readable").write_text("text")
     with pytest.raises(StorageError):
-        ask_server(url.format(file=file.as_uri(), nobody=local_web.nobody()), 100, 1)
+        http_request(url.format(file=file.as_uri(), nobody=local_web.nobody()), 100, 1)

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from evote.board import Checkpoint, write_durably
-from evote.board.checkpoint_monitor import open_place, sealed_log_key, watch_log
+from evote.board.checkpoint_monitor import record_fetcher, sealed_log_key, watch_log
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.signed_notes import NoteKey, NoteSigner
 from evote.errors import (
@@ -42,7 +42,7 @@ def refused(
 ) -> None:
     before = saved.read_bytes()
     with pytest.raises(error) as caught:
-        watch_log(open_place(place), key, saved)
+        watch_log(record_fetcher(place), key, saved)
     assert caught.value.check == check
     assert saved.read_bytes() == before
 
@@ -52,7 +52,7 @@ def test_monitor_saves_each_new_checkpoint_of_growing_log(place, place_of, tmp_p
     where, saved, old = place_of(place.record), tmp_path / "saved", None
     for count in (0, 1, 0, 250, 300, 500):
         note = grow(place, count) if count else (place.record / "checkpoint").read_bytes()
-        found = watch_log(open_place(where), place.key, saved)
+        found = watch_log(record_fetcher(where), place.key, saved)
         assert found.saved == old
         assert saved.read_bytes() == note
         old = found.current
@@ -65,7 +65,7 @@ def test_a39_monitor_detects_forked_log_and_keeps_evidence(place, place_of, tmp_
     other = type(place)(tmp_path / "other")
     other.fill(list(place.opening), place.ballots(1, 301))
     saved = tmp_path / "saved"
-    watch_log(open_place(place_of(place.record)), place.key, saved)
+    watch_log(record_fetcher(place_of(place.record)), place.key, saved)
     fork = place_of(other.record)
     shown = (other.record / "checkpoint").read_bytes()
     refused(fork, place.key, saved, "BRD-15")
@@ -84,9 +84,9 @@ def test_monitor_raises_could_not_check_for_shorter_log_and_keeps_checkpoint(
     shutil.copytree(place.record, tmp_path / "old")
     grow(place, 5)
     saved = tmp_path / "saved"
-    watch_log(open_place(place_of(place.record)), place.key, saved)
+    watch_log(record_fetcher(place_of(place.record)), place.key, saved)
     with pytest.raises(CouldNotCheck) as caught:
-        watch_log(open_place(place_of(tmp_path / "old")), place.key, saved)
+        watch_log(record_fetcher(place_of(tmp_path / "old")), place.key, saved)
     assert caught.value.check == "WIT-9"
     assert (
         next(tmp_path.glob("saved.shorter-*")).read_bytes() == (tmp_path / "old" / "checkpoint").read_bytes()
@@ -96,7 +96,7 @@ def test_monitor_raises_could_not_check_for_shorter_log_and_keeps_checkpoint(
 def test_monitor_reports_damaged_tiles_without_recording_fork(place, place_of, tmp_path) -> None:
     place.fill(list(place.opening), place.ballots(0, 10))
     where, saved = place_of(place.record), tmp_path / "saved"
-    watch_log(open_place(where), place.key, saved)
+    watch_log(record_fetcher(where), place.key, saved)
     grow(place, 8)
     tile = place.record / "tile/0/000.p/20"
     good = tile.read_bytes()
@@ -108,7 +108,7 @@ def test_monitor_reports_damaged_tiles_without_recording_fork(place, place_of, t
     refused(where, place.key, saved, "", StorageError)
     assert not (tmp_path / "saved.conflict").exists()
     write_durably(tile, good)
-    watch_log(open_place(where), place.key, saved)
+    watch_log(record_fetcher(where), place.key, saved)
 
 
 def test_monitor_rejects_wrong_log_key_or_damaged_saved_checkpoint(place, place_of, tmp_path) -> None:
@@ -116,10 +116,10 @@ def test_monitor_rejects_wrong_log_key_or_damaged_saved_checkpoint(place, place_
     where, saved = place_of(place.record), tmp_path / "saved"
     stranger = NoteSigner.generate(place.key.name)
     with pytest.raises(InvalidSignature) as caught:
-        watch_log(open_place(where), stranger.note_key, saved)
+        watch_log(record_fetcher(where), stranger.note_key, saved)
     assert caught.value.check == "BRD-6"
     assert not saved.exists()
-    watch_log(open_place(where), place.key, saved)
+    watch_log(record_fetcher(where), place.key, saved)
     saved.write_bytes(Checkpoint(stranger.name, 1, bytes(32)).sign(stranger))
     refused(where, place.key, saved, "BRD-6", InvalidSignature)
     saved.write_bytes(b"nonsense")
@@ -132,17 +132,17 @@ def test_monitor_saves_checkpoint_with_cosignatures(place, place_of, tmp_path) -
     witness = WitnessSigner.generate("w")
     text = Checkpoint.from_note(path.read_bytes(), place.key).to_text()
     path.write_bytes(path.read_bytes() + f"{witness.cosign(text, 5)}\n".encode())
-    watch_log(open_place(place_of(place.record)), place.key, tmp_path / "saved")
+    watch_log(record_fetcher(place_of(place.record)), place.key, tmp_path / "saved")
     assert (tmp_path / "saved").read_bytes() == path.read_bytes()
 
 
 def test_monitor_reads_log_key_from_seal(tmp_path, place_of) -> None:
     world = small_world(tmp_path / "world", votes={})
     where = place_of(world.record.path)
-    assert sealed_log_key(open_place(where)) == world.log_signer.note_key
+    assert sealed_log_key(record_fetcher(where)) == world.log_signer.note_key
     (world.record.path / "seal.json").unlink()
     with pytest.raises(StorageError):
-        sealed_log_key(open_place(where))
+        sealed_log_key(record_fetcher(where))
 
 
 @pytest.mark.parametrize("hostile", ["long", "redirect", "cut", "garbage", "file"])
@@ -164,9 +164,9 @@ def test_monitor_rejects_hostile_http_response_and_saves_nothing(place, local_we
             handler.wfile.write(b"\xff\0\r\n\r\n")
 
     with local_web.answering(answer) as url, pytest.raises(EvoteError):
-        watch_log(open_place(url), place.key, tmp_path / "saved")
+        watch_log(record_fetcher(url), place.key, tmp_path / "saved")
     assert not (tmp_path / "saved").exists()
     with local_web.answering(lambda handler: reply(handler, 200, note)) as url:
-        watch_log(open_place(url), place.key, tmp_path / "saved")
+        watch_log(record_fetcher(url), place.key, tmp_path / "saved")
     with pytest.raises(StorageError):
-        watch_log(open_place(url), place.key, tmp_path / "saved")  # the server is gone
+        watch_log(record_fetcher(url), place.key, tmp_path / "saved")  # the server is gone

@@ -15,7 +15,7 @@ from evote.board import Kind, LogWriter
 from evote.board.record_folder import RecordFolder
 from evote.board.witness import client
 from evote.board.witness.client import ask_witnesses
-from evote.board.witness.collector import CosignResult, cosign_published, cosign_record, verify_newest
+from evote.board.witness.collector import CosignResult, cosign_published, cosign_record, verify_no_rollback
 from evote.board.witness.protocol import SIZE_TYPE, Submission
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures, verify_cosigned
 from evote.board.witness.server import Witness
@@ -134,7 +134,7 @@ def test_cosigning_without_witnesses_leaves_checkpoint_unchanged(tmp_path) -> No
     before = (world.record.path / CHECKPOINT).read_bytes()
     result = cosign_published(world.record, world.election, world.private)
     assert (result.cosigned.complete, result.failures) == (True, ())
-    verify_newest(world.record, world.election, world.private)
+    verify_no_rollback(world.record, world.election, world.private)
     assert (world.record.path / CHECKPOINT).read_bytes() == before
     world.close()
     verify_cosigned(world.record, world.election.manifest)
@@ -217,7 +217,7 @@ def test_unreachable_witnesses_are_reported_and_do_not_block_log(tmp_path, local
     result = cosign_published(world.record, world.election, world.private, seconds=1)
     assert result.cosigned.present == ()
     assert len(result.failures) == 2  # the third is asked by file
-    verify_newest(
+    verify_no_rollback(
         world.record, world.election, world.private, seconds=1
     )  # those who do not answer stop nothing
 
@@ -259,10 +259,10 @@ def test_log_rollback_is_detected_through_witnesses(scene, tmp_path) -> None:
     backup = scene.world.copy(tmp_path / "backup")
     scene.publish(3)
     scene.ask()
-    verify_newest(scene.record, scene.world.election, scene.world.private)
+    verify_no_rollback(scene.record, scene.world.election, scene.world.private)
     before = (backup.record.path / CHECKPOINT).read_bytes()
     with pytest.raises(StateError) as caught:
-        verify_newest(backup.record, backup.election, backup.private)
+        verify_no_rollback(backup.record, backup.election, backup.private)
     assert caught.value.check == "BRD-18"
     assert (backup.record.path / CHECKPOINT).read_bytes() == before
     backup.publish([backup.encrypt("one-all", "b")])  # who goes on all the same is not cosigned
@@ -274,15 +274,15 @@ def test_log_rollback_is_detected_through_witnesses(scene, tmp_path) -> None:
 def test_lying_witness_is_named_and_can_be_distrusted(scene) -> None:
     scene.answers[1] = lambda handler: reply(handler, 409, b"1000000\n", SIZE_TYPE)
     with pytest.raises(StateError) as caught:
-        verify_newest(scene.record, scene.world.election, scene.world.private)
+        verify_no_rollback(scene.record, scene.world.election, scene.world.private)
     assert caught.value.check == "BRD-18"
     assert NAMES[1] in str(caught.value)
     distrusted = scene.world.private / "distrusted-witnesses"
     distrusted.write_text(f"somebody\n{NAMES[1]}\n")
-    verify_newest(scene.record, scene.world.election, scene.world.private)
+    verify_no_rollback(scene.record, scene.world.election, scene.world.private)
     distrusted.write_bytes(b"\xff")
     with pytest.raises(EvoteError) as caught:
-        verify_newest(scene.record, scene.world.election, scene.world.private)
+        verify_no_rollback(scene.record, scene.world.election, scene.world.private)
     assert caught.value.check == "BRD-18"
 
 

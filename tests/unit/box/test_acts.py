@@ -25,7 +25,7 @@ from evote.office.setup.sealing import seal_election
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.verify import audit_record
-from evote.verify.acts import verify_opening_act
+from evote.verify.signed_acts import verify_opening_act
 from support.forgery import refused
 from support.honest_server import put
 from support.simulator import LAWFUL

@@ -12,7 +12,7 @@ import pytest
 
 from evote.board import Entry, Kind
 from evote.board.ballot_lookup import check_reference_in
-from evote.board.log_cache import KnownLog
+from evote.board.log_cache import LogCache
 from evote.board.log_reader import Bundle, LogPrefix, LogReader
 from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
@@ -229,7 +229,7 @@ def test_reference_check_on_damaged_log_raises_board_inconsistency(world: World)
     assert box.check_reference(text).presence == "found"
     (tile,) = (world.record / "tile" / "0").rglob("000.p/*")
     tile.write_bytes(tile.read_bytes()[:-64] + bytes(64))
-    for known, check in ((KnownLog(), "BRD-10"), (None, "BRD-10"), (box._known_log, "BRD-2")):
+    for known, check in ((LogCache(), "BRD-10"), (None, "BRD-10"), (box._known_log, "BRD-2")):
         with pytest.raises(BoardInconsistency) as caught:
             check_reference_in(RecordFolder(world.record), box.public, text, world.clock.now, known)
         assert caught.value.check == check

@@ -21,7 +21,7 @@ from evote.seats.audience import union_audience
 from evote.seats.majority import majority_of
 from evote.seats.mandates import double_mandates, elected_places, passed_over_places
 from evote.seats.motions import motion_result
-from evote.verify.rule_notes import rule_notes
+from evote.verify.outdated_rules import outdated_rule_notes
 from support.forgery import refused
 from support.questions import contest, named, question
 from support.simulator import draft, sealed_manifest
@@ -238,5 +238,5 @@ def test_version_2_record_keeps_old_counting_rules_and_gets_notes() -> None:
     assert [(one.union, one.numerator) for one in outcomes["full"].questions[0].unions] == [("Union", 12)]
     assert outcomes["motion"].questions[0].winners == ("o3",)
     assert double_mandates(manifest, outcomes) == [("P", ("full", "subs"))]
-    notes = [str(one).split()[0] for one in rule_notes(manifest, outcomes)]
+    notes = [str(one).split()[0] for one in outdated_rule_notes(manifest, outcomes)]
     assert notes == ["P", "full.q:", "motion.q:", "board.q:"]

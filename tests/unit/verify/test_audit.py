@@ -12,8 +12,8 @@ from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.record.amendment_changes import HoursChange
 from evote.verify import audit_record, verify_closing, verify_record
-from evote.verify.acts import verify_closing_act, verify_opening_act
 from evote.verify.report import STAGES
+from evote.verify.signed_acts import verify_closing_act, verify_opening_act
 from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
 
 VOTES = {"one-all": ["a", "b", "blank"], "two-x": ["c"], "two-y": ["a"]}

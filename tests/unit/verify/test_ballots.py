@@ -9,7 +9,7 @@ import pytest
 from evote.encoding import canonical_json
 from evote.protocol import ballots
 from evote.record.ballot import Ballot
-from evote.verify.parallel.duplicates import Squares
+from evote.verify.parallel.duplicates import DuplicateFinder
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 
@@ -53,10 +53,10 @@ def test_duplicate_ballots_are_found_in_any_number_of_passes(monkeypatch, at_onc
     digests = [hashlib.sha256(bytes([number])).digest() for number in range(40)]
     order = [*range(40), 7, 39, 7]
     records = [index.to_bytes(8, "big") + digests[number] for index, number in enumerate(order)]
-    with Squares(lambda: [b"".join(records[:10])]) as squares:
+    with DuplicateFinder(lambda: [b"".join(records[:10])]) as squares:
         squares.add(b"".join(records[10:25]))
         squares.add(b"".join(records[25:]))
-        found = sorted((one.index, one.check, one.detail) for one in squares.copies())
+        found = sorted((one.index, one.check, one.detail) for one in squares.duplicates())
     assert [index for index, _, _ in found] == [40, 41, 42]
     assert [detail for _, _, detail in found] == [
         f"The ballot is a copy of ballot {first}." for first in (7, 39, 7)
@@ -67,6 +67,6 @@ def test_duplicate_check_without_new_ballots_skips_earlier_digests() -> None:
     def never():
         raise AssertionError
 
-    with Squares(never) as squares:
+    with DuplicateFinder(never) as squares:
         squares.add(b"")
-        assert list(squares.copies()) == []
+        assert list(squares.duplicates()) == []

@@ -23,15 +23,15 @@ from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.keys import Drill
 from evote.verify import (
-    Certificates,
     Engine,
-    Means,
+    VerificationCache,
+    VerifyOptions,
     audit_record,
     audit_since,
     verify_closing,
     verify_proposed_closing,
 )
-from evote.verify.parallel.cache import Certificate, PartsDone, state_folder, tallies_of
+from evote.verify.parallel.cache import Certificate, PartJournal, state_folder, tallies_of
 from support.forgery import refused
 from support.simulator import World, contest, draft, sealed_manifest
 
@@ -57,8 +57,8 @@ def closed(voting, tmp_path_factory) -> World:
 
 
 @pytest.fixture
-def own(tmp_path) -> Certificates:
-    return Certificates(tmp_path / "own", SOFTWARE)
+def own(tmp_path) -> VerificationCache:
+    return VerificationCache(tmp_path / "own", SOFTWARE)
 
 
 def spoil_ballots(world: World) -> None:
@@ -76,22 +76,22 @@ def spoilt(world: World, folder: Path) -> World:
 
 def test_trusting_verification_skips_cached_ballots(closed, own, tmp_path) -> None:
     """REC-7"""
-    first = verify_closing(closed.record.path, means=Means(certificates=own, trusting=True))
+    first = verify_closing(closed.record.path, means=VerifyOptions(certificates=own, trusting=True))
     again = verify_closing(
-        spoilt(closed, tmp_path / "w").record.path, means=Means(certificates=own, trusting=True)
+        spoilt(closed, tmp_path / "w").record.path, means=VerifyOptions(certificates=own, trusting=True)
     )
     assert (again.sums, again.point, again.closing) == (first.sums, first.point, first.closing)
 
 
 def test_non_trusting_verification_rereads_cached_ballots(closed, own, tmp_path) -> None:
-    verify_closing(closed.record.path, means=Means(certificates=own))
+    verify_closing(closed.record.path, means=VerifyOptions(certificates=own))
     with pytest.raises(VerificationError) as caught:
-        verify_closing(spoilt(closed, tmp_path / "w").record.path, means=Means(certificates=own))
+        verify_closing(spoilt(closed, tmp_path / "w").record.path, means=VerifyOptions(certificates=own))
     assert caught.value.check == "BRD-12"
 
 
 def test_audit_report_notes_use_of_verification_cache(closed, own) -> None:
-    means = Means(certificates=own, trusting=True)
+    means = VerifyOptions(certificates=own, trusting=True)
     assert not any(
         "before" in note for note in audit_record(closed.record.path, until="closed", means=means).notes
     )
@@ -101,40 +101,40 @@ def test_audit_report_notes_use_of_verification_cache(closed, own) -> None:
     )
 
 
-def home(own: Certificates, world: World) -> Path:
+def home(own: VerificationCache, world: World) -> Path:
     return own.home(world.election.id)
 
 
-def certificate_file(own: Certificates, world: World) -> Path:
+def certificate_file(own: VerificationCache, world: World) -> Path:
     (path,) = home(own, world).glob("*.json")
     return path
 
 
-def ignored(own: Certificates, world: World, tmp_path: Path) -> bool:
+def ignored(own: VerificationCache, world: World, tmp_path: Path) -> bool:
     """Tell whether nothing counts as verified: the overwritten ballots are read, and refused."""
     report = audit_record(
         spoilt(world, tmp_path / "spoilt").record.path,
         until="closed",
-        means=Means(certificates=own, trusting=True),
+        means=VerifyOptions(certificates=own, trusting=True),
     )
     return "BRD-12" in {one.check for one in report.failures}
 
 
 @pytest.fixture
-def certified(closed, own) -> Certificates:
-    assert audit_record(closed.record.path, until="closed", means=Means(certificates=own)).verified
+def certified(closed, own) -> VerificationCache:
+    assert audit_record(closed.record.path, until="closed", means=VerifyOptions(certificates=own)).verified
     assert own.latest(closed.election.id, closed.reader()) is not None
     return own
 
 
 def test_verification_cache_of_other_user_is_ignored(closed, certified, tmp_path) -> None:
-    other = Certificates(tmp_path / "other", SOFTWARE)
+    other = VerificationCache(tmp_path / "other", SOFTWARE)
     shutil.copytree(home(certified, closed), home(other, closed))
     assert ignored(other, closed, tmp_path)
 
 
 def test_verification_cache_of_other_software_is_ignored(closed, certified, tmp_path) -> None:
-    assert ignored(Certificates(tmp_path / "own", b"t" * 32), closed, tmp_path)
+    assert ignored(VerificationCache(tmp_path / "own", b"t" * 32), closed, tmp_path)
 
 
 def test_tampered_verification_cache_is_ignored(closed, certified, tmp_path) -> None:
@@ -169,16 +169,16 @@ def test_verification_cache_key_file_is_private(closed, certified, tmp_path) -> 
 
 def test_invalid_record_is_not_cached_as_verified(closed, own, tmp_path) -> None:
     wrong = spoilt(closed, tmp_path / "w")
-    assert not audit_record(wrong.record.path, until="closed", means=Means(certificates=own)).verified
+    assert not audit_record(wrong.record.path, until="closed", means=VerifyOptions(certificates=own)).verified
     assert not list(home(own, closed).glob("*.json"))
     assert not list((home(own, closed) / "running").iterdir())
 
 
 def test_verification_succeeds_with_unwritable_cache_folder(closed, tmp_path) -> None:
     (tmp_path / "file").write_bytes(b"")
-    own = Certificates(tmp_path / "file" / "verified", SOFTWARE)
+    own = VerificationCache(tmp_path / "file" / "verified", SOFTWARE)
     assert audit_record(
-        closed.record.path, until="closed", means=Means(certificates=own, trusting=True)
+        closed.record.path, until="closed", means=VerifyOptions(certificates=own, trusting=True)
     ).verified
 
 
@@ -186,7 +186,7 @@ def test_verification_succeeds_with_unwritable_cache_folder(closed, tmp_path) ->
 
 
 def test_incremental_audit_verifies_only_new_ballots(voting, own, tmp_path) -> None:
-    means = Means(certificates=own)
+    means = VerifyOptions(certificates=own)
     assert audit_record(voting.record.path, until="open", means=means).verified
     newer = voting.copy(tmp_path / "newer")
     spoil_ballots(newer)
@@ -202,7 +202,7 @@ def test_incremental_audit_verifies_only_new_ballots(voting, own, tmp_path) -> N
 
 
 def test_incremental_audit_finds_duplicate_of_earlier_ballot(voting, own, tmp_path) -> None:
-    means = Means(certificates=own)
+    means = VerifyOptions(certificates=own)
     assert audit_record(voting.record.path, until="open", means=means).verified
     newer = voting.copy(tmp_path / "newer")
     newer.publish([newer.ballots[0]])
@@ -211,7 +211,7 @@ def test_incremental_audit_finds_duplicate_of_earlier_ballot(voting, own, tmp_pa
 
 
 def test_incremental_audit_without_cached_digests_reverifies_all_ballots(voting, own, tmp_path) -> None:
-    means = Means(certificates=own)
+    means = VerifyOptions(certificates=own)
     assert audit_record(voting.record.path, until="open", means=means).verified
     shutil.rmtree(home(own, voting) / "parts")
     newer = voting.copy(tmp_path / "newer")
@@ -222,7 +222,7 @@ def test_incremental_audit_without_cached_digests_reverifies_all_ballots(voting,
 
 
 def test_incremental_audit_gives_no_verdict_if_cache_vanishes_midway(voting, own, tmp_path) -> None:
-    means = Means(certificates=own)
+    means = VerifyOptions(certificates=own)
     assert audit_record(voting.record.path, until="open", means=means).verified
     newer = voting.copy(tmp_path / "newer")
     newer.publish([newer.ballots[0]])
@@ -238,7 +238,9 @@ def test_incremental_audit_gives_no_verdict_if_cache_vanishes_midway(voting, own
 def test_incremental_audit_from_unverified_copy_verifies_all_ballots(voting, own, tmp_path) -> None:
     newer = voting.copy(tmp_path / "newer")
     newer.publish([newer.encrypt("one-all", "b")])
-    report = audit_since(newer.record.path, voting.record.path, means=Means(certificates=own), until="open")
+    report = audit_since(
+        newer.record.path, voting.record.path, means=VerifyOptions(certificates=own), until="open"
+    )
     assert report.verified
     assert next(step.count for step in report.steps if step.checks == "BAL SEL") == 6
 
@@ -252,14 +254,16 @@ def test_incremental_audit_rejects_log_inconsistent_with_older_copy(voting, own,
     longer.publish([longer.encrypt("one-all", "b")])
     for first, second in ((older, newer), (longer, newer)):
         report = audit_since(
-            second.record.path, first.record.path, means=Means(certificates=own), until="open"
+            second.record.path, first.record.path, means=VerifyOptions(certificates=own), until="open"
         )
         assert [one.check for one in report.failures] == ["BRD-15"]
 
 
 def test_incremental_audit_with_missing_older_copy_gives_no_verdict(voting, own, tmp_path) -> None:
     with pytest.raises(CouldNotCheck, match="older copy"):
-        audit_since(voting.record.path, tmp_path / "nothing", means=Means(certificates=own), until="open")
+        audit_since(
+            voting.record.path, tmp_path / "nothing", means=VerifyOptions(certificates=own), until="open"
+        )
 
 
 # Interrupted runs
@@ -279,18 +283,18 @@ def long(tmp_path_factory) -> World:
 KILLED = """
 import os, signal, sys
 from pathlib import Path
-from evote.verify import Certificates, Engine, Means, audit_record
-from evote.verify.parallel.cache import PartsDone
+from evote.verify import VerificationCache, Engine, VerifyOptions, audit_record
+from evote.verify.parallel.cache import PartJournal
 
-save, count = PartsDone.save, int(sys.argv[3])
+save, count = PartJournal.save, int(sys.argv[3])
 def save_some(*arguments):
     global count
     save(*arguments)
     count -= 1
     if not count:
         os.kill(os.getpid(), signal.SIGKILL)
-PartsDone.save = save_some
-means = Means(Engine(workers=3), Certificates(Path(sys.argv[2]), b"s" * 32))
+PartJournal.save = save_some
+means = VerifyOptions(Engine(workers=3), VerificationCache(Path(sys.argv[2]), b"s" * 32))
 audit_record(sys.argv[1], until="open", means=means)
 """
 
@@ -303,7 +307,7 @@ def kill(world: World, own: Path, parts: int) -> None:
 
 def interrupt(world: World, own: Path, parts: int) -> None:
     """Leave the same files as `kill`, in this process: what the verification tidies up at its end is undone."""
-    save, saved, snapshot = PartsDone.save, count(1), own.with_name("snapshot")
+    save, saved, snapshot = PartJournal.save, count(1), own.with_name("snapshot")
 
     def save_some(*arguments: object) -> None:
         save(*arguments)
@@ -311,8 +315,8 @@ def interrupt(world: World, own: Path, parts: int) -> None:
             shutil.copytree(own, snapshot)
             raise KeyboardInterrupt
 
-    means = Means(Engine(workers=3), Certificates(own, SOFTWARE))
-    with patch.object(PartsDone, "save", save_some), pytest.raises(KeyboardInterrupt):
+    means = VerifyOptions(Engine(workers=3), VerificationCache(own, SOFTWARE))
+    with patch.object(PartJournal, "save", save_some), pytest.raises(KeyboardInterrupt):
         audit_record(world.record.path, until="open", means=means)
     shutil.rmtree(own)
     snapshot.rename(own)
@@ -324,15 +328,15 @@ def interrupt(world: World, own: Path, parts: int) -> None:
 )
 def test_interrupted_audit_resumes_from_saved_progress(long, own, tmp_path, stop, parts: int) -> None:
     stop(long, tmp_path / "own", parts)
-    report = audit_record(long.record.path, until="open", means=Means(certificates=own))
+    report = audit_record(long.record.path, until="open", means=VerifyOptions(certificates=own))
     assert report.verified
     resumed = "1 part was" if parts == 1 else f"{parts} parts were"
     assert any(note.startswith(f"{resumed} verified by an interrupted run") for note in report.notes)
     certificate = own.latest(long.election.id, long.reader())
     assert certificate is not None
     assert [[(two.weight, two.voters) for two in one.weights] for one in certificate.sums] == [[(1, MANY)]]
-    whole = Certificates(tmp_path / "whole", SOFTWARE)
-    audit_record(long.record.path, until="open", means=Means(certificates=whole))
+    whole = VerificationCache(tmp_path / "whole", SOFTWARE)
+    audit_record(long.record.path, until="open", means=VerifyOptions(certificates=whole))
     assert whole.latest(long.election.id, long.reader()).sums == certificate.sums
 
 
@@ -343,7 +347,7 @@ def test_resumed_audit_detects_ballots_altered_since_interruption(long, own, tmp
     data = bytearray(path.read_bytes())
     data[-100] ^= 1
     path.write_bytes(bytes(data))
-    report = audit_record(changed.record.path, until="open", means=Means(certificates=own))
+    report = audit_record(changed.record.path, until="open", means=VerifyOptions(certificates=own))
     assert [one.check for one in report.failures] == ["BRD-12"]
 
 
@@ -355,14 +359,14 @@ def test_resumed_audit_ignores_saved_progress_of_forked_log(long, own, tmp_path)
     spoilt = items[2][1].replace(b'"weight":1', b'"weight":2')
     files = [(long.record.path / name).read_bytes() for name in ("seal.json", "open.json")]
     fork.carry_upwards([*zip((Kind.SEAL, Kind.OPEN), files, strict=True), (Kind.BALLOT, spoilt), *items[3:]])
-    report = audit_record(fork.record.path, until="open", means=Means(certificates=own))
+    report = audit_record(fork.record.path, until="open", means=VerifyOptions(certificates=own))
     assert [(one.check, one.subject) for one in report.failures] == [("SEL-3", "ballot 2")]
     assert not any("interrupted" in note for note in report.notes)
 
 
 def test_duplicate_ballot_is_found_after_forked_log_is_also_cached(long, own, tmp_path) -> None:
     """Parts of two histories at one place are kept apart: the second one's copies are found."""
-    means = Means(certificates=own)
+    means = VerifyOptions(certificates=own)
     fork = long.copy(tmp_path / "fork")
     items = [(item.entry.kind, item.ballot) for item in long.reader().items()]
     files = [(long.record.path / name).read_bytes() for name in ("seal.json", "open.json")]
@@ -382,7 +386,7 @@ def test_duplicate_ballot_is_found_after_forked_log_is_also_cached(long, own, tm
 
 def test_cached_audit_part_under_other_name_or_election_is_ignored(voting, own, tmp_path) -> None:
     """A name is bound to what the part says of itself."""
-    means = Means(certificates=own)
+    means = VerifyOptions(certificates=own)
     assert audit_record(voting.record.path, until="open", means=means).verified
     (part,) = (home(own, voting) / "parts").iterdir()
     assert own.read_part(voting.election.id, part) is not None
@@ -396,7 +400,7 @@ def test_forked_log_is_reported_and_both_cache_entries_are_kept(voting, certifie
     fork = voting.copy(tmp_path / "fork")
     fork.publish([fork.encrypt("one-all", "a")])
     fork.close()
-    means = Means(certificates=certified)
+    means = VerifyOptions(certificates=certified)
     report = audit_record(fork.record.path, until="closed", means=means)
     assert any("ANOTHER HISTORY" in note for note in report.notes)
     assert len(list(home(certified, fork).glob("*.json"))) == 2
@@ -415,7 +419,7 @@ def test_proposed_closing_of_forked_log_is_rejected(voting, closed, certified, t
     ]
     fork.carry_upwards([*acts, *((Kind.BALLOT, fork.encrypt("one-all", "b")) for _ in range(9))])
     with refused(BoardInconsistency, "BRD-15"):
-        verify_proposed_closing(fork.record.path, waiting, means=Means(certificates=certified))
+        verify_proposed_closing(fork.record.path, waiting, means=VerifyOptions(certificates=certified))
 
 
 @pytest.mark.parametrize("key", [b"", b"k" * 31, b"k" * 33])
@@ -426,7 +430,7 @@ def test_verification_cache_with_wrong_length_key_is_ignored(closed, certified, 
 
 def test_audit_part_with_invalid_ballot_is_not_cached(long, own, tmp_path, monkeypatch) -> None:
     saved = []
-    monkeypatch.setattr(PartsDone, "save", lambda _, part, *__: saved.append((part.first, part.end)))
+    monkeypatch.setattr(PartJournal, "save", lambda _, part, *__: saved.append((part.first, part.end)))
     wrong = long.copy(tmp_path / "w")
     items = [(item.entry.kind, item.ballot) for item in long.reader().items()]
     files = [(long.record.path / name).read_bytes() for name in ("seal.json", "open.json")]
@@ -438,7 +442,7 @@ def test_audit_part_with_invalid_ballot_is_not_cached(long, own, tmp_path, monke
         *items[301:],
     ]
     wrong.carry_upwards(lines)
-    means = Means(Engine(workers=3), own)
+    means = VerifyOptions(Engine(workers=3), own)
     report = audit_record(wrong.record.path, until="open", means=means)
     assert [one.subject for one in report.failures] == ["ballot 300"]
     assert saved == [(0, 256), (512, 602)]
@@ -451,7 +455,7 @@ def test_altered_drill_is_detected_despite_verification_cache(closed, certified,
     value["roots"][0], value["roots"][1] = value["roots"][1], value["roots"][0]
     path.write_bytes(canonical_json(value))
     report = audit_record(
-        other.record.path, until="closed", means=Means(certificates=certified, trusting=True)
+        other.record.path, until="closed", means=VerifyOptions(certificates=certified, trusting=True)
     )
     assert "ACT-1" in {one.check for one in report.failures}
 
@@ -467,7 +471,9 @@ def test_invalid_drill_is_rejected_again_on_cached_audit(closed, own, tmp_path) 
     world.ballots = []
     world.carry_upwards([(Kind.SEAL, world.record.bytes_of(layout.SEAL))])
     for _ in range(2):
-        report = audit_record(world.record.path, until="sealed", means=Means(certificates=own, trusting=True))
+        report = audit_record(
+            world.record.path, until="sealed", means=VerifyOptions(certificates=own, trusting=True)
+        )
         assert "DRL-4" in {one.check for one in report.failures}
 
 
@@ -476,7 +482,7 @@ def test_verification_cache_keeps_exact_weights_above_53_bits(tmp_path, own) -> 
     world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (9, most)}))
     world.open()
     world.publish([world.encrypt("one-all", "a", most - 8), world.encrypt("one-all", "a", most - 8)])
-    audit_record(world.record.path, until="open", means=Means(certificates=own))
+    audit_record(world.record.path, until="open", means=VerifyOptions(certificates=own))
     (kept,) = tallies_of(own.latest(world.election.id, world.reader()).sums).values()
     assert (kept.ballots, kept.weight) == (2, 2 * (most - 8))
 
@@ -485,7 +491,7 @@ def test_resumed_audit_ignores_tampered_saved_progress(long, own, tmp_path) -> N
     interrupt(long, tmp_path / "own", 1)
     (part,) = (home(own, long) / "running").iterdir()
     part.write_bytes(part.read_bytes()[:-1] + b" ")
-    report = audit_record(long.record.path, until="open", means=Means(certificates=own))
+    report = audit_record(long.record.path, until="open", means=VerifyOptions(certificates=own))
     assert report.verified
     assert not any("interrupted" in note for note in report.notes)
 
@@ -508,7 +514,7 @@ def test_trusting_verification_of_long_cached_log_reads_no_ballots(long, own, tm
     """It reads no ballot: the same calls, whatever the number of ballots."""
     whole = long.copy(tmp_path / "closed")
     whole.close()
-    verify_closing(whole.record.path, means=Means(certificates=own))
+    verify_closing(whole.record.path, means=VerifyOptions(certificates=own))
     spoil_ballots(whole)
-    sums = verify_closing(whole.record.path, means=Means(certificates=own, trusting=True)).sums
+    sums = verify_closing(whole.record.path, means=VerifyOptions(certificates=own, trusting=True)).sums
     assert sums["one-all"].ballots == MANY

@@ -22,7 +22,7 @@ from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.errors import InvalidProof
 from evote.proofs.selection import verify_selection
 from evote.record.ballot import Ballot
-from evote.verify import Engine, Means, audit_record
+from evote.verify import Engine, VerifyOptions, audit_record
 from evote.verify.parallel.engine import PartQueue
 from evote.verify.parallel.work_units import BundlePart, LogPart, read_election, verify_part
 from support.ports import reserved_port
@@ -102,7 +102,7 @@ def short(tmp_path_factory) -> World:
 
 
 def verdict(world: World, engine: Engine) -> tuple[list[tuple[str, str]], list[str]]:
-    report = audit_record(world.record.path, until="open", means=Means(engine))
+    report = audit_record(world.record.path, until="open", means=VerifyOptions(engine))
     return [(one.check, one.subject) for one in report.failures], report.notes
 
 

@@ -10,7 +10,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, MutableMapping
 from typing import Any, Final
 
-from evote.board.witness.protocol import ADD_CHECKPOINT, MAX_REQUEST_BYTES, WitnessAnswer
+from evote.board.witness.protocol import ADD_CHECKPOINT, MAX_REQUEST_BYTES, WitnessResponse
 from evote.board.witness.server import Witness
 from evote.errors import EvoteError
 
@@ -33,21 +33,21 @@ class WitnessApp:
         elif scope["type"] == "http":
             await _send(send, await self._answer(scope, receive))
 
-    async def _answer(self, scope: Message, receive: Receive) -> WitnessAnswer:
+    async def _answer(self, scope: Message, receive: Receive) -> WitnessResponse:
         if not scope["path"].endswith(ADD_CHECKPOINT):
-            return WitnessAnswer(404, "There is only add-checkpoint here.\n")
+            return WitnessResponse(404, "There is only add-checkpoint here.\n")
         if scope["method"] != "POST":
-            return WitnessAnswer(405, "add-checkpoint is asked by POST.\n")
+            return WitnessResponse(405, "add-checkpoint is asked by POST.\n")
         try:
             body = await asyncio.wait_for(_body(receive), _SECONDS_TO_SEND)
         except TimeoutError:
-            return WitnessAnswer(408, "The request is too slow.\n")
+            return WitnessResponse(408, "The request is too slow.\n")
         if body is None:
-            return WitnessAnswer(413, "The request is too long.\n")
+            return WitnessResponse(413, "The request is too long.\n")
         try:
             return await asyncio.to_thread(self._witness.add_checkpoint, body)
         except EvoteError:  # a disk or state error; the operator sees it at the next start
-            return WitnessAnswer(500, "The witness cannot work now; nothing was cosigned.\n")
+            return WitnessResponse(500, "The witness cannot work now; nothing was cosigned.\n")
 
 
 async def _body(receive: Receive) -> bytes | None:
@@ -64,7 +64,7 @@ async def _body(receive: Receive) -> bytes | None:
             return body
 
 
-async def _send(send: Send, answer: WitnessAnswer) -> None:
+async def _send(send: Send, answer: WitnessResponse) -> None:
     body = answer.body.encode()
     headers = [(b"content-type", answer.content_type.encode()), (b"content-length", b"%d" % len(body))]
     await send({"type": "http.response.start", "status": answer.status, "headers": headers})

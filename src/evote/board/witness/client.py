@@ -16,9 +16,9 @@ from functools import partial
 from queue import Empty, SimpleQueue
 from typing import Final, LiteralString
 
-from evote.board.http_fetch import WebAnswer, ask_server
+from evote.board.http_fetch import HttpResponse, http_request
 from evote.board.record_folder import RecordFolder, log_key
-from evote.board.witness.protocol import ADD_CHECKPOINT, SIZE_TYPE, Submission, own_signature
+from evote.board.witness.protocol import ADD_CHECKPOINT, SIZE_TYPE, Submission, keep_only_signature_of
 from evote.crypto.cosignatures import select_cosignatures
 from evote.crypto.signed_notes import MAX_NOTE_BYTES
 from evote.errors import EvoteError
@@ -39,12 +39,12 @@ _REASONS: Final = {
     ),
 }
 _CONFLICTS: Final = (409, 422)
-Prover = Callable[[int], list[bytes]]
+ConsistencyProver = Callable[[int], list[bytes]]
 """Old size -> proof that the checkpoint continues it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Reply:
+class WitnessReply:
     """The outcome of asking one witness.
 
     Attributes:
@@ -61,13 +61,13 @@ class Reply:
     failure: Phrase | None = None
 
 
-def _unanswered(name: str, sentence: LiteralString, /, **values: object) -> Reply:
-    return Reply(name, failure=Phrase(sentence, name=name, **values))
+def _unanswered(name: str, sentence: LiteralString, /, **values: object) -> WitnessReply:
+    return WitnessReply(name, failure=Phrase(sentence, name=name, **values))
 
 
 def ask_witness(
-    witness: Witness, note: bytes, checkpoint: Checkpoint, prove: Prover, seconds: float
-) -> Reply:
+    witness: Witness, note: bytes, checkpoint: Checkpoint, prove: ConsistencyProver, seconds: float
+) -> WitnessReply:
     """Ask an untrusted witness to cosign a checkpoint.
 
     Args:
@@ -81,13 +81,13 @@ def ask_witness(
         try:
             body = Submission(old, tuple(prove(old)), note).to_bytes()
             url = witness.url.rstrip("/") + ADD_CHECKPOINT
-            answer = ask_server(url, MAX_NOTE_BYTES, seconds, body)
+            answer = http_request(url, MAX_NOTE_BYTES, seconds, body)
         except EvoteError as error:  # a failed request proves nothing
             return _unanswered(key.name, "{name}: {reason}", reason=error)
         if answer.status == 200:
             lines = answer.body.decode("utf-8", "replace").split("\n")
             if line := select_cosignatures(checkpoint.to_text(), lines, [key]).get(key):
-                return Reply(key.name, line)
+                return WitnessReply(key.name, line)
             return _unanswered(key.name, "{name}: its answer holds no valid cosignature of its own.")
         named = _named_size(answer)
         if named > checkpoint.size:
@@ -97,7 +97,7 @@ def ask_witness(
                 named=named,
                 size=checkpoint.size,
             )
-            return Reply(key.name, ahead=named, failure=sentence)
+            return WitnessReply(key.name, ahead=named, failure=sentence)
         if named in (-1, old):
             break
         old = named
@@ -108,10 +108,10 @@ def ask_witness(
         409 if same_size else answer.status, Phrase("it returned status {status}", status=answer.status)
     )
     failure = Phrase("{name}: {reason}.", name=key.name, reason=reason)
-    return Reply(key.name, conflict=answer.status in _CONFLICTS, failure=failure)
+    return WitnessReply(key.name, conflict=answer.status in _CONFLICTS, failure=failure)
 
 
-def _named_size(answer: WebAnswer) -> int:
+def _named_size(answer: HttpResponse) -> int:
     """Return the size that a conflict names, or -1."""
     found = _SIZE.fullmatch(answer.body)
     return int(found.group(1)) if answer.status == 409 and answer.content_type == SIZE_TYPE and found else -1
@@ -123,7 +123,7 @@ def ask_witnesses(
     path: str,
     witnesses: Sequence[Witness],
     seconds: float,
-) -> list[Reply]:
+) -> list[WitnessReply]:
     """Ask several witnesses in parallel threads, abandoning any that hangs.
 
     Args:
@@ -139,7 +139,7 @@ def ask_witnesses(
     """
     key, log = log_key(election), record.log(election)
     data = record.bytes_of(path, MAX_NOTE_BYTES)
-    checkpoint, note = Checkpoint.from_note(data, key), own_signature(data, key)
+    checkpoint, note = Checkpoint.from_note(data, key), keep_only_signature_of(data, key)
     prove = partial(log.consistency_proof, new=checkpoint.size)
     replies = _ask_all(witnesses, lambda one: ask_witness(one, note, checkpoint, prove, seconds), 2 * seconds)
     if not any(reply.ahead for reply in replies):
@@ -148,9 +148,11 @@ def ask_witnesses(
     return [replace(one, ahead=0) if log.checkpoint.size < one.ahead <= size else one for one in replies]
 
 
-def _ask_all(witnesses: Sequence[Witness], ask: Callable[[Witness], Reply], seconds: float) -> list[Reply]:
+def _ask_all(
+    witnesses: Sequence[Witness], ask: Callable[[Witness], WitnessReply], seconds: float
+) -> list[WitnessReply]:
     """Return one reply per witness, in order, waiting no longer than `seconds` in total."""
-    replies: SimpleQueue[Reply] = SimpleQueue()
+    replies: SimpleQueue[WitnessReply] = SimpleQueue()
 
     def run(name: str, witness: Witness) -> None:
         try:
@@ -164,7 +166,7 @@ def _ask_all(witnesses: Sequence[Witness], ask: Callable[[Witness], Reply], seco
     for name, witness in zip(names, witnesses, strict=True):
         threading.Thread(target=run, args=(name, witness), daemon=True).start()
     deadline = time.monotonic() + seconds
-    found: dict[str, Reply] = {}
+    found: dict[str, WitnessReply] = {}
     with suppress(Empty):
         while len(found) < len(witnesses):
             reply = replies.get(timeout=max(0.0, deadline - time.monotonic()))

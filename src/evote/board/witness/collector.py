@@ -11,7 +11,7 @@ from typing import Final
 
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness.client import ask_witnesses
-from evote.board.witness.protocol import Submission, own_signature
+from evote.board.witness.protocol import Submission, keep_only_signature_of
 from evote.board.witness.quorum import Cosigned, checkpoint_files, count_cosignatures, merge_cosignatures
 from evote.board.witness.server import Witness
 from evote.crypto.signed_notes import MAX_NOTE_BYTES
@@ -108,7 +108,7 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
         if checkpoint.size < old or checkpoint.to_text() in cosigned:
             continue
         proof = tuple(log.consistency_proof(old, checkpoint.size))
-        answer = witness.add_checkpoint(Submission(old, proof, own_signature(note, key)).to_bytes())
+        answer = witness.add_checkpoint(Submission(old, proof, keep_only_signature_of(note, key)).to_bytes())
         if answer.status != 200:
             raise BoardInconsistency(
                 "{path} is refused: {answer}",
@@ -126,7 +126,7 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
     return "".join(f"{text}\n{line}" for text, line in cosigned.items()).encode()
 
 
-def verify_newest(
+def verify_no_rollback(
     record: RecordFolder, election: PublicElection, private: Location, *, seconds: float = SECONDS
 ) -> None:
     """Refuse to continue if a witness has cosigned a longer or different log.

@@ -25,7 +25,7 @@ _OLD: Final = re.compile(r"old (0|[1-9][0-9]{0,15})", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
-class WitnessAnswer:
+class WitnessResponse:
     """A witness's HTTP response."""
 
     status: int
@@ -66,9 +66,9 @@ class Submission:
         return cls(int(old.group(1)), proof, note)
 
 
-def judge_growth(
+def consistency_refusal(
     submission: Submission, checkpoint: Checkpoint, known: Checkpoint | None
-) -> WitnessAnswer | None:
+) -> WitnessResponse | None:
     """Return the refusal of a checkpoint, or None if it may be cosigned.
 
     Args:
@@ -80,19 +80,19 @@ def judge_growth(
     """
     size, root = (known.size, known.root) if known else (0, EMPTY_ROOT)
     if submission.old > checkpoint.size:
-        return WitnessAnswer(400, "The old size is greater than the checkpoint's.\n")
+        return WitnessResponse(400, "The old size is greater than the checkpoint's.\n")
     if submission.old != size:
-        return WitnessAnswer(409, f"{size}\n", SIZE_TYPE)
+        return WitnessResponse(409, f"{size}\n", SIZE_TYPE)
     if checkpoint.size == size and checkpoint.root != root:
-        return WitnessAnswer(422, "Another history of this log was cosigned at this size.\n")
+        return WitnessResponse(422, "Another history of this log was cosigned at this size.\n")
     try:
         verify_consistency(size, root, checkpoint.size, checkpoint.root, submission.proof)
     except BoardInconsistency:
-        return WitnessAnswer(422, "The proof of growth does not verify.\n")
+        return WitnessResponse(422, "The proof of growth does not verify.\n")
     return None
 
 
-def own_signature(note: bytes, key: NoteKey) -> bytes:
+def keep_only_signature_of(note: bytes, key: NoteKey) -> bytes:
     """Strip a verified note of all signatures but this key's."""
     text, lines = split_note(note)
     mine = next(line for line in lines if parse_signature(line)[:2] == (key.name, key.id))

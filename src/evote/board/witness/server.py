@@ -15,7 +15,12 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, Self
 
-from evote.board.witness.protocol import Submission, WitnessAnswer, judge_growth, own_signature
+from evote.board.witness.protocol import (
+    Submission,
+    WitnessResponse,
+    consistency_refusal,
+    keep_only_signature_of,
+)
 from evote.clock import Clock, system_clock
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.signed_notes import NoteKey, open_note, split_note
@@ -142,7 +147,7 @@ class Witness:
         with self._alone():
             return self._read_state().of_origin(origin)
 
-    def add_checkpoint(self, request: bytes) -> WitnessAnswer:
+    def add_checkpoint(self, request: bytes) -> WitnessResponse:
         """Cosign a submission if it extends the last cosigned checkpoint.
 
         Args:
@@ -162,28 +167,28 @@ class Witness:
             origin = split_note(submission.note)[0].partition("\n")[0]
             key = self._logs.get(origin)
             if key is None:
-                return WitnessAnswer(404, "This log is not known here.\n")
+                return WitnessResponse(404, "This log is not known here.\n")
             checkpoint = Checkpoint.from_text(open_note(submission.note, [key]))
         except InvalidSignature:
-            return WitnessAnswer(403, "The log's key did not sign this checkpoint.\n")
+            return WitnessResponse(403, "The log's key did not sign this checkpoint.\n")
         except EncodingError as error:
-            return WitnessAnswer(400, f"{error}\n")
+            return WitnessResponse(400, f"{error}\n")
         with self._alone():
             state = self._read_state()
             last = state.of_origin(origin)
             known = last.checkpoint if last else None
-            if refusal := judge_growth(submission, checkpoint, known):
+            if refusal := consistency_refusal(submission, checkpoint, known):
                 if last and known and checkpoint != known:
-                    notes = last.note, own_signature(submission.note, key)
+                    notes = last.note, keep_only_signature_of(submission.note, key)
                     if checkpoint.size == known.size:
                         self._keep(CONFLICTS, notes)
                     elif refusal.status == 422:  # a fork or a bad proof; the log's tiles show which
                         self._keep(UNPROVEN, notes)
                 return refusal
             if checkpoint != known:
-                log = WitnessedLog.make(key=key.to_text(), note=own_signature(submission.note, key))
+                log = WitnessedLog.make(key=key.to_text(), note=keep_only_signature_of(submission.note, key))
                 write_durably(self._folder / WITNESS_STATE, state.with_log(log).to_bytes(), mode=0o600)
-            return WitnessAnswer(200, self._signer.cosign(checkpoint.to_text(), int(self._clock())) + "\n")
+            return WitnessResponse(200, self._signer.cosign(checkpoint.to_text(), int(self._clock())) + "\n")
 
     def _alone(self) -> AbstractContextManager[None]:
         return hold_lock(self._folder / _LOCK_FILE)

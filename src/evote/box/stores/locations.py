@@ -11,7 +11,7 @@ import secrets
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
-from evote.board.damage_check import damaged
+from evote.board.damage_check import damaged_file_error
 from evote.board.record_folder import ElectionFolder
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.network_disk_check import warn_if_remote
@@ -89,5 +89,5 @@ def database_owner_id(private: Location, *, create: bool) -> str:
             )
         write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
     if not re.fullmatch(rb"[0-9a-f]{32}", mark := read_bounded(path, 64)):
-        raise damaged(path)
+        raise damaged_file_error(path)
     return mark.decode()

@@ -16,7 +16,7 @@ from evote.cli.terminal.path_arguments import open_record_argument, verify_exist
 from evote.cli.terminal.report_format import print_report, report_data
 from evote.cli.verify.cluster import cluster_engine
 from evote.cli.verify.explain import explain
-from evote.verify import Certificates, Means, audit_record, audit_since
+from evote.verify import VerificationCache, VerifyOptions, audit_record, audit_since
 from evote.verify.local_workers import local_engine
 from evote.verify.report import STAGES, Stage
 
@@ -98,10 +98,12 @@ def verify(
     open_record_argument(record)
     verify_exist(since)
     chosen = cluster_engine(cluster, source or str(record.resolve())) if cluster else local_engine(workers)
-    certificates = None if cluster else Certificates.of_user()  # a cluster's results are not kept
+    certificates = None if cluster else VerificationCache.of_user()  # a cluster's results are not kept
     audit = partial(audit_record, record) if since is None else partial(audit_since, record, since)
     with chosen as engine, progress_bar("Verifying") as progress:
-        report = audit(until=until, election=election, progress=progress, means=Means(engine, certificates))
+        report = audit(
+            until=until, election=election, progress=progress, means=VerifyOptions(engine, certificates)
+        )
     if as_json:
         say_json(report_data(report))
     else:

@@ -11,9 +11,9 @@ from evote.cli.terminal.i18n import escape_controls, translated
 from evote.cli.terminal.report_format import print_finding
 from evote.errors import REFUSALS
 from evote.phrases import Phrase
-from evote.verify import Means
-from evote.verify.audit import examine
-from evote.verify.equation_examples import values_seen
+from evote.verify import VerifyOptions
+from evote.verify.audit import run_audit
+from evote.verify.equation_examples import equation_values
 from evote.verify.local_workers import local_engine
 from evote.verify.report import Report, Stage
 from evote.verify.rule_lookup import rule_text
@@ -32,9 +32,9 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
     text, values, report = rule_text(rule), [], Report(until)
     if record is not None:
         with local_engine(workers) as engine, progress_bar("Verifying") as progress:
-            report, state = examine(record, until, Means(engine), progress)
+            report, state = run_audit(record, until, VerifyOptions(engine), progress)
         with suppress(*REFUSALS):  # the example itself is wrong; the finding says how
-            values = list(values_seen(rule, report, state)) if state is not None else []
+            values = list(equation_values(rule, report, state)) if state is not None else []
     wrong = [
         finding for finding in report.failures if rule in (finding.check, finding.check.partition("-")[0])
     ]

@@ -21,8 +21,8 @@ from evote.record.share_statements import ShareCheck, ShareDestruction, sign_sta
 from evote.record.signatures import verify_trustee_signature
 from evote.storage.location import Location
 from evote.verify.audit import audit_record
-from evote.verify.log import Progress
-from evote.verify.options import Means
+from evote.verify.log_audit import Progress
+from evote.verify.options import VerifyOptions
 
 
 def sign_share_check(election: PublicElection, share: KeyShare, now: float) -> ShareCheck:
@@ -40,7 +40,7 @@ def verify_share_not_needed(
     election: PublicElection,
     share: KeyShare,
     progress: Progress,
-    means: Means | None = None,
+    means: VerifyOptions | None = None,
 ) -> None:
     """Raise `StateError` if a share may still be needed, or belongs to another election (KEY-8).
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from evote.board.damage_check import damaged
+from evote.board.damage_check import damaged_file_error
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder, share_name
 from evote.errors import REFUSALS, EvoteError, StateError
@@ -96,5 +96,5 @@ def logged_shares(
             else:
                 spoilt = published if exists(published) else spoilt
     if len(found) < len(digests):
-        raise damaged(spoilt)
+        raise damaged_file_error(spoilt)
     return found

@@ -49,7 +49,7 @@ def adopt_minutes(
         remarks=remarks,
         signatures=(),
     )
-    act = folder.renew(MINUTES, lambda time: act.replace(time=time), act.time)
+    act = folder.first_not_withdrawn(MINUTES, lambda time: act.replace(time=time), act.time)
     if election.manifest.mode != "REAL" and not signed and waiting is None:
         return act
     if waiting is None:

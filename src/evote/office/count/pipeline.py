@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from typing import Generic
 
 from evote.board import Entry, Kind, write_durably
-from evote.board.damage_check import write_again
+from evote.board.damage_check import restore_signed_file
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.pending_acts import MINUTES, ActsFolder
@@ -47,8 +47,8 @@ from evote.storage.permissions import protect
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums
 from evote.verify.audit import verify_closing
-from evote.verify.log import Progress
-from evote.verify.options import Means
+from evote.verify.log_audit import Progress
+from evote.verify.options import VerifyOptions
 from evote.verify.tally_files import committed_files
 
 
@@ -102,7 +102,7 @@ class _Stages:
             if logged := {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}:
                 for name, document in documents.items():
                     if document.digest() in logged:
-                        write_again(self.record.path, name, document.to_bytes())
+                        restore_signed_file(self.record.path, name, document.to_bytes())
                 return
             for folder in {name.split("/")[0] for name in documents if "/" in name}:
                 remove_tree(self.record.path / folder)
@@ -161,7 +161,7 @@ def _publish_sums(stages: _Stages, closing: VerifiedClosing, actor: str) -> None
 def start_tally(
     directory: Location,
     progress: Progress,
-    means: Means | None = None,
+    means: VerifyOptions | None = None,
     *,
     actor: str = "service",
     clock: Clock = system_clock,
@@ -248,7 +248,7 @@ def _verify_quorum(
 def finish_tally(
     directory: Location,
     progress: Progress,
-    means: Means | None = None,
+    means: VerifyOptions | None = None,
     *,
     actor: str = "service",
     signed: bool = False,
@@ -345,7 +345,7 @@ def _mend_count(directory: Location, stages: _Stages, closing: VerifiedClosing) 
             stages.publish(Kind.RESULT, {layout.result_path(unit): result})
 
 
-def _verify_closing(directory: Location, progress: Progress, means: Means | None) -> VerifiedClosing:
+def _verify_closing(directory: Location, progress: Progress, means: VerifyOptions | None) -> VerifiedClosing:
     try:
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
     except VerificationError as error:
@@ -406,6 +406,6 @@ def _open_without_log(
     derived = _derive(directory, closing, shares, outcome)
     results = {layout.result_path(unit): one for unit, one in outcome.results.items()}
     documents = {**_sum_files(closing), **_share_files(shares), **results, **derived}
-    for name, document in documents.items():  # `counted_beside` looks for the last one
+    for name, document in documents.items():  # `fallback_count_folder` looks for the last one
         write_durably(outcome.folder / name, document.to_bytes())
     return outcome

@@ -86,7 +86,7 @@ class Remarks:
         """Tell whether the minutes are adopted, or a quorum has signed them."""
         acts = self._acts
         return acts.is_in_force(MINUTES) or (
-            acts.has(MINUTES) and not acts.look(MINUTES, acts.record.election().keys).need
+            acts.has(MINUTES) and not acts.signatures_received(MINUTES, acts.record.election().keys).need
         )
 
     def validated_change(self, text: str | None) -> str | None:

@@ -19,7 +19,7 @@ from evote.office.lots.files import DrawingFiles
 from evote.office.setup.candidate_lists import apply_drawing, verify_lists_open
 from evote.phrases import Phrase
 from evote.storage.location import Location
-from evote.verify.lots_summary import is_copy
+from evote.verify.lot_drawing_summary import is_copied_drawing
 
 _LONGEST: Final = 1000
 
@@ -44,7 +44,7 @@ def correct_drawing(
     files = DrawingFiles(directory, subject)
     with files.alone():
         before = files.drawing()
-        if before is None or before.method != "by-hand" or is_copy(before):
+        if before is None or before.method != "by-hand" or is_copied_drawing(before):
             raise StateError("Only lots that were drawn by hand can be corrected.", check="LOT-6")
         made = before
         if before.order != tuple(order):

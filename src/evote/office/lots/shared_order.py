@@ -13,7 +13,7 @@ from evote.manifest import Drawing, DrawingSubject, Election
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.candidate_lists import apply_drawing, lists_to_draw
 from evote.storage.location import Location
-from evote.verify.lots_summary import SAME_ORDER
+from evote.verify.lot_drawing_summary import SAME_ORDER
 
 
 def _lists(election: Election, subject: DrawingSubject) -> set[tuple[str, str]]:

@@ -50,9 +50,9 @@ from evote.phrases import Joined, Phrase, printable
 from evote.record.tally import AnyOutcome
 from evote.storage.files import exists, write_durably
 from evote.storage.location import Location
-from evote.verify.options import Means
-from evote.verify.parallel.cache import Certificates
-from evote.verify.report import raise_first, silent
+from evote.verify.options import VerifyOptions
+from evote.verify.parallel.cache import VerificationCache
+from evote.verify.report import no_progress, raise_first_finding
 
 _LATER: Final = timedelta(days=14)  # a works council's second round is due within fifteen days
 _ROUND: Final = re.compile(
@@ -89,9 +89,11 @@ def plan_second_round(first: Location) -> SecondRound:
     """
     record = ElectionFolder(first).record.path
     # The user's verification cache is on disk, so an election in another storage does without it.
-    means = Means(certificates=Certificates.of_user() if isinstance(first, Path) else None, trusting=True)
-    reading = read_record(record, verify_so_far(record, silent, means))
-    raise_first(reading.report)
+    means = VerifyOptions(
+        certificates=VerificationCache.of_user() if isinstance(first, Path) else None, trusting=True
+    )
+    reading = read_record(record, verify_so_far(record, no_progress, means))
+    raise_first_finding(reading.report)
     sealed, outcomes = reading.election.manifest, {one.contest.id: one.outcome for one in reading.contests}
     filled = fill_seats(sealed, outcomes)
     remarks = tuple(proclaimed_twice(sealed, outcomes, filled))

@@ -31,7 +31,7 @@ from evote.record.attendance import (
 )
 from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
-from evote.verify.acts import verify_closing_form, verify_seal
+from evote.verify.signed_acts import verify_closing_form, verify_seal
 
 _REFUSALS: Final = {
     "ATT-5": Phrase("The voter, section, weight and salt are not at this place in the sealed roll."),

@@ -16,13 +16,13 @@ from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill
 from evote.record.log_entry import Kind
 from evote.storage.location import RecordSource
-from evote.verify.acts import verify_closing_act, verify_opening_act, verify_seal
-from evote.verify.audit import audit_count, examine
+from evote.verify.audit import audit_count, run_audit
 from evote.verify.dkg import verify_sealed_circle
 from evote.verify.file_inventory import verify_entries
-from evote.verify.log import Progress
-from evote.verify.options import AuditState, Means
-from evote.verify.report import Report, Stage, raise_first, silent
+from evote.verify.log_audit import Progress
+from evote.verify.options import AuditState, VerifyOptions
+from evote.verify.report import Report, Stage, no_progress, raise_first_finding
+from evote.verify.signed_acts import verify_closing_act, verify_opening_act, verify_seal
 from evote.verify.tally_files import verify_minutes_act
 
 
@@ -68,11 +68,11 @@ def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleR
 
 
 def _established(
-    path: RecordSource, until: Stage, missing: Kind, means: Means | None, progress: Progress
+    path: RecordSource, until: Stage, missing: Kind, means: VerifyOptions | None, progress: Progress
 ) -> tuple[Report, AuditState]:
     """Verify a record up to a stage, and that its log does not hold the act yet."""
-    report, state = examine(path, until, means or Means(), progress)
-    raise_first(report)
+    report, state = run_audit(path, until, means or VerifyOptions(), progress)
+    raise_first_finding(report)
     if state is None or missing in state.kinds():
         raise StateError("The act is already in force; there is nothing to sign.", check="ACT-8")
     state.verify_one_history()
@@ -80,7 +80,7 @@ def _established(
 
 
 def verify_proposed_opening(
-    path: RecordSource, act: Opening, *, means: Means | None = None, progress: Progress = silent
+    path: RecordSource, act: Opening, *, means: VerifyOptions | None = None, progress: Progress = no_progress
 ) -> PublicElection:
     """Verify a sealed record, and check that a proposed opening is valid for it.
 
@@ -105,7 +105,7 @@ def verify_proposed_opening(
 
 
 def verify_proposed_closing(
-    path: RecordSource, act: Closing, *, means: Means | None = None, progress: Progress = silent
+    path: RecordSource, act: Closing, *, means: VerifyOptions | None = None, progress: Progress = no_progress
 ) -> PublicElection:
     """Verify a record with all its ballots, and check that a proposed closing matches them.
 
@@ -132,7 +132,11 @@ def verify_proposed_closing(
 
 
 def verify_proposed_minutes(
-    path: RecordSource, act: MinutesAct, *, means: Means | None = None, progress: Progress = silent
+    path: RecordSource,
+    act: MinutesAct,
+    *,
+    means: VerifyOptions | None = None,
+    progress: Progress = no_progress,
 ) -> PublicElection:
     """Verify a record with its whole count, and check that a proposed act adopts exactly its minutes.
 
@@ -158,6 +162,6 @@ def verify_proposed_minutes(
     with report.step("Every file of the count is committed", "REC-3") as step:
         verify_entries(state.folder, state.entries, step, whole=True)
     audit_count(report, state)
-    raise_first(report)
+    raise_first_finding(report)
     verify_minutes_act(state.folder, state.election, state.closing, act, signed=False)
     return state.election

@@ -82,7 +82,7 @@ class UnitSum(Part):
     products: tuple[Bytes, ...]
 
 
-class NamedFile(Part):
+class FileEntry(Part):
     """An entry that is not a ballot."""
 
     index: Count
@@ -122,7 +122,7 @@ class Certificate(Document):
     size: Count
     root: Digest
     phase: LogPhase
-    entries: Annotated[tuple[NamedFile, ...], Field(max_length=1 << 20)]
+    entries: Annotated[tuple[FileEntry, ...], Field(max_length=1 << 20)]
     sums: UnitSums
     parts: Annotated[tuple[str, ...], Field(max_length=1 << 20)]
 
@@ -132,7 +132,7 @@ class Certificate(Document):
         return LogPrefix(self.size, self.root, self.phase)
 
 
-class History(NamedTuple):
+class VerifiedRoot(NamedTuple):
     """The size and root of a log verified by any version of the software."""
 
     size: int
@@ -169,7 +169,7 @@ def part_name(first: int, end: int, root: bytes) -> str:
     return f"{first}-{end}-{root.hex()}"
 
 
-class Certificates:
+class VerificationCache:
     """The certificates of one user.
 
     Args:
@@ -181,7 +181,7 @@ class Certificates:
         self._folder, self.software = Path(folder), software
 
     @classmethod
-    def of_user(cls) -> Certificates:
+    def of_user(cls) -> VerificationCache:
         """Return the certificates in this user's state folder, for the software that runs here."""
         return cls(state_folder() / _VERIFIED, software_digest())
 
@@ -196,14 +196,14 @@ class Certificates:
                 return found
         return None
 
-    def histories(self, election: bytes) -> Iterator[tuple[Path, History]]:
+    def histories(self, election: bytes) -> Iterator[tuple[Path, VerifiedRoot]]:
         """Yield the log histories that this user has verified, with any version of the software."""
         for path in paths_in(self.home(election), "*.json"):
             fields = json.loads(self._own(path) or "{}")
             if fields.get("election") == encode_base64url(election) and "size" in fields:
-                yield path, History(fields["size"], decode_base64url(fields["root"]))
+                yield path, VerifiedRoot(fields["size"], decode_base64url(fields["root"]))
 
-    def fork(self, election: bytes, reader: LogReader) -> History | None:
+    def fork(self, election: bytes, reader: LogReader) -> VerifiedRoot | None:
         """Return a previously verified history of this election that provably conflicts with this log."""
         found = (one for _, one in self.histories(election))
         return next((one for one in found if _root_at(reader, one.size) not in (None, one.root)), None)
@@ -265,7 +265,7 @@ class Certificates:
             yield found.squares
 
     @contextmanager
-    def journal(self, election: bytes) -> Iterator[PartsDone | None]:
+    def journal(self, election: bytes) -> Iterator[PartJournal | None]:
         """Yield a store for finished parts; None if another verification is running or nothing can be saved."""
         home = self.home(election)
         with ExitStack() as stack:
@@ -275,7 +275,7 @@ class Certificates:
                 alone = stack.enter_context(try_lock(home / "lock"))
             except (OSError, ImportError):  # the folder cannot be written or locked
                 alone = False
-            yield PartsDone(self, home) if alone else None
+            yield PartJournal(self, home) if alone else None
 
     def home(self, election: bytes) -> Path:
         """Return the folder for an election's certificates."""
@@ -327,10 +327,10 @@ class Certificates:
 
 
 @dataclass(frozen=True, slots=True)
-class PartsDone:
+class PartJournal:
     """Finished parts, saved so that an interrupted verification can resume."""
 
-    certificates: Certificates
+    certificates: VerificationCache
     home: Path
 
     def ends(self) -> dict[int, int]:

@@ -15,7 +15,7 @@ from evote.protocol.ballots import BallotFinding, find_duplicates
 _SQUARES_IN_MEMORY: Final = 8 << 20  # bytes; more go to a file
 
 
-class Squares:
+class DuplicateFinder:
     """The square digests of all ballots, spilled to a temporary file when large."""
 
     def __init__(self, earlier: Callable[[], Iterable[bytes]] = tuple) -> None:
@@ -40,7 +40,7 @@ class Squares:
         for length in self._lengths:
             yield self._file.read(length)
 
-    def copies(self) -> Iterator[BallotFinding]:
+    def duplicates(self) -> Iterator[BallotFinding]:
         """Find duplicates of earlier ballots, in bounded memory.
 
         Spec: BAL-4

@@ -27,7 +27,7 @@ _PATIENCE: Final = 10  # seconds between checks that the workers are alive
 _own_software: Final = cache(software_digest)
 
 
-def verify_as(software: bytes, part: LogPart) -> PartResult | None:
+def verify_part_in_worker(software: bytes, part: LogPart) -> PartResult | None:
     """Verify a part as a worker, unless the caller runs different software; older releases lack this function.
 
     Spec: REC-9
@@ -85,7 +85,7 @@ class PartQueue:
         if self.engine.executor is not None:
             try:
                 remote = replace(part, source=self.engine.source or part.source)
-                future = self.engine.executor.submit(verify_as, _own_software(), remote)
+                future = self.engine.executor.submit(verify_part_in_worker, _own_software(), remote)
             except Exception:  # noqa: BLE001 - the executor is broken, shut down or gone, each kind in its own words
                 self.redone += 1
         self._waiting.append((part, root, future))

@@ -32,7 +32,7 @@ def _nothing() -> None:
     pass
 
 
-class Processes(Executor):
+class RespawningPool(Executor):
     """An executor that replaces dead processes.
 
     A call whose process dies gets three attempts in all, then fails with `BrokenProcessPool`.

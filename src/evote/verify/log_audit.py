@@ -20,14 +20,14 @@ from evote.record.log_entry import Kind
 from evote.storage.location import StoragePath
 from evote.verify.parallel.cache import (
     Certificate,
-    Certificates,
-    NamedFile,
-    PartsDone,
+    FileEntry,
+    PartJournal,
+    VerificationCache,
     part_name,
     tallies_of,
     unit_sums,
 )
-from evote.verify.parallel.duplicates import Squares
+from evote.verify.parallel.duplicates import DuplicateFinder
 from evote.verify.parallel.engine import Engine, PartQueue
 from evote.verify.parallel.work_units import BundlePart, LogPart, PartResult
 from evote.verify.report import Report, Step
@@ -52,14 +52,14 @@ class LogAudit:
     reader: LogReader
     engine: Engine
     progress: Progress
-    certificates: Certificates | None = None
+    certificates: VerificationCache | None = None
     certificate: Certificate | None = None
-    journal: PartsDone | None = None
-    files: list[NamedFile] = field(default_factory=list)
+    journal: PartJournal | None = None
+    files: list[FileEntry] = field(default_factory=list)
     tallies: Tallies = field(default_factory=dict)
     resumed: int = 0
     redone: int = 0
-    _squares: Squares = field(init=False)
+    _squares: DuplicateFinder = field(init=False)
     _findings: dict[int, BallotFinding] = field(default_factory=dict)
     _parts: list[str] = field(default_factory=list)
     _last: LogPrefix = field(default_factory=LogPrefix)
@@ -71,12 +71,12 @@ class LogAudit:
             self._take_up(self.certificate)
         self.engine = self.engine.for_entries(self.reader.checkpoint.size - self._last.size)
         queue = PartQueue(self.engine, self.election)
-        with Squares(self._earlier_squares) as self._squares:
+        with DuplicateFinder(self._earlier_squares) as self._squares:
             with log_step.finding("checkpoint"):
                 self._hand_out(queue, log_step, ballot_step)
             for done in queue.drain():
                 self._take(*done, log_step)
-            self._findings |= {one.index: one for one in self._squares.copies()}
+            self._findings |= {one.index: one for one in self._squares.duplicates()}
         self.redone = queue.redone
         for _, one in sorted(self._findings.items()):  # a duplicate is reported only as such
             ballot_step.fail(VerificationError(one.phrase, check=one.check, subject=f"ballot {one.index}"))
@@ -144,7 +144,7 @@ class LogAudit:
                 log_step.count += len(bundle.entries)
                 ballot_step.count += sum(entry.kind == Kind.BALLOT for entry in bundle.entries)
                 self.files += [
-                    NamedFile.make(index=index, kind=entry.kind, digest=entry.digest)
+                    FileEntry.make(index=index, kind=entry.kind, digest=entry.digest)
                     for index, entry in enumerate(bundle.entries, bundle.first)
                     if entry.kind != Kind.BALLOT
                 ]

@@ -17,13 +17,13 @@ SAME_ORDER: Final = "Même ordre que / same order as: "
 """Begins the remark of a drawing whose order is copied from another contest's, whose name follows (LOT-9)."""
 
 
-def is_copy(drawing: Drawing) -> bool:
+def is_copied_drawing(drawing: Drawing) -> bool:
     """Tell whether a drawing says that its order is that of a commit-reveal drawing for another contest."""
     by_hand = (drawing.method, drawing.subject.purpose) == ("by-hand", "lists")
     return by_hand and drawing.remark.startswith(SAME_ORDER)
 
 
-def title_of(election: Election, subject: DrawingSubject) -> str:
+def drawing_title(election: Election, subject: DrawingSubject) -> str:
     """Return what people call the question of a drawing; with its college, if another has that title."""
     name, question = election.question(subject.contest)
     contest = election.contest(name.partition(".")[0])
@@ -37,7 +37,7 @@ def list_names(election: Election, subject: DrawingSubject) -> dict[str, str]:
     return {one.id: one.name for one in election.question(subject.contest)[1].options}
 
 
-def tell_drawings(drawings: Sequence[Drawing], election: Election | None = None) -> Iterator[Phrase]:
+def describe_drawings(drawings: Sequence[Drawing], election: Election | None = None) -> Iterator[Phrase]:
     """Describe each drawing, with the digests that were read aloud, for comparison with paper notes.
 
     The drawings must share one purpose and be in contest order. With `election`, names replace ids.
@@ -55,7 +55,7 @@ def tell_drawings(drawings: Sequence[Drawing], election: Election | None = None)
 
 
 def _title(drawing: Drawing, election: Election | None) -> str:
-    return title_of(election, drawing.subject) if election else drawing.subject.contest
+    return drawing_title(election, drawing.subject) if election else drawing.subject.contest
 
 
 def _source_of(copy: Drawing, drawings: Sequence[Drawing]) -> Drawing | None:
@@ -94,14 +94,14 @@ def _tell(drawing: Drawing, drawings: Sequence[Drawing], election: Election | No
                 order=order,
                 digest=_spoken(digest),
             )
-    if is_copy(drawing) and (source := _source_of(drawing, drawings)):
+    if is_copied_drawing(drawing) and (source := _source_of(drawing, drawings)):
         yield Phrase(
             "The lists of {contest} are in the order drawn for {source}: {order}.",
             contest=contest,
             source=_title(source, election),
             order=order,
         )
-    elif is_copy(drawing):
+    elif is_copied_drawing(drawing):
         yield Phrase(
             "The lists of {contest} are said to be in the order drawn for another contest, but no drawing here gives "
             "that order: {order}. Named as witnesses: {names}.",

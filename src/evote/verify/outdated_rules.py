@@ -15,7 +15,7 @@ from evote.record.tally import AnyOutcome
 from evote.seats.mandates import double_mandates
 
 
-def rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
+def outdated_rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
     """Yield a sentence for each such result; `outcomes` are by contest id, and empty before the count."""
     for one in double_mandates(manifest, outcomes):
         yield Phrase(

@@ -46,10 +46,10 @@ def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
     if bool(seal.supersedes) != bool(seal.reason):
         raise VerificationError("A seal that replaces another must name it and give a reason.", check="ACT-1")
     if signed:
-        verify_bureau(election, seal)
+        verify_bureau_signatures(election, seal)
 
 
-def verify_bureau(election: PublicElection, act: SignedAct) -> None:
+def verify_bureau_signatures(election: PublicElection, act: SignedAct) -> None:
     """Check that a lawful quorum signed an act; in a test election it may be unsigned.
 
     Spec: ACT-8
@@ -69,7 +69,7 @@ def _verify_register_act(
     if act.early and election.manifest.mode != "TEST":
         raise VerificationError("The act is dated before the sealed time.", check=check)
     if signed:
-        verify_bureau(election, act)
+        verify_bureau_signatures(election, act)
 
 
 def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool = True) -> None:
@@ -154,7 +154,9 @@ def verify_closing_act(
         raise BoardInconsistency("The ballots in the log do not match the closing.", check="ACT-10")
 
 
-def audit_bureau(election: PublicElection, acts: Mapping[str, SignedAct | None], step: Step) -> None:
+def audit_bureau_signatures(
+    election: PublicElection, acts: Mapping[str, SignedAct | None], step: Step
+) -> None:
     """Check the bureau's signatures on the acts that could be read, given by file name.
 
     Spec: ACT-8
@@ -162,7 +164,7 @@ def audit_bureau(election: PublicElection, acts: Mapping[str, SignedAct | None],
     for name, act in acts.items():
         if act is not None:
             with step.finding(name):
-                verify_bureau(election, act)
+                verify_bureau_signatures(election, act)
 
 
 def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
