@@ -24,15 +24,17 @@ COLOURS = 128
 def main() -> None:
     """Write both."""
     sys.path[:0] = [str(ROOT / "tests")]
-    from evote.documents.formatting import Wording
+    from evote.documents.formatting import LocaleFormatter
     from evote.documents.html import render_html
     from evote.documents.layout_data import compose
-    from evote.documents.minutes import minutes_paper
+    from evote.documents.minutes import minutes_printout
     from evote.documents.pdf import render_png
     from evote.languages import DEFAULT_ZONE, zone_of
     from support import sample_results
 
-    document = compose(minutes_paper(sample_results.reading()), Wording("fr", zone_of(DEFAULT_ZONE)))
+    document = compose(
+        minutes_printout(sample_results.reading()), LocaleFormatter("fr", zone_of(DEFAULT_ZONE))
+    )
     (ROOT / "docs" / "examples" / "proces-verbal.html").write_bytes(render_html(document))
     pages = render_png(document, PIXELS_PER_INCH)
     chosen = [Image.open(io.BytesIO(pages[place])).convert("RGB") for place in PAGES]

@@ -11,7 +11,7 @@ from django.utils.formats import number_format
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from evote.documents.percent import percent
+from evote.documents.percent import rounded_percent
 from voting_site.time_formatting import language
 
 register = template.Library()
@@ -33,7 +33,7 @@ def hundredths(value: Fraction) -> str:
 @register.filter
 def percent_of(part: int, whole: int, thresholds: Iterable[Fraction] = ()) -> str:
     """Write a share to one decimal, or to more where it would be rounded onto or across a threshold (SEA-21)."""
-    share = f"{percent(Fraction(part, whole) if whole else Fraction(0), thresholds, places=1):f}"
+    share = f"{rounded_percent(Fraction(part, whole) if whole else Fraction(0), thresholds, places=1):f}"
     return f"{share.replace('.', ',')}\u202f%" if language() == "fr" else f"{share}%"
 
 

@@ -13,7 +13,13 @@ from django import template
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.documents.question_text import backing, in_sentences, no_candidates, places_in_words, who_wins
+from evote.documents.question_text import (
+    describe_affiliation,
+    describe_no_candidates,
+    describe_seats,
+    describe_winning_rule,
+    join_sentences,
+)
 from evote.languages import say_in
 from evote.manifest import CountsRule, Option, Question, SeatsRule
 from evote.manifest.contests import AnyContest
@@ -82,7 +88,7 @@ class Asked:
     @property
     def rules(self) -> str:
         """How the result follows from the votes."""
-        return say_in(language(), in_sentences(who_wins(self.question)))
+        return say_in(language(), join_sentences(describe_winning_rule(self.question)))
 
     def _some(self, number: int) -> str:
         if self.kind == "names":
@@ -105,20 +111,20 @@ def at_stake(contest: AnyContest) -> str:
     """Say how many seats or pairs a contest fills, or else how many questions it asks."""
     number = len(contest.questions)
     if number == 1 and contest.questions[0].seats:
-        return say_in(language(), places_in_words(contest.questions[0]))
+        return say_in(language(), describe_seats(contest.questions[0]))
     return ngettext("%(number)s question", "%(number)s questions", number) % {"number": number}
 
 
 @register.filter
 def backed_by(option: Option) -> str:
     """Say an option's affiliation, and how the votes for a joint list are divided."""
-    return say_in(language(), in_sentences(backing(option)))
+    return say_in(language(), join_sentences(describe_affiliation(option)))
 
 
 @register.filter
 def without_candidates(contest: AnyContest) -> str:
     """Say that nobody stands in a contest; nothing if somebody does."""
-    return "" if contest.has_candidates else say_in(language(), no_candidates())
+    return "" if contest.has_candidates else say_in(language(), describe_no_candidates())
 
 
 @register.filter

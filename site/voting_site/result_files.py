@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.documents.render import all_documents
+from evote.documents.render import render_documents
 from evote.office.archive.writer import pack_record
 from evote.storage.files import write_durably
 from evote.verify.log_audit import Progress
@@ -24,7 +24,7 @@ def is_published(election: Path) -> bool:
 
 def publish(election: Path, progress: Progress = no_progress) -> bool:
     """Verify the record, then write minutes, tables and an archive of it; tell whether it verified."""
-    documents, verified = all_documents(election, None, progress)
+    documents, verified = render_documents(election, None, progress)
     if verified:
         for name, data in documents.items():
             write_durably(published(election) / name, data)

@@ -12,7 +12,7 @@ import pytest
 
 from evote.cli.terminal.language_option import command_language
 from evote.cli.terminal.wizard_ui import TerminalUI
-from evote.wizard.ui import facing
+from evote.wizard.ui import using_ui
 
 
 class Dialogue(io.StringIO):
@@ -45,6 +45,6 @@ def answering(*answers: object) -> Iterator[Dialogue]:
     dialogue.screen.write("\n")
     with pytest.MonkeyPatch.context() as patch, redirect_stdout(dialogue.screen):
         patch.setattr(sys, "stdin", dialogue)
-        with command_language(["--lang", "en"]), facing(TerminalUI()):
+        with command_language(["--lang", "en"]), using_ui(TerminalUI()):
             yield dialogue
     assert not dialogue.left, f"{dialogue.left} was not asked for:\n{dialogue.text}"

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.documents.act_text import hour_everywhere
+from evote.documents.act_text import local_and_utc_time
 from evote.languages import own_zone
 from evote.record.election import PublicElection
 from support.kills import SLOW, deaths
@@ -70,12 +70,12 @@ def test_amend_hours_postpones_closing_time(at) -> None:
     before = election(folder).timetable
     closes = before.closes + 3600
     said = succeed("amend", "hours", folder, "--closes", local(closes), "--reason", "no network")
-    assert str(hour_everywhere(closes)) in said
-    assert str(hour_everywhere(before.closes)) in said
+    assert str(local_and_utc_time(closes)) in said
+    assert str(local_and_utc_time(before.closes)) in said
     assert "UTC" in said
     assert election(folder).timetable == before  # proposed, not in force
     said = succeed("amend", "apply", folder)
-    assert f"The vote closes {hour_everywhere(closes)!s}" in said
+    assert f"The vote closes {local_and_utc_time(closes)!s}" in said
     now = election(folder).timetable
     assert (now.closes, now.grace_ends) == (closes, before.grace_ends + 3600)
     found = state(folder)
@@ -145,8 +145,8 @@ def test_amend_hours_requires_offset_during_daylight_saving_change(at) -> None:
         assert "offset" in result.stderr
     for clear in (SUMMER, WINTER):
         said = succeed("amend", "hours", folder, "--closes", clear, "--reason", "r")
-        assert str(hour_everywhere(int(datetime.fromisoformat(clear).timestamp()))) in said
-    assert str(hour_everywhere(1_718_726_400)) == "18 June 2024 18:00 CEST (2024-06-18 16:00 UTC)"
+        assert str(local_and_utc_time(int(datetime.fromisoformat(clear).timestamp()))) in said
+    assert str(local_and_utc_time(1_718_726_400)) == "18 June 2024 18:00 CEST (2024-06-18 16:00 UTC)"
 
 
 # Suspension

@@ -7,7 +7,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from evote.cli.demo_summary import winner_lines
-from evote.wizard.results_summary import say_results
+from evote.wizard.results_summary import show_results
 from support import sample_question_results
 
 from .scripted_answers import answering
@@ -16,7 +16,7 @@ from .scripted_answers import answering
 def screens(reading) -> tuple[str, list[str]]:
     manifest, outcome = reading.election.manifest, SimpleNamespace(seats=reading.outcomes)
     with answering() as seen:
-        say_results(manifest, outcome, Path("election"))
+        show_results(manifest, outcome, Path("election"))
     return " ".join(seen.text.split()), list(winner_lines(manifest, manifest.contests, outcome))
 
 

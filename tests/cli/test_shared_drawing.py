@@ -7,20 +7,19 @@ from itertools import count
 from pathlib import Path
 
 import pytest
+from scripted_answers import answering
 
+from conftest import succeed
 from evote.board.draft_file import read_draft
 from evote.errors import StateError
 from evote.office.lots.corrections import correct_drawing
 from evote.office.setup.candidate_lists import drawing_tables
 from evote.office.setup.folder import create_election_folder
 from evote.verify.lot_drawing_summary import describe_drawings
-from evote.wizard.lots import hold_drawings
-from evote.wizard.manual_lots import corrections
-from evote.wizard.runner import Leave
+from evote.wizard.lots import run_drawings
+from evote.wizard.manual_lots import correction_menu
+from evote.wizard.runner import QuitSession
 from support.simulator import contest, draft
-
-from .conftest import succeed
-from .scripted_answers import answering
 
 SECRETS = ("Each participant", "Anne, Samir", "x", "x", "y", "y", "x", "y")
 HAT = ("Lots were drawn", "Anne", "A hat.")
@@ -59,7 +58,7 @@ def assert_one_order(folder: Path) -> None:
 
 def hold(folder: Path, *answers: str) -> str:
     with answering(*answers) as seen:
-        hold_drawings(folder, drawing_tables(folder, ()))
+        run_drawings(folder, drawing_tables(folder, ()))
     return seen.text
 
 
@@ -73,7 +72,7 @@ def test_one_drawing_orders_all_contests_with_same_lists_and_informs_signers(fol
     assert "by hand" not in told
     for forged in ([few, copy], [source, copy.replace(order=copy.order[::-1])]):
         assert "no drawing here gives that order" in " ".join(map(str, describe_drawings(forged)))
-    assert corrections(folder, [one.subject for one in drawings], "bea") == []
+    assert correction_menu(folder, [one.subject for one in drawings], "bea") == []
     with pytest.raises(StateError) as refusal:
         correct_drawing(folder, copy.subject, copy.order[::-1], "Why not.", actor="bea", language="en")
     assert refusal.value.check == "LOT-6"
@@ -82,7 +81,7 @@ def test_one_drawing_orders_all_contests_with_same_lists_and_informs_signers(fol
 def test_correcting_shared_hand_drawing_reorders_all_contests(folder: Path) -> None:
     hold(folder, *HAT, "List e", "List c", "List a", "List d", "yes")
     assert orders(folder) == ["cab", "ecadb", "ecadb"]
-    ((_, correct),) = corrections(folder, [one.subject for one in read_draft(folder).drawings], "bea")
+    ((_, correct),) = correction_menu(folder, [one.subject for one in read_draft(folder).drawings], "bea")
     with answering("1", "Misread.", "List b", "List c", "List d", "List e", "yes"):
         correct()
     assert orders(folder) == ["bca", "bcdea", "bcdea"]
@@ -94,7 +93,7 @@ def test_wizard_can_draw_list_order_separately_per_contest(folder: Path) -> None
 
 
 def test_shared_list_order_drawing_resumes_after_pause(folder: Path) -> None:
-    with pytest.raises(Leave):
+    with pytest.raises(QuitSession):
         hold(folder, "Each participant", "Anne", "x", "x", "Later")
     others = ("Somebody commits", "Samir", "y", "y", "Everyone has")
     hold(folder, *others, "Anne reveals", "x", "Samir reveals", "y")

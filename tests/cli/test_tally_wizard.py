@@ -8,10 +8,9 @@ from pathlib import Path
 
 import pytest
 
+from conftest import code_of, on_a_real_terminal, on_both_terminals, run, succeed
 from evote.verify import audit_record
 from support.terminal import BaseTerminal, Terminal
-
-from .conftest import code_of, on_a_real_terminal, on_both_terminals, run, succeed
 
 
 @pytest.fixture
@@ -171,8 +170,8 @@ def test_wizard_creates_missing_usb_drive_folder_only_after_confirmation(start, 
 def test_wizard_discards_input_typed_while_busy(start, at, tmp_path) -> None:
     program = (  # the second step lasts until something is typed
         "import select; from evote.__main__ import main; from evote.cli.terminal.wizard_ui import TerminalUI;"
-        "begin = TerminalUI.begin;"
-        "TerminalUI.begin = lambda self, title, does, mode, steps:"
+        "begin = TerminalUI.begin_step;"
+        "TerminalUI.begin_step = lambda self, title, does, mode, steps:"
         " (begin(self, title, does, mode, steps), title == steps[1] and select.select([0], [], []));"
         "main()"
     )

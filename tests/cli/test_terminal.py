@@ -20,8 +20,8 @@ from evote.errors import CouldNotCheck, ParameterError, StateError
 from evote.office.count.remarks import Remarks
 from evote.phrases import Phrase
 from evote.wizard.prompts import ask, ask_folder
-from evote.wizard.runner import Leave, attempt
-from evote.wizard.ui import Back
+from evote.wizard.runner import QuitSession, run_with_retry
+from evote.wizard.ui import GoBack
 
 from .scripted_answers import answering
 
@@ -66,7 +66,7 @@ def test_path_prompt_supports_default_and_back_and_rejects_activation_code(tmp_p
     with answering("", "", "some code words", "a.share", "0"):
         assert prompts.ask_path("Where?", tmp_path) == tmp_path
         assert prompts.ask_path("Where?", before_a_code=True) == Path("a.share")
-        with pytest.raises(Back):
+        with pytest.raises(GoBack):
             prompts.ask_path("Where?", tmp_path)
 
 
@@ -79,7 +79,7 @@ def test_pasted_path_is_unquoted(tmp_path, pasted: str) -> None:
 
 def test_folder_prompt_accepts_missing_folder_only_after_confirmation(tmp_path) -> None:
     with answering(tmp_path / "a", "no", tmp_path / "b", "yes", tmp_path):
-        assert [ask_folder("Where?", "stick") for _ in range(2)] == [tmp_path / "b", tmp_path]
+        assert [ask_folder("Where?", "exchange") for _ in range(2)] == [tmp_path / "b", tmp_path]
 
 
 @pytest.mark.parametrize(
@@ -153,12 +153,12 @@ def test_failed_wizard_action_offers_retry_alternative_or_exit() -> None:
 
     options = {"help_text": Phrase("Some advice."), "other": Phrase("Another")}
     with answering("Help", "Try again", "Another") as seen:
-        assert not attempt(action, **options)
+        assert not run_with_retry(action, **options)
     assert all(one in seen.text for one in ("First. [BOX-9]", "Some advice.", "disk: "))
-    with answering("Later"), pytest.raises(Leave):
-        attempt(action, **options)
+    with answering("Later"), pytest.raises(QuitSession):
+        run_with_retry(action, **options)
     with answering():
-        assert attempt(action, **options)
+        assert run_with_retry(action, **options)
 
 
 def test_minutes_remark_is_removed_only_after_confirmation(at, tmp_path) -> None:

@@ -10,7 +10,9 @@ from types import SimpleNamespace
 
 import pytest
 import time_machine
+from scripted_answers import answering
 
+from conftest import code_of, contents, share_options, succeed
 from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import read_draft
 from evote.board.trustee_inbox import inbox_folder
@@ -26,21 +28,18 @@ from evote.record.share_statements import ShareDestruction
 from evote.wizard import dkg, dkg_steps
 from evote.wizard.ceremony import CeremonySession
 from evote.wizard.dealing import deal_guided, hand_over_guided
-from evote.wizard.draft_summary import describe_draft
-from evote.wizard.file_transfer import carry, export_to_stick
-from evote.wizard.lots import hold_drawings
-from evote.wizard.manual_lots import corrections
-from evote.wizard.results_summary import say_result
-from evote.wizard.runner import GuidedStep, Leave
-from evote.wizard.share_prompt import Overtaken, Visitors
+from evote.wizard.draft_summary import show_draft
+from evote.wizard.file_transfer import exchange_files, export_to_usb_drive
+from evote.wizard.lots import run_drawings
+from evote.wizard.manual_lots import correction_menu
+from evote.wizard.results_summary import show_contest_result
+from evote.wizard.runner import GuidedStep, QuitSession
+from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
 from evote.wizard.tally import TallySession
-from evote.wizard.trustee import hold_trustee_session
-from evote.wizard.ui import Back
+from evote.wizard.trustee import run_trustee_session
+from evote.wizard.ui import GoBack
 from support.honest_server import ROLL
 from support.simulator import contest, draft
-
-from .conftest import code_of, contents, share_options, succeed
-from .scripted_answers import answering
 
 COMMAND = Phrase("evote tally FOLDER")
 
@@ -54,12 +53,12 @@ def step(session: CeremonySession | TallySession, words: str) -> GuidedStep:
 
 
 def ceremony_of(folder: Path) -> CeremonySession:
-    return CeremonySession(Office(folder, "bea", signed=True), Visitors(folder))
+    return CeremonySession(Office(folder, "bea", signed=True), SharePrompt(folder))
 
 
 def tally_of(folder: Path) -> TallySession:
     office = Office(folder, "bea", signed=True, workers=1)
-    return TallySession(office, office.election, Visitors(folder))
+    return TallySession(office, office.election, SharePrompt(folder))
 
 
 def share(folder: Path, trustee: str = "moreau") -> Path:
@@ -75,12 +74,12 @@ def stick(tmp_path: Path) -> Path:
 def test_export_to_usb_drive_holding_key_share_requires_confirmation(at, stick) -> None:
     folder = at("sealed")
     shutil.copy(share(folder), stick)
-    with answering(stick, "no") as seen, pytest.raises(Back):
-        export_to_stick(folder, COMMAND)
+    with answering(stick, "no") as seen, pytest.raises(GoBack):
+        export_to_usb_drive(folder, COMMAND)
     assert "also holds the share of Philippe Moreau" in seen.text
     assert list(contents(stick)) == ["moreau.share"]
     with answering(stick, "yes") as seen:
-        export_to_stick(folder, COMMAND)
+        export_to_usb_drive(folder, COMMAND)
     assert (stick / "record" / "seal.json").is_file()
     assert "    evote tally FOLDER\n" in seen.text
 
@@ -90,20 +89,20 @@ def test_wizard_collects_from_usb_drive_only_on_request(at, stick, way: str) -> 
     folder = at("sealed")
     posted = inbox_folder(folder, "moreau") / "checked.json"
     with answering("Write the files", stick):
-        carry(folder, COMMAND)
+        exchange_files(folder, COMMAND)
     succeed("share", "check", stick, *share_options(folder, "moreau"))
     before = contents(stick)
-    with answering("Write the files", stick, "no"), pytest.raises(Back):
-        carry(folder, COMMAND)
+    with answering("Write the files", stick, "no"), pytest.raises(GoBack):
+        exchange_files(folder, COMMAND)
     assert (posted.exists(), contents(stick)) == (False, before)
     with answering(way, stick, *["yes"] * way.startswith("Write")) as seen:
-        carry(folder, COMMAND)
+        exchange_files(folder, COMMAND)
     assert posted.exists()
     assert "from Philippe Moreau." in seen.text
     assert "Nothing new" not in seen.text
     assert ("None of them is secret" in seen.text) == way.startswith("Write")
     with answering("Collect what they posted", stick) as seen:
-        carry(folder, COMMAND)
+        exchange_files(folder, COMMAND)
     assert "Nothing new to collect." in seen.text
 
 
@@ -111,7 +110,7 @@ def test_draft_summary_shows_hours_seats_and_quorum() -> None:
     plan = draft((contest("one", seats=3),))
     hours = plan.timetable.replace(opens=1_718_089_200, closes=1_718_089_200 + 86_400)
     with answering() as seen:
-        describe_draft(plan.replace(timetable=hours))
+        show_draft(plan.replace(timetable=hours))
     lines = {line.partition(":")[0].strip(): line for line in seen.text.splitlines()}
     assert ("11" in lines["Opens"], "12" in lines["Closes"]) == (True, True)
     assert lines["Contest one, College 2"].endswith(": 3 seats")
@@ -123,7 +122,7 @@ def test_result_summary_shows_votes_and_seats_per_list(at) -> None:
     office = Office(at("ended"), workers=1)
     one, seats = office.election.manifest.contest("one"), office.count().seats["one"]
     with answering() as seen:
-        say_result(office.election.manifest, one, seats)
+        show_contest_result(office.election.manifest, one, seats)
     assert "Valid votes: 2. Blank: 0." in seen.text
     assert "List c: 0 votes, 0 seats" in seen.text
     assert "Vacant" not in seen.text
@@ -136,7 +135,7 @@ def test_declining_draft_exits_ceremony_wizard(at) -> None:
     folder = at("ready")
     shutil.rmtree(folder / "ceremony")
     session = ceremony_of(folder)
-    with answering("no"), pytest.raises(Leave):
+    with answering("no"), pytest.raises(QuitSession):
         step(session, "as it is set up").perform()
     assert not step(session, "as it is set up").done
     with answering("yes"):
@@ -184,7 +183,7 @@ def test_wizard_does_not_replace_key_dealt_in_another_window(at) -> None:
     folder = at("ready")
     before = read_keys(folder)
     with answering() as seen:
-        deal_guided(folder, read_draft(folder), Visitors(folder), "bea", None)
+        deal_guided(folder, read_draft(folder), SharePrompt(folder), "bea", None)
     assert "dealt in another window" in seen.text
     assert read_keys(folder) == before
 
@@ -193,7 +192,7 @@ def test_second_key_share_on_same_usb_drive_requires_confirmation(at, stick, tmp
     folder, own = at("ready"), tmp_path / "own"
     own.mkdir()
     record_common_folder(folder, folder / "shares")
-    plan, visitors = read_draft(folder), Visitors(folder)
+    plan, visitors = read_draft(folder), SharePrompt(folder)
     with answering("Not now"):
         assert not hand_over_guided(folder, plan, visitors)
     for answers in (
@@ -212,7 +211,7 @@ def test_second_key_share_on_same_usb_drive_requires_confirmation(at, stick, tmp
 def test_declining_early_closing_changes_nothing(at) -> None:
     folder = at("voted")
     closing, before = step(tally_of(folder), "closing of the vote"), contents(folder)
-    with answering("no"), pytest.raises(Leave):
+    with answering("no"), pytest.raises(QuitSession):
         closing.perform()
     assert contents(folder) == before
 
@@ -273,13 +272,13 @@ def test_trustee_wizard_destroys_key_share_only_after_two_confirmations(at, stic
     folder = at("ended")
     succeed("export", folder, stick)
     file, before = share(folder), contents(stick)
-    with answering(file, "no"), pytest.raises(Leave):
-        hold_trustee_session(stick)
+    with answering(file, "no"), pytest.raises(QuitSession):
+        run_trustee_session(stick)
     with answering(file, "yes", code_of("moreau"), "no"):
-        hold_trustee_session(stick)
+        run_trustee_session(stick)
     assert (file.exists(), contents(stick)) == (True, before)
     with answering(file, "yes", code_of("moreau"), "yes"):
-        hold_trustee_session(stick)
+        run_trustee_session(stick)
     statement = ShareDestruction.from_bytes((inbox_folder(stick, "moreau") / "destroyed.json").read_bytes())
     assert (file.exists(), statement.method) == (False, "overwritten")
 
@@ -288,33 +287,33 @@ def test_trustee_wizard_requires_exactly_one_key_share_in_folder(at, stick, tmp_
     folder, own = at("opened"), tmp_path / "own"
     succeed("export", folder, stick)
     own.mkdir()
-    with answering(own, "Later") as seen, pytest.raises(Leave):
-        hold_trustee_session(stick)
+    with answering(own, "Later") as seen, pytest.raises(QuitSession):
+        run_trustee_session(stick)
     assert "holds no share of this election" in seen.text
     shutil.copy(share(folder), own)
     with answering(own) as seen:
-        hold_trustee_session(stick)
+        run_trustee_session(stick)
     assert "Nothing for Philippe Moreau (delegate) to do now." in seen.text
     shutil.copy(share(folder, "petit"), own)
-    with answering(own, "Later") as seen, pytest.raises(Leave):
-        hold_trustee_session(stick)
+    with answering(own, "Later") as seen, pytest.raises(QuitSession):
+        run_trustee_session(stick)
     assert "holds 2 share files" in seen.text
 
 
 def test_key_share_prompt_rejects_other_trustees_file_and_changed_task(at) -> None:
     folder = at("sealed")
-    keys, visitors = read_keys(folder), Visitors(folder)
+    keys, visitors = read_keys(folder), SharePrompt(folder)
     moreau = keys.trustee("moreau")[1]
     with answering(share(folder, "petit")), pytest.raises(ParameterError, match="of Claire Petit, not of"):
         visitors.open_share(keys, moreau)
-    with answering(share(folder), ""), pytest.raises(Back):
+    with answering(share(folder), ""), pytest.raises(GoBack):
         visitors.open_share(keys, moreau)
 
     def changed_meanwhile() -> None:
         if not seen.left:
-            raise Overtaken
+            raise ConcurrentChange
 
-    with answering(share(folder), code_of("moreau")) as seen, pytest.raises(Overtaken):
+    with answering(share(folder), code_of("moreau")) as seen, pytest.raises(ConcurrentChange):
         visitors.open_share(keys, moreau, changed_meanwhile)
     with answering(folder / "shares", code_of("moreau")):
         assert visitors.open_share(keys, moreau).person == moreau
@@ -323,10 +322,10 @@ def test_key_share_prompt_rejects_other_trustees_file_and_changed_task(at) -> No
 
 
 def test_opening_dkg_key_share_at_office_requires_confirmation(stages, monkeypatch) -> None:
-    keys, visitors = read_keys(stages["sealed"]), Visitors(stages["sealed"])
+    keys, visitors = read_keys(stages["sealed"]), SharePrompt(stages["sealed"])
     monkeypatch.setattr(type(keys), "is_distributed", True)
     for answers in (["no"], ["no"], ["yes", "0"], ["0"]):
-        with answering(*answers), pytest.raises(Back):
+        with answering(*answers), pytest.raises(GoBack):
             visitors.open_share(keys, keys.trustees[0])
 
 
@@ -338,27 +337,27 @@ def table(tmp_path: Path) -> DrawingTable:
 
 def test_drawing_needs_two_commitments_and_confirmation_to_void(table, tmp_path) -> None:
     commit = ("Each participant", "Anne", "x", "x")
-    with answering(*commit, "Later") as seen, pytest.raises(Leave):
-        hold_drawings(tmp_path / "e", [table])
+    with answering(*commit, "Later") as seen, pytest.raises(QuitSession):
+        run_drawings(tmp_path / "e", [table])
     assert "Everyone has committed" not in seen.text
     table.commit("Samir", "y")
     table.announce()
     for answer in ("no", "yes"):
-        with answering("Somebody will not reveal", answer, "Later"), pytest.raises(Leave):
-            hold_drawings(tmp_path / "e", [table])
+        with answering("Somebody will not reveal", answer, "Later"), pytest.raises(QuitSession):
+            run_drawings(tmp_path / "e", [table])
         assert bool(table.state().announced) == (answer == "no")
 
 
 def test_hand_drawn_order_is_asked_until_confirmed_and_can_be_corrected(table, tmp_path) -> None:
     folder = tmp_path / "e"
-    assert corrections(folder, [table.subject], "bea") == []
+    assert correction_menu(folder, [table.subject], "bea") == []
     twice, denied, confirmed = ("List a", "List a"), ("List a", "List b", "no"), ("List c", "List a", "yes")
     with answering("Lots were drawn", "Anne; Samir, Anne", "A hat.", *twice, *denied, *confirmed) as seen:
-        hold_drawings(folder, [table])
+        run_drawings(folder, [table])
     assert [one.id for one in read_draft(folder).contest("one").lists] == ["c", "a", "b"]
     assert "    1. List c\n    2. List a\n    3. List b\n" in seen.text
     assert "the seat goes to" not in seen.text
-    ((_, correct),) = corrections(folder, [table.subject], "bea")
+    ((_, correct),) = correction_menu(folder, [table.subject], "bea")
     with answering("Back"):
         correct()
     with answering("1", "Misread.", "List b", "List c", "yes"):
@@ -400,7 +399,7 @@ def test_joining_dkg_requires_consent_and_matching_election(stick, tmp_path, mon
     plan = draft((contest("one"),))
     invitation = Invitation.of(plan, by_stick=True, accepts_unreviewed=True)
     monkeypatch.setattr(dkg, "await_invitation", lambda *_: invitation)
-    with answering(stick, "no"), pytest.raises(Back):
+    with answering(stick, "no"), pytest.raises(GoBack):
         dkg.circle_ways(tmp_path, plan)[1][1]()
     other_bureau = plan.policy.replace(groups=plan.policy.groups[:1])
     for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
@@ -412,7 +411,7 @@ def test_wizard_resealing_asks_for_reason_and_logs_it(at, tmp_path) -> None:
     folder, roll = at("sealed"), tmp_path / "roll.csv"
     roll.write_text(ROLL + "eve,Eve,one\n")
     succeed("roll", "import", folder, roll)
-    session = CeremonySession(Office(folder, "bea"), Visitors(folder))
+    session = CeremonySession(Office(folder, "bea"), SharePrompt(folder))
     before = Office(folder).election.id
     with answering("Eve was forgotten.") as seen:
         titled(session.plan(session.office.agenda())[1][-2:], "The sealing").perform()

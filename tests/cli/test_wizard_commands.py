@@ -6,27 +6,19 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from test_tally_wizard import come
 
+from conftest import code_of, on_both_terminals, present_draft, run, succeed, write_shares
 from evote.board.draft_file import read_draft
 from evote.manifest import Draft
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.candidate_lists import lists_to_draw
 from evote.office.setup.folder import create_election_folder
 from evote.verify import audit_record
-from evote.wizard.lots import hold_drawings
+from evote.wizard.lots import run_drawings
 from support.honest_server import set_up
 from support.simulator import contest, draft
 from support.terminal import BaseTerminal
-
-from .conftest import (
-    code_of,
-    on_both_terminals,
-    present_draft,
-    run,
-    succeed,
-    write_shares,
-)
-from .test_tally_wizard import come
 
 
 def test_seal_check_prints_checklist_without_sealing(at) -> None:
@@ -145,7 +137,7 @@ def test_wizard_draws_list_order_of_all_contests_together(terminal, tmp_path, mo
     create_election_folder(folder, draft((contest("one"), contest("two"))))
     tables = [DrawingTable(folder, one) for one in lists_to_draw(folder, ())]
     monkeypatch.setattr(
-        "evote.cli.wizard.run_ceremony_wizard", lambda *_: hold_drawings(folder, tables)
+        "evote.cli.wizard.run_ceremony_wizard", lambda *_: run_drawings(folder, tables)
     )  # that step alone
     person = terminal(tmp_path, "ceremony", folder)
     person.choose("Each participant types")

@@ -11,7 +11,7 @@ import time_machine
 from desk import general_meeting
 from evote.board.ceremony_folder import is_key_dealt
 from evote.manifest.question_templates import KINDS
-from evote.wizard.runner import Leave
+from evote.wizard.runner import QuitSession
 from support.desk_client import NOW, Laptop, laptop
 from support.django_in_process import configured, site_application
 from support.form_client import Tab
@@ -44,7 +44,7 @@ def test_rehearsal_key_generation_message_gives_no_duration(at: Laptop, monkeypa
 
     def note(_talk: Conversation, title: object) -> None:
         titles.append(str(title))
-        raise Leave
+        raise QuitSession
 
     monkeypatch.setattr(Conversation, "working", note)
     at.open("board", KINDS["board"](NOW))

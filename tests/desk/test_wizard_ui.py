@@ -11,8 +11,8 @@ import pytest
 from evote.errors import StateError
 from evote.manifest.templates import small
 from evote.phrases import Phrase
-from evote.wizard.runner import Leave
-from evote.wizard.ui import Back
+from evote.wizard.runner import QuitSession
+from evote.wizard.ui import GoBack
 from support.desk_client import NOW, Laptop
 from voting_site.desk.elections import Dossier
 from voting_site.desk.wizard_thread import Conversation, Line
@@ -51,7 +51,7 @@ def test_wizard_waits_for_confirmation_of_read_aloud_output_before_next_step(
 ) -> None:
     kinds = answering(talk, {})
     talk.say(shape, "")
-    Pages(talk).begin("b", ASKED, "TEST", ["a", "b", "c"])
+    Pages(talk).begin_step("b", ASKED, "TEST", ["a", "b", "c"])
     assert kinds == ["continue"] * (shape != "text")
     assert talk.way == [("done", "a"), ("now", "b"), ("", "c")]
 
@@ -82,19 +82,23 @@ def test_wizard_path_prompt_allows_download_only_for_key_share(at: Laptop, talk:
     )
     assert pages.ask_path(ASKED, "folder") == at.machine / "b"
     answering(talk, {"download": ""}, {"back": ""})
-    passing = pages.ask_path(ASKED, "home of a share")
-    assert (passing.stat().st_mode & 0o777, pages.is_copy(passing / "a"), pages.is_copy(at.machine)) == (
+    passing = pages.ask_path(ASKED, "share")
+    assert (
+        passing.stat().st_mode & 0o777,
+        pages.is_temporary_copy(passing / "a"),
+        pages.is_temporary_copy(at.machine),
+    ) == (
         0o700,
         True,
         False,
     )
-    with pytest.raises(Back):
-        pages.ask_path(ASKED, "home of a share")
+    with pytest.raises(GoBack):
+        pages.ask_path(ASKED, "share")
 
 
 def test_uploaded_key_share_is_private_and_deleted_at_next_menu(talk: Conversation) -> None:
     answering(talk, {"file": b"sealed"}, {"way": "0"})
-    share = (pages := Pages(talk)).ask_share(ASKED, None, lambda _: None)
+    share = (pages := Pages(talk)).ask_share_file(ASKED, None, lambda _: None)
     assert (share.read_bytes(), share.stat().st_mode & 0o777) == (b"sealed", 0o600)
     pages.choose(ASKED, [ASKED])
     assert not share.exists()
@@ -102,8 +106,8 @@ def test_uploaded_key_share_is_private_and_deleted_at_next_menu(talk: Conversati
 
 def test_downloaded_key_share_is_deleted_once_trustee_continues(talk: Conversation) -> None:
     kinds, pages = answering(talk, {"download": ""}, {}), Pages(talk)
-    (share := pages.ask_path(ASKED, "home of a share") / "a.share").touch()
-    pages.hand_over(ASKED, share)
+    (share := pages.ask_path(ASKED, "share") / "a.share").touch()
+    pages.deliver_share(ASKED, share)
     assert (kinds, share.exists()) == (["place", "download"], False)
 
 
@@ -113,7 +117,7 @@ def test_wizard_asks_for_known_key_share_file_only_after_failure(at: Laptop, tal
     pages = Pages(talk)
 
     def share() -> Path:
-        return pages.ask_share(ASKED, known, lambda _: None)
+        return pages.ask_share_file(ASKED, known, lambda _: None)
 
     pages.show_failure(ASKED)
     pages.ask_hidden(ASKED)
@@ -126,7 +130,7 @@ def test_wizard_strips_blank_lines_from_observations(talk: Conversation) -> None
     kept = []
     answering(talk, {"text": "Un\r\n \r\nDeux"})
     assert (
-        Pages(talk).ask_observations(SimpleNamespace(save_draft=kept.append, load_draft=lambda: kept[-1]))
+        Pages(talk).ask_remarks(SimpleNamespace(save_draft=kept.append, load_draft=lambda: kept[-1]))
         == "Un\nDeux"
     )
 
@@ -135,13 +139,17 @@ def test_paused_wizard_interrupts_wait_with_leave_exception(talk: Conversation) 
     talk.rest(0)
     talk.ended = True
     talk.leave()
-    with pytest.raises(Leave):
+    with pytest.raises(QuitSession):
         talk.rest(0)
 
 
 @pytest.mark.parametrize(
     ("end", "shapes"),
-    [(Leave(), []), (Leave(ASKED), ["text"]), (StateError("Refused.", check="ACT-8"), ["failure"])],
+    [
+        (QuitSession(), []),
+        (QuitSession(ASKED), ["text"]),
+        (StateError("Refused.", check="ACT-8"), ["failure"]),
+    ],
 )
 def test_stopped_wizard_shows_reason_unless_paused(
     talk: Conversation, end: BaseException, shapes: list[str]

@@ -96,8 +96,8 @@ def test_drill_rejects_dkg_key_without_signed_dkg_record(office, made, is_there:
 
 def test_wizard_reports_missing_dkg_record_instead_of_blaming_usb_drive(office, monkeypatch) -> None:
     put(VOUCHING, None)
-    front = type("Front", (), {"ask_share": lambda *_: SHARE.parent})
-    monkeypatch.setattr("evote.wizard.trustee.front", front)
+    front = type("WizardUI", (), {"ask_share_file": lambda *_: SHARE.parent})
+    monkeypatch.setattr("evote.wizard.trustee.current_ui", front)
     assert check_of(lambda: _ask_share_file(FOLDER, None)) == "DKG-9"
 
 

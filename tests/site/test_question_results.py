@@ -10,7 +10,7 @@ import pytest
 from django.template.loader import render_to_string
 from django.utils import translation
 
-from evote.documents.record_data import QuestionReading
+from evote.documents.record_data import QuestionResult
 from evote.manifest import Question
 from evote.record.tally import QuestionOutcome
 from support.all_question_kinds import CONTESTS, OWN
@@ -26,7 +26,7 @@ def shown(
     figures = QuestionOutcome.make(
         question=question.id, blank=0, votes=votes, votes_cast=sum(votes), lots=(), drawing=(), **outcome
     )
-    return Shown(Asked(OWN, question), QuestionReading(question, figures, None, registered))
+    return Shown(Asked(OWN, question), QuestionResult(question, figures, None, registered))
 
 
 def test_results_sort_candidates_by_votes_with_tie_winner_first() -> None:
@@ -45,7 +45,7 @@ def test_results_explain_tie_between_lists_under_seats() -> None:
     question = CONTESTS["titulaires"].questions[0]
     step = SimpleNamespace(seat=3, tied=question.ids[:2], winner=question.ids[1], decided_by="most-votes")
     outcome = shown(question, votes=(0,) * len(question.ids)).outcome.model_copy(update={"steps": (step,)})
-    reading = QuestionReading(question, outcome, None, 0)
+    reading = QuestionResult(question, outcome, None, 0)
     assert not Shown(Asked(CONTESTS["titulaires"], question), reading).ties  # its mandates tell it
     found = Shown(Asked(OWN.model_copy(update={"questions": (question, question)}), question), reading)
     with translation.override("en"):

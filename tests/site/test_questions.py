@@ -16,7 +16,7 @@ from tests.site.test_accessibility import ALWAYS, DEVICES, axe, barriers  # noqa
 
 from evote.board.record_folder import RecordFolder
 from evote.demo.synthetic_voters import Plan, cast_all
-from evote.documents.record_data import read_contest
+from evote.documents.record_data import read_contest_result
 from evote.manifest.question_templates import KINDS
 from evote.record.layout import minutes_path
 from evote.verify.local_workers import local_engine
@@ -223,7 +223,7 @@ def whole_election(person: Person) -> Iterator[str]:
     person.site.count()
     cast = Plan({**CROWD.choices, "voter": CHOSEN})
     for contest in CONTESTS.values():
-        counted = read_contest(record, election, contest).outcome.questions
+        counted = read_contest_result(record, election, contest).outcome.questions
         assert [(one.blank, one.votes, one.struck) for one in counted] == [
             (one.blank, one.votes, one.struck) for one in cast.votes(contest)
         ], contest.id

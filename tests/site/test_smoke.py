@@ -10,7 +10,7 @@ from playwright.sync_api import Browser, expect
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.documents.record_data import read_contest
+from evote.documents.record_data import read_contest_result
 from support import site_tour
 from support.completeness import recording
 from support.local_site import LocalSite
@@ -49,7 +49,7 @@ def test_voter_casts_ballots_and_verifies_receipt_in_chromium(
     count(site.folder)
     record = RecordFolder(site.election / "record")
     contest = record.election().manifest.contest("cspm-1")
-    (counted,) = read_contest(record, record.election(), contest).outcome.questions
+    (counted,) = read_contest_result(record, record.election(), contest).outcome.questions
     assert list(counted.votes) == [int(one.id == "jeunes-medecins") for one in contest.lists]
     with BallotBox.open(site.folder.with_name("questions") / "election") as box:
         assert box.status("1001")["delegues"] == "voted"

@@ -7,22 +7,22 @@ import re
 from html import unescape
 
 from evote.documents.cerfa import cerfa_csv
-from evote.documents.formatting import Wording
+from evote.documents.formatting import LocaleFormatter
 from evote.documents.html import render_html
 from evote.documents.layout_data import compose
-from evote.documents.minutes import minutes_paper
+from evote.documents.minutes import minutes_printout
 from evote.languages import zone_of
 
 
 def words(paper, language: str = "en") -> str:
     """Return the text of a document, with line breaks only where it has them within a text."""
-    html = render_html(compose(paper, Wording(language, zone_of("Europe/Paris")))).decode()
+    html = render_html(compose(paper, LocaleFormatter(language, zone_of("Europe/Paris")))).decode()
     text = re.sub(r"(?:\s*<[^>]+>\s*)+", " ", html.partition("<main>")[2])
     return re.sub("[\u00a0\u202f]", " ", unescape(text))
 
 
 def minutes(reading, language: str = "en") -> str:
-    return words(minutes_paper(reading, operations=False), language)
+    return words(minutes_printout(reading, operations=False), language)
 
 
 def cerfa(reading) -> list[str]:

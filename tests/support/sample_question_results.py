@@ -10,7 +10,7 @@ from functools import cache
 from itertools import count
 from typing import NamedTuple
 
-from evote.documents.record_data import ContestReading, Reading
+from evote.documents.record_data import ContestResult, RecordContents
 from evote.manifest import (
     AnswerRule,
     Candidate,
@@ -99,7 +99,7 @@ def college(
     return Held(contest, registered, [counted] if lists else [])
 
 
-def read(*held: Held, version: int = 2, title: str = "Élection") -> Reading:
+def read(*held: Held, version: int = 2, title: str = "Élection") -> RecordContents:
     """Return the reading of an election that is counted as sealed, by the rules of a format version."""
     base, counts = _gazette(), {one.contest.id: one.counts for one in held}
     units = [Unit.make(id=one, contest=one, sections=("all",), merge_into="") for one in counts]
@@ -134,7 +134,7 @@ def read(*held: Held, version: int = 2, title: str = "Élection") -> Reading:
         counted = ContestCount(contest, tuple(found or nothing), registered, withheld=not found)
         outcomes[contest.id] = derive_outcome(election, counted, {}, *[outcomes] * (version > 2))
         minutes = derive_minutes(election, contest, course, outcomes[contest.id])
-        contests.append(ContestReading(contest, minutes, {}, registered))
+        contests.append(ContestResult(contest, minutes, {}, registered))
     return replace(
         base, election=election, closing=closing, contests=tuple(contests), events=base.events[1:3]
     )
@@ -157,7 +157,7 @@ def first_college() -> tuple[Held, Held]:
     return college("titulaires", name, 140, full, 3, 4), college("suppléants", name, 140, substitutes, 3, 6)
 
 
-def works_council() -> Reading:
+def works_council() -> RecordContents:
     """Return two colleges: double candidates and a joint list; a missed quorum, and a contest without candidates."""
     full, substitutes = first_college()
     paired = substitutes._replace(contest=substitutes.contest.replace(substitutes_of=full.contest.id))
@@ -176,7 +176,7 @@ def pairs() -> tuple[Question, QuestionCount]:
     return question, votes(8, 3, 6, blank=1, valid=10)
 
 
-def general_meeting() -> Reading:
+def general_meeting() -> RecordContents:
     """Return motions on each base, one with its text, and a vote for pairs; 11 of 12 have voted."""
     three = {"majority": TWO_THIRDS, "abstentions": ["abstention"]}
     answers = ("Pour", "Contre", "Abstention")

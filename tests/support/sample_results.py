@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 
 from evote.crypto.signed_notes import NoteSigner
-from evote.documents.record_data import ContestReading, Reading
+from evote.documents.record_data import ContestResult, RecordContents
 from evote.manifest import (
     Candidate,
     CandidateList,
@@ -320,7 +320,7 @@ def report(found: PublicElection) -> Report:
     return made
 
 
-def act(found: PublicElection, contests: Sequence[ContestReading]) -> MinutesAct:
+def act(found: PublicElection, contests: Sequence[ContestResult]) -> MinutesAct:
     """Return the act of the minutes, with signatures that nobody verifies here."""
     return MinutesAct.make(
         election=found.id,
@@ -337,7 +337,7 @@ def act(found: PublicElection, contests: Sequence[ContestReading]) -> MinutesAct
     )
 
 
-def reading(order: Sequence[str] = ("liste-3", "liste-2")) -> Reading:
+def reading(order: Sequence[str] = ("liste-3", "liste-2")) -> RecordContents:
     """Return the whole election as documents read it; `order` is drawn where a tie needs it."""
     found = election()
     opening = Opening.make(
@@ -372,11 +372,11 @@ def reading(order: Sequence[str] = ("liste-3", "liste-2")) -> Reading:
             )
         seats = derive_seats(found, one, counts, drawing)
         contests.append(
-            ContestReading(
+            ContestResult(
                 one, derive_minutes(found, one, course, seats), {one.id: drawing} if drawing else {}, 0
             )
         )
-    return Reading(
+    return RecordContents(
         election=found,
         report=report(found),
         opening=opening,

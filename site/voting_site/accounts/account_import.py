@@ -13,7 +13,7 @@ from django.db import transaction
 from evote.record.attendance import MAX_VOTER
 from evote.storage.files import read_bounded
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_id, read_rows
-from evote.tables.cells import tidy_cell
+from evote.tables.cells import clean_cell
 from voting_site.accounts.contacts import mail_address, phone_number, read_cell
 from voting_site.accounts.identifiers import kind_of, normal_identifier
 from voting_site.accounts.models import Account, read_number, sign_out_everywhere
@@ -55,10 +55,10 @@ class Roll:
         Raises:
             BadLine: Nobody.
         """
-        for reading in (str, tidy_cell):
+        for reading in (str, clean_cell):
             if reading(cell) in self.voters:
                 return str(reading(cell))
-        voter = read_id(tidy_cell(cell), "voter", MAX_VOTER)
+        voter = read_id(clean_cell(cell), "voter", MAX_VOTER)
         if like := self._alike.get(self._bare(voter)):
             raise BadLine(
                 "voter {voter} is on no roll, but {like} is: leading zeros and letter case count",

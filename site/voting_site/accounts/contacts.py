@@ -11,14 +11,14 @@ from django.core.validators import validate_email
 
 from evote.notices import notice
 from evote.tables import BadLine
-from evote.tables.cells import verify_not_shortened
+from evote.tables.cells import verify_not_rounded
 
 _LONGEST_ADDRESS = 254
 
 
 def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str]) -> str:
     """Read a cell that may be empty; decimals that a spreadsheet added are no digits of it."""
-    verify_not_shortened(row[column], column)
+    verify_not_rounded(row[column], column)
     cell = re.sub(r"^([0-9][0-9 ]*)[.,]00?$", r"\1", row[column])
     try:
         return cell and normal(cell)

@@ -13,7 +13,7 @@ from evote.errors import ParameterError
 from evote.manifest import Question
 from evote.office.setup.age_ranks import Ages
 from evote.tables import whole_number
-from evote.tables.dates import date_of_birth
+from evote.tables.dates import parse_birth_date
 from voting_site.desk.ballot_form import OLDEST
 from voting_site.desk.form_errors import EveryFault, Wrong, said
 
@@ -28,7 +28,7 @@ class Aged(NamedTuple):
 
 def is_age(text: str) -> bool:
     """Tell whether a text is a rank or a possible date of birth."""
-    return bool(whole_number(text) or date_of_birth(text) or date_of_birth(text, month_first=True))
+    return bool(whole_number(text) or parse_birth_date(text) or parse_birth_date(text, month_first=True))
 
 
 def age_ranks(old: Question, everybody: Sequence[Aged]) -> list[int]:

@@ -23,7 +23,7 @@ from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
 from evote.office.setup.folder import count_roll
 from evote.record.quorum import role_name
 from evote.storage.files import read_bounded
-from evote.wizard.bureau_summary import quorum_in_words
+from evote.wizard.bureau_summary import describe_quorum
 from voting_site.desk import candidates_table, second_round, timetable, trustees_page, voter_import
 from voting_site.desk.ballots_page import saved_page
 from voting_site.desk.election_templates import EXAMPLES, as_real, first_draft, titles_of
@@ -194,7 +194,7 @@ def bureau_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
     shown |= {
         "bureau": bureau,
         "roles": [(one, role_name(one)) for one in roles],
-        "own_rule": not trustees_page.is_expressible(policy) and quorum_in_words(policy),
+        "own_rule": not trustees_page.is_expressible(policy) and describe_quorum(policy),
     }
     if "more" in request.POST:
         bureau.people.append(("", trustees_page.usual(standing.notes.example).people[-1][1]))

@@ -17,7 +17,7 @@ from evote.encoding.text import plain_words
 from evote.manifest import Candidate, CandidateList, Option, Partner, Question
 from evote.manifest.lists import MAX_PARTS
 from evote.tables import whole_number
-from evote.tables.dates import holds_a_date
+from evote.tables.dates import contains_date
 from voting_site.desk.age_ranking import Aged, age_ranks, is_age
 from voting_site.desk.attachments import sealed_file
 from voting_site.desk.ballot_form import OLDEST, Asked, Entry, candidates_in, final_abstention, shown
@@ -154,7 +154,7 @@ def _people(asked: Asked, people: list[tuple[str, str]], place: str, names: Name
 def _verify_person(asked: Asked, name: str, age: str, place: str, names: Names) -> None:
     """A fault that a whole list tends to have is named once; a mistyped date, every time."""
     text_of(name, place, missing=_("A line has no name."))
-    if holds_a_date(name):
+    if contains_date(name):
         subject, words = (
             "semicolon",
             _("“%(name)s” contains a date. Put a semicolon between the name and the date."),

@@ -26,7 +26,7 @@ from evote.manifest.substitute_pairs import double_candidates, spelled_different
 from evote.office.setup.first_round_winners import already_elected, barred
 from evote.office.setup.folder import count_roll
 from evote.record.quorum import role_name
-from evote.wizard.bureau_summary import quorum_in_words
+from evote.wizard.bureau_summary import describe_quorum
 from voting_site.desk import voter_import
 from voting_site.desk.ballot_form import kind_of
 from voting_site.desk.election_templates import titles_of
@@ -57,7 +57,7 @@ def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
         "left": left,
         "voters": count_roll(dossier.folder),
         "people": [(one.name, role_name(one.role)) for _group, one in draft.policy.members],
-        "quorum": quorum_in_words(draft.policy),
+        "quorum": describe_quorum(draft.policy),
         "small": request.POST.get("small", "" if must_choose else small),
         "minimum": draft.counting.minimum,
         "weighted": any(len(one) > 1 for one in weights.values()),

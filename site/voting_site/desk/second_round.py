@@ -7,7 +7,7 @@ import secrets
 from contextlib import suppress
 
 from evote.board.record_folder import ElectionFolder
-from evote.documents.record_data import read_contest
+from evote.documents.record_data import read_contest_result
 from evote.errors import EvoteError
 from evote.manifest.candidate_checks import SECOND_ROUND
 from evote.office.setup.second_round import create_second_round
@@ -21,7 +21,7 @@ def vacant_seats(dossier: Dossier) -> int:
     public = record.election()
     if dossier.notes.rehearsal or dossier.is_second_round:
         return 0
-    contests = (read_contest(record, public, one) for one in public.manifest.contests)
+    contests = (read_contest_result(record, public, one) for one in public.manifest.contests)
     return sum(each.outcome.vacant for one in contests for each in one.questions)
 
 

@@ -18,7 +18,7 @@ from evote.errors import EvoteError
 from evote.languages import in_zone, own_zone, zone_in_words
 from evote.manifest import Election, Timetable
 from evote.office.agenda import Agenda
-from evote.wizard.prompts import failure_in_words
+from evote.wizard.prompts import describe_error
 from voting_site.desk.elections import Dossier, Notes, online
 from voting_site.desk.form_errors import said
 from voting_site.desk.wizard_thread import running
@@ -72,7 +72,7 @@ class Standing:
         try:
             return "" if self.election and self.notes and (self.dossier.is_copy or self.agenda) else "?"
         except (EvoteError, OSError) as error:
-            return said(failure_in_words(error))
+            return said(describe_error(error))
 
     @property
     def is_trial(self) -> bool:

@@ -21,7 +21,7 @@ from django.views.decorators.http import require_GET
 
 from evote.errors import EvoteError
 from evote.languages import in_zone, own_zone
-from evote.wizard.prompts import failure_in_words
+from evote.wizard.prompts import describe_error
 from voting_site.desk.display_names import with_names
 from voting_site.desk.elections import Dossier, dossier_named
 from voting_site.desk.form_errors import Wrong, said
@@ -83,7 +83,7 @@ def page(request: HttpRequest, name: str, status: int = 200, /, **context: Any) 
 
 def as_wrong(error: Exception) -> Wrong:
     """Return what went wrong, for a page."""
-    return Wrong(said(failure_in_words(error))) if isinstance(error, EvoteError | OSError) else error  # type: ignore[return-value]
+    return Wrong(said(describe_error(error))) if isinstance(error, EvoteError | OSError) else error  # type: ignore[return-value]
 
 
 def of_election(view: View) -> View:

@@ -24,7 +24,7 @@ from evote.office.setup.folder import voter_ids
 from evote.record.attendance import MAX_VOTER
 from evote.storage.files import remove_file
 from evote.tables import BadLine, Column, read_id, write_table
-from evote.tables.cells import tidy_cell
+from evote.tables.cells import clean_cell
 from evote.tables.reading import read_cells
 from voting_site.accounts.contacts import mail_address, phone_number
 from voting_site.accounts.identifiers import kind_of, plain_number
@@ -134,7 +134,7 @@ def read_table(name: str, data: bytes) -> Electors:
 def _damage(cell: str) -> BadLine | None:
     """Return what makes a cell unusable, such as a spreadsheet's error or garbled accents."""
     try:
-        tidy_cell(cell)
+        clean_cell(cell)
     except BadLine as fault:
         return fault
     return None
@@ -142,7 +142,7 @@ def _damage(cell: str) -> BadLine | None:
 
 def _tidied(cell: str) -> str:
     """Return a cell's text; a damaged one stays as it is, to be corrected on the page."""
-    return cell.strip() if _damage(cell) else tidy_cell(cell)
+    return cell.strip() if _damage(cell) else clean_cell(cell)
 
 
 def waiting(dossier: Dossier) -> Electors | None:

@@ -21,8 +21,8 @@ from evote.errors import EvoteError
 from evote.languages import Language, in_zone
 from evote.manifest import Election
 from evote.verify.log_audit import Progress
-from evote.wizard.prompts import failure_in_words
-from evote.wizard.runner import KEPT, Leave
+from evote.wizard.prompts import describe_error
+from evote.wizard.runner import QuitSession
 from voting_site.desk.display_names import with_names
 from voting_site.desk.elections import Dossier
 
@@ -108,7 +108,7 @@ class Conversation:
             if self.lines and not self._leaving:
                 self.who = ""
                 self.ask("continue")
-        except Leave:
+        except QuitSession:
             pass
         finally:
             with self._changed:
@@ -118,11 +118,11 @@ class Conversation:
     def _attempt(self, session: Callable[[], object]) -> None:
         try:
             session()
-        except Leave as left:
-            self.lines = [] if left.left is KEPT else [Line("text", left.left)]
+        except QuitSession as left:
+            self.lines = [] if left.work_is_saved else [Line("text", left.message)]
             self._leaving = not self.lines
         except (EvoteError, OSError) as error:
-            self.say("failure", failure_in_words(error))
+            self.say("failure", describe_error(error))
         except Exception as error:  # noqa: BLE001 - its text or traceback could hold a code
             logging.getLogger("voting_site").error("A session stopped: %s", type(error).__name__)  # noqa: TRY400
             self.say(
@@ -141,7 +141,7 @@ class Conversation:
             self._changed.wait_for(lambda: self._answer is not None or self._leaving)
             answer, self._answer, self.question = self._answer, None, None
         if answer is None:
-            raise Leave
+            raise QuitSession
         self.earlier += self.lines
         self.lines = []
         return answer
@@ -150,7 +150,7 @@ class Conversation:
         """Wait for something else than an answer; raise `Leave` if the session is paused meanwhile."""
         with self._changed:
             if self._changed.wait_for(lambda: self._leaving, seconds):
-                raise Leave
+                raise QuitSession
 
     @contextmanager
     def working(self, title: object) -> Iterator[Progress]:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How the guided sessions ask on a page."""
 
-# ruff: noqa: D102, ARG002 - `Front` documents the methods
+# ruff: noqa: D102, ARG002 - `WizardUI` documents the methods
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
@@ -19,8 +19,8 @@ from evote.phrases import Phrase, printable
 from evote.storage.files import exists, is_file, is_folder, make_folder, remove_tree, write_durably
 from evote.verify.log_audit import Progress
 from evote.verify.report import Report
-from evote.wizard.runner import Leave
-from evote.wizard.ui import Back, FindShare, Front, Wanted
+from evote.wizard.runner import QuitSession
+from evote.wizard.ui import GoBack, PathPurpose, ShareFinder, WizardUI
 from voting_site.desk.elections import desk_file
 from voting_site.desk.form_errors import said
 from voting_site.desk.usb_drives import sticks
@@ -36,7 +36,7 @@ def passing_folder() -> Path:
     return desk_file("passing")
 
 
-class Pages(Front):
+class Pages(WizardUI):
     """One question to a page. What must be read aloud stays until somebody goes on."""
 
     is_terminal = False
@@ -55,20 +55,20 @@ class Pages(Front):
         if exists(self._passing):
             remove_tree(self._passing)
 
-    def begin(self, title: Phrase, does: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
+    def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
         talk = self._talk
         talk.who = ""
         if any(one.shape in _TO_BE_READ for one in talk.lines):
             talk.ask("continue")
-        talk.title, talk.does, talk.steps, talk.earlier = title, does, list(steps), []
+        talk.title, talk.does, talk.steps, talk.earlier = title, description, list(steps), []
 
-    def call(self, who: Phrase) -> None:
+    def set_current_person(self, who: Phrase) -> None:
         self._talk.who = who
 
-    def tell(self, text: Phrase) -> None:
+    def show_text(self, text: Phrase) -> None:
         self._talk.say("text", text)
 
-    def tell_each(self, items: Sequence[Phrase | str]) -> None:
+    def show_list(self, items: Sequence[Phrase | str]) -> None:
         if items:
             self._talk.say("list", items)
 
@@ -88,10 +88,10 @@ class Pages(Front):
     def show_report(self, report: Report) -> None:
         for step in report.steps:
             self.show_check(Phrase(step.title), "", right=not step.failures)
-            self.tell_each([one.phrase for one in step.shortened])
+            self.show_list([one.phrase for one in step.shortened])
         for remark in report.remarks:
-            self.tell(Phrase("Note: {note}", note=remark))
-        self.tell(Phrase("VERIFIED") if report.verified else Phrase("NOT VERIFIED"))
+            self.show_text(Phrase("Note: {note}", note=remark))
+        self.show_text(Phrase("VERIFIED") if report.verified else Phrase("NOT VERIFIED"))
 
     @contextmanager
     def waiting(self, title: Phrase) -> Iterator[None]:
@@ -101,20 +101,20 @@ class Pages(Front):
     def progress(self, title: Phrase) -> AbstractContextManager[Progress]:
         return self._talk.working(title)
 
-    def rest(self, seconds: float) -> None:
+    def pause(self, seconds: float) -> None:
         self._talk.rest(seconds)
 
     def confirm(self, question: Phrase) -> bool:
         return self._pick("confirm", question, _YES_OR_NO) == 0
 
-    def choose(self, question: Phrase, ways: Sequence[Phrase]) -> int:
+    def choose(self, question: Phrase, entries: Sequence[Phrase]) -> int:
         self._talk.who = ""
         self.tidy()
-        return self._pick("choose", question, ways)
+        return self._pick("choose", question, entries)
 
-    def _pick(self, kind: str, question: object, ways: Sequence[object]) -> int:
-        numbers = list(map(str, range(len(ways))))
-        while (chosen := self._talk.ask(kind, question, ways=ways).get("way")) not in numbers:
+    def _pick(self, kind: str, question: object, entries: Sequence[object]) -> int:
+        numbers = list(map(str, range(len(entries))))
+        while (chosen := self._talk.ask(kind, question, ways=entries).get("way")) not in numbers:
             pass
         return numbers.index(chosen)
 
@@ -161,7 +161,7 @@ class Pages(Front):
                 return typed
             self._talk.say("failure", _("That was not it. Compare with your paper, spaces included."))
 
-    def ask_observations(self, remarks: Remarks) -> str:
+    def ask_remarks(self, remarks: Remarks) -> str:
         def keep(typed: str) -> None:
             remarks.save_draft(tidy_remarks("\n".join(filter(str.strip, typed.splitlines())))[0])
 
@@ -172,20 +172,20 @@ class Pages(Front):
             except REFUSALS as error:
                 self.show_failure(error.phrase)
 
-    def ask_path(self, question: Phrase, wanted: Wanted) -> Path:
-        if wanted == "roll":  # its page also makes the accounts
+    def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
+        if purpose == "roll":  # its page also makes the accounts
             self._talk.onward = self._talk.dossier, "electors"
-            raise Leave
+            raise QuitSession
         while True:
-            answer = self._talk.ask("place", question, wanted=wanted)
-            if "download" in answer and wanted == "home of a share":
+            answer = self._talk.ask("place", question, wanted=purpose)
+            if "download" in answer and purpose == "share":
                 self.tidy()
                 make_folder(self._passing, mode=0o700)
                 return self._passing
             if path := self._place(answer):
                 return path
 
-    def ask_share(self, question: Phrase, known: Path | None, find: FindShare) -> Path:
+    def ask_share_file(self, question: Phrase, known: Path | None, find: ShareFinder) -> Path:
         found = None if self._failed else _on_a_stick(find) or (known if known and is_file(known) else None)
         self._failed = False
         while found is None:
@@ -199,24 +199,24 @@ class Pages(Front):
 
     def _place(self, answer: Answer) -> Path | None:
         if "back" in answer:
-            raise Back
+            raise GoBack
         if "stick" in answer:
             return next((one.folder for one in sticks() if printable(one.folder) == answer["stick"]), None)
         typed = str(answer.get("path", "")).strip().strip("\"'") if "typed" in answer else ""
         return Path.home() / typed.removeprefix("~/") if typed and "\0" not in typed else None
 
-    def wait_for_stick(self, who: Phrase) -> None:
-        self.call(who)
+    def wait_for_usb_drive(self, who: Phrase) -> None:
+        self.set_current_person(who)
 
-    def hand_over(self, who: Phrase, share: Path) -> None:
-        if self.is_copy(share):
+    def deliver_share(self, who: Phrase, share: Path) -> None:
+        if self.is_temporary_copy(share):
             self._talk.ask("download", file=share)
             self.tidy()
         else:
             words = _("The share of %(who)s is written to “%(where)s”, which can now be ejected.")
             self._talk.say("text", words % {"who": said(who), "where": printable(share.parent.name)})
 
-    def is_copy(self, share: Path) -> bool:
+    def is_temporary_copy(self, share: Path) -> bool:
         return share.is_relative_to(self._passing)
 
 
@@ -224,7 +224,7 @@ def _secret(answer: Answer, name: str) -> str:
     return str(answer.get(name, ""))
 
 
-def _on_a_stick(find: FindShare) -> Path | None:
+def _on_a_stick(find: ShareFinder) -> Path | None:
     for stick in sticks():
         with suppress(EvoteError):  # somebody else's stick may be unreadable
             if is_folder(stick.folder) and (found := find(stick.folder)):

@@ -18,10 +18,10 @@ from evote.phrases import printable
 from evote.record.keys import KeyShareFile
 from evote.storage.files import read_bounded
 from evote.wizard.ceremony import CeremonySession
-from evote.wizard.share_prompt import Visitors
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.tally import TallySession
-from evote.wizard.trustee import hold_trustee_session
-from evote.wizard.ui import facing
+from evote.wizard.trustee import run_trustee_session
+from evote.wizard.ui import using_ui
 from voting_site.desk import local_test_site, transfer_file, voter_import
 from voting_site.desk.elections import Dossier
 from voting_site.desk.form_errors import said
@@ -40,12 +40,12 @@ _one_at_a_time: Final = Lock()
 def _ceremony(talk: Conversation) -> None:
     if not talk.dossier.is_sealed:
         talk.warning = voter_import.sign_in_warning(talk.dossier)
-    CeremonySession(talk.dossier.office, Visitors(talk.dossier.folder)).run()
+    CeremonySession(talk.dossier.office, SharePrompt(talk.dossier.folder)).run()
 
 
 def _tally(talk: Conversation) -> None:
     office = talk.dossier.office
-    TallySession(office, office.election, Visitors(office.folder)).run()
+    TallySession(office, office.election, SharePrompt(office.folder)).run()
     _minutes(talk)
 
 
@@ -78,7 +78,7 @@ _SITTINGS: Final[dict[str, tuple[object, Callable[[Conversation], None]]]] = {
     "ceremony": (_("Key and sealing"), _ceremony),
     "tally": (_("Count"), _tally),
     "minutes": (_("Minutes"), _minutes),
-    "trustee": ("", lambda talk: hold_trustee_session(talk.dossier.folder)),
+    "trustee": ("", lambda talk: run_trustee_session(talk.dossier.folder)),
     "rehearse": (_("Rehearsal"), _rehearse),
     "count-rehearsal": (_("Rehearsal"), _count_rehearsal),
     "serve": (_("Voting site"), _serve),
@@ -126,7 +126,7 @@ def do(request: HttpRequest, standing: Standing, deed: str) -> HttpResponse:
 def _through_pages(talk: Conversation, session: Callable[[Conversation], None]) -> None:
     pages = Pages(talk)
     try:
-        with facing(pages):
+        with using_ui(pages):
             session(talk)
     finally:
         pages.tidy()

@@ -9,8 +9,8 @@ from django.conf import settings
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.views.decorators.http import require_GET
 
-from evote.documents.candidate_lists import lists_paper
-from evote.documents.formatting import Wording
+from evote.documents.candidate_lists import lists_printout
+from evote.documents.formatting import LocaleFormatter
 from evote.documents.layout_data import compose
 from evote.documents.pdf import render_pdf
 from evote.errors import REFUSALS
@@ -35,7 +35,10 @@ def printed_lists(request: HttpRequest, place: str, contest: str) -> HttpRespons
 def lists_pdf(place: Place, contest: str, language: Language, amendments: int) -> bytes:
     """Return the lists of a contest as the election office prints them; each amendment may change their hours."""
     return render_pdf(
-        compose(lists_paper(place.box.public, [contest]), Wording(language, zone_of(settings.TIME_ZONE)))
+        compose(
+            lists_printout(place.box.public, [contest]),
+            LocaleFormatter(language, zone_of(settings.TIME_ZONE)),
+        )
     )
 
 

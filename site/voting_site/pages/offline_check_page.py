@@ -18,7 +18,7 @@ from django.views.decorators.http import require_GET
 
 from evote.board.record_folder import log_key
 from evote.box import Phase
-from evote.documents.record_data import read_contest
+from evote.documents.record_data import read_contest_result
 from evote.errors import EvoteError
 from evote.record import layout
 from evote.record.checkpoint import Checkpoint
@@ -47,7 +47,7 @@ def _withheld(place: Place) -> list[str] | None:
     election = place.box.public
     at_risk = (one for one in election.manifest.contests if not one.accept_small)
     try:
-        return [one.id for one in at_risk if read_contest(place.record, election, one).is_withheld]
+        return [one.id for one in at_risk if read_contest_result(place.record, election, one).is_withheld]
     except EvoteError:  # ballots can still be checked
         return None
 

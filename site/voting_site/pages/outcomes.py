@@ -15,20 +15,20 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote.board.record_folder import RecordFolder
-from evote.documents.labels import TENTHS
+from evote.documents.labels import STRIKE_OUT_RULES
 from evote.documents.outcome_text import (
-    counting_notes,
+    decision_thresholds,
+    describe_candidate_tie,
+    describe_list_ties,
+    describe_valid_votes,
+    describe_verdict,
     quorum_needed,
-    thresholds,
-    tie_for_last_seats,
-    ties_of_lists,
     valid_votes_label,
-    verdict,
-    winners,
+    winning_options,
 )
-from evote.documents.question_text import contest_name, in_sentences, percent_in_words
-from evote.documents.record_data import QuestionReading, read_contest
-from evote.documents.works_council import audience_basis, audience_title, tell_mandates
+from evote.documents.question_text import contest_name, join_sentences, percent_in_words
+from evote.documents.record_data import QuestionResult, read_contest_result
+from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
 from evote.languages import say_in
 from evote.manifest import AnswerRule, Base, Manifest, MostVotesRule, Option, SeatsRule
 from evote.manifest.contests import AnyContest
@@ -87,7 +87,7 @@ class Shown:
     """A question that was opened, or has no candidates."""
 
     asked: Asked
-    reading: QuestionReading
+    reading: QuestionResult
 
     @property
     def outcome(self) -> QuestionOutcome:
@@ -102,7 +102,7 @@ class Shown:
     @property
     def verdict(self) -> list[str]:
         """What it has decided, sentence by sentence."""
-        return _said(verdict(self.reading.question, self.outcome, self.reading.registered))
+        return _said(describe_verdict(self.reading.question, self.outcome, self.reading.registered))
 
     @property
     def decided(self) -> bool:
@@ -115,8 +115,9 @@ class Shown:
         """How the verdict follows from the votes."""
         question = self.reading.question
         rule = question.result
-        more = [TENTHS[rule.struck]] if isinstance(rule, SeatsRule) and rule.struck else []
-        return f"{self.asked.rules} {say_in(language(), in_sentences([*more, *counting_notes(question)]))}".strip()
+        more = [STRIKE_OUT_RULES[rule.struck]] if isinstance(rule, SeatsRule) and rule.struck else []
+        notes = join_sentences([*more, *describe_valid_votes(question)])
+        return f"{self.asked.rules} {say_in(language(), notes)}".strip()
 
     @property
     def valid_label(self) -> str:
@@ -149,8 +150,8 @@ class Shown:
     def ties(self) -> list[str]:
         """The ties that decided a seat, and how each was settled. A lone question's mandates tell those of lists."""
         question = self.reading.question
-        of_lists = () if self.asked.alone else ties_of_lists(question, self.outcome)
-        return _said([*of_lists, *tie_for_last_seats(question, self.outcome)])
+        of_lists = () if self.asked.alone else describe_list_ties(question, self.outcome)
+        return _said([*of_lists, *describe_candidate_tie(question, self.outcome)])
 
     @cached_property
     def rows(self) -> list[Row]:
@@ -170,7 +171,7 @@ class Shown:
                 for index, (one, won) in enumerate(self.reading.lists)
             ]
         question = self.reading.question
-        marked = (*winners(question, self.outcome), *self.outcome.median)
+        marked = (*winning_options(question, self.outcome), *self.outcome.median)
         both = zip(question.options, self.outcome.votes, strict=True)
         rows = [Row(one, votes, self._share(one, votes), one.id in marked) for one, votes in both]
         return sorted(rows, key=lambda row: (-row.votes, not row.wins)) if question.seats else rows
@@ -190,7 +191,7 @@ class Shown:
     def _share(self, option: Option, votes: int) -> str:
         if not self.reading.is_valid_vote(option.id):
             return ""
-        limits = thresholds(self.reading.question)
+        limits = decision_thresholds(self.reading.question)
         shares = {
             "valid": percent_of(votes, self.outcome.votes_cast, limits),
             "share": percent_of(votes, self.base, limits),
@@ -216,11 +217,11 @@ def shown_contest(
     record: RecordFolder, election: PublicElection, contest: AnyContest, suffix: str = ""
 ) -> dict[str, Any]:
     """Return a contest's minutes and, if it was opened, its questions; `suffix` ends its anchor."""
-    reading = read_contest(record, election, contest)
+    reading = read_contest_result(record, election, contest)
     questions = [] if reading.is_withheld else list(map(Shown, asked(contest), reading.questions))
     outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
     outcomes[contest.id] = reading.outcome
-    quorums = [each for one in contest.questions for each in thresholds(one)]
+    quorums = [each for one in contest.questions for each in decision_thresholds(one)]
     return {
         "anchor": contest.id + suffix,
         "contest": contest,
@@ -228,7 +229,7 @@ def shown_contest(
         "minutes": reading.minutes,
         "turnout": percent_of(reading.minutes.voters, reading.minutes.registered, quorums),
         "questions": questions,
-        "mandates": _said(tell_mandates(election.manifest, outcomes, contest.id)) if questions else [],
+        "mandates": _said(describe_mandates(election.manifest, outcomes, contest.id)) if questions else [],
     }
 
 
@@ -247,7 +248,7 @@ def _same_college(manifest: Manifest, contest: AnyContest) -> list[AnyContest]:
 def _outcomes(
     record: RecordFolder, election: PublicElection, contests: Iterable[AnyContest]
 ) -> dict[str, AnyOutcome]:
-    return {one.id: read_contest(record, election, one).outcome for one in contests}
+    return {one.id: read_contest_result(record, election, one).outcome for one in contests}
 
 
 def shown_audience(record: RecordFolder, election: PublicElection) -> dict[str, Any]:
@@ -256,7 +257,7 @@ def shown_audience(record: RecordFolder, election: PublicElection) -> dict[str, 
     audience = union_audience(manifest, _outcomes(record, election, audience_contests(manifest)))
     if audience is None:
         return {}
-    title, basis = _said([audience_title(), audience_basis(manifest, audience)])
+    title, basis = _said([audience_title(), describe_audience_basis(manifest, audience)])
     unions = [
         {
             "audience": one,

@@ -9,7 +9,7 @@ from math import cos, pi, sin
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from evote.documents.seat_chart import MOST_SEATS, WIDTH, half_circle
+from evote.documents.seat_chart import MAX_CHART_SEATS, WIDTH, lay_out_seats
 
 MOST_WEDGES = 12
 _CENTRE, _OUTER, _INNER = (500, 494), 475, 275
@@ -17,13 +17,13 @@ _CENTRE, _OUTER, _INNER = (500, 494), 475, 275
 
 def chamber(seats: Sequence[tuple[str, str]], summary: str, noun: str) -> SafeString:
     """Draw seats from left to right, each given as its label and class; nothing if there are too many to tell apart."""
-    if len(seats) > MOST_SEATS:
+    if len(seats) > MAX_CHART_SEATS:
         return SafeString()
     if len(seats) <= MOST_WEDGES:
         height, shapes = 506, [_wedge(place, len(seats), label) for place, (label, _) in enumerate(seats)]
         total = '<text class="total" x="500" y="394">{}</text><text class="noun" x="500" y="470">{}</text>'
     else:
-        circle = half_circle(len(seats))
+        circle = lay_out_seats(len(seats))
         height, total = (
             circle.height + 90,
             f'<text class="noun" x="500" y="{circle.height + 70}">{{}} {{}}</text>',

@@ -29,7 +29,7 @@ from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
 from evote.record.quorum import describe_need, role_name
 from evote.storage.files import make_folder
-from evote.wizard.share_operations import read_out_act
+from evote.wizard.share_operations import show_pending_act
 
 
 @click.command()
@@ -69,7 +69,7 @@ def sign(
     holder = None
     for name in names:
         Remarks(directory).verify_no_draft()
-        proposal = read_out_act(
+        proposal = show_pending_act(
             directory, name, workers, Phrase("The following was verified against this copy of the record.")
         )
         holder = holder or unlock_share(directory, share_file, code_file, proposal.election.keys, out)

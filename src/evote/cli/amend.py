@@ -11,7 +11,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
 from evote.cli.terminal.options import OrderedGroup, actor_option, folder_argument, signed_option
 from evote.cli.terminal.times import TimeParameter
-from evote.documents.act_text import describe_act, hour_everywhere, name_contests
+from evote.documents.act_text import describe_act, local_and_utc_time, name_contests
 from evote.office.office import Office
 from evote.record.amendment_changes import (
     Cause,
@@ -24,7 +24,7 @@ from evote.record.amendment_changes import (
 )
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
-from evote.wizard.prompts import read_out
+from evote.wizard.prompts import show_lines
 
 reason_option = click.option("--reason", required=True, help="What happened (will be published).")
 contest_option = click.option(
@@ -40,7 +40,7 @@ def amend() -> None:
 def _say_proposed(directory: Path, act: Amendment) -> None:
     record = ElectionFolder(directory).record
     election = record.election()
-    read_out(describe_act(act, election, record))
+    show_lines(describe_act(act, election, record))
     if election.manifest.mode == "TEST" and not election.seal.signatures:
         say("In TEST mode no signature is needed: evote amend apply {directory}", directory=directory)
     say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
@@ -138,10 +138,10 @@ def _say_change(election: PublicElection, change: Change) -> None:
             say("References are signed by the new key from now on:")
             say("  {key}", key=change.key)
         case HoursChange():
-            say("The vote closes {hour}", hour=hour_everywhere(election.timetable.closes))
+            say("The vote closes {hour}", hour=local_and_utc_time(election.timetable.closes))
         case SoftwareChange():
             say("The software of the election is release {release}.", release=election.software.release)
         case SuspendChange() | ResumeChange():
             suspended = election.in_force.suspended
             say("Now suspended:" if suspended else "No contest is suspended.")
-            read_out(name_contests(suspended))
+            show_lines(name_contests(suspended))

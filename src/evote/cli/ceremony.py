@@ -41,8 +41,8 @@ from evote.record import layout
 from evote.record.keys import KeyShareFile
 from evote.record.quorum import names_at
 from evote.storage.files import make_folder, read_document
-from evote.wizard.bureau_summary import named
-from evote.wizard.dealing import say_fingerprint
+from evote.wizard.bureau_summary import describe_member
+from evote.wizard.dealing import show_key_fingerprint
 from evote.wizard.dkg_steps import say_circle
 from evote.wizard.prompts import confirm
 
@@ -99,7 +99,7 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
         files = office.deal_keys(chosen, shares, again=again)
     for trustee in files:
         say("Wrote {path}.share", path=shares / trustee)
-    say_fingerprint(read_keys(directory))
+    show_key_fingerprint(read_keys(directory))
     say("Each trustee takes their own file; then destroy those in {folder}.", folder=shares)
     say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
 
@@ -109,7 +109,9 @@ def _choose_codes(draft: Draft) -> dict[str, str]:
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
         verify = partial(verify_trustee_code, member, others=chosen, draft=draft)
-        chosen[member.id] = ask_new_code(named(member), verify, partial(ask_without_echo, option="--codes"))
+        chosen[member.id] = ask_new_code(
+            describe_member(member), verify, partial(ask_without_echo, option="--codes")
+        )
     return chosen
 
 
@@ -166,7 +168,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
             dkg_steps.host_by_stick(directory, invitation, actor, medium)
         else:
             dkg_steps.host_by_relay(directory, invitation, actor, listen, port)
-    say_fingerprint(read_keys(directory))
+    show_key_fingerprint(read_keys(directory))
     say(
         "Next: the drill, for which each trustee needs a new copy: evote export {directory} STICK",
         directory=directory,
@@ -230,7 +232,7 @@ def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:
     member = draft.policy.find(trustee)[1]
     verify = partial(verify_trustee_code, member, others={}, draft=draft)
     if code_file is None:
-        return ask_new_code(named(member), verify, partial(ask_without_echo, option="--code-file"))
+        return ask_new_code(describe_member(member), verify, partial(ask_without_echo, option="--code-file"))
     verify(code := ask_code(member.name, code_file), rehearsed=draft.mode == "TEST")
     return code
 
@@ -251,7 +253,7 @@ def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> Non
 
     draft = read_draft(directory)
     path = dkg_steps.expect(directory, draft, who, _new_code_for(draft, who, code_file), home)
-    say("Written for {who}: {path}", who=named(draft.policy.find(who)[1]), path=path)
+    say("Written for {who}: {path}", who=describe_member(draft.policy.find(who)[1]), path=path)
 
 
 @ceremony.command()
@@ -268,8 +270,8 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 
     member = read_draft(directory).policy.find(read_document(expected, ExpectedFile).public.trustee)[1]
     path = dkg_steps.fetch(directory, expected, ask_code(member.name, code_file))
-    say("Written for {who}: {path}", who=named(member), path=path)
-    say_fingerprint(read_keys(directory))
+    say("Written for {who}: {path}", who=describe_member(member), path=path)
+    show_key_fingerprint(read_keys(directory))
 
 
 @ceremony.command(name="open")
@@ -333,9 +335,9 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     holder = unlock_share(directory, share_file, code_file, keys, out)
     with spinner(Phrase("Computing the drill shares")):
         contributed, posted = holder.drill()
-    say("The share of {who} is valid.", who=named(holder.person))
+    say("The share of {who} is valid.", who=describe_member(holder.person))
     say_circle(directory, keys)
-    say_fingerprint(keys)
+    show_key_fingerprint(keys)
     if contributed:
         say("Contributed to the drill.")
     if posted:

@@ -45,7 +45,7 @@ from evote.record.tally import QuestionOutcome
 from evote.storage.files import exists, write_durably
 from evote.verify import Engine, Report, VerifyOptions, audit_record
 from evote.verify.local_workers import local_engine
-from evote.wizard.results_summary import say_result, say_results
+from evote.wizard.results_summary import show_contest_result, show_results
 
 REPLAYS = ("cspm-2024",)
 REPLAY_DISCLAIMER = Phrase("""\
@@ -174,7 +174,7 @@ def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, rep
     if replay:
         _print_replay(election.manifest, outcome)
     else:
-        say_results(election.manifest, outcome, folder)
+        show_results(election.manifest, outcome, folder)
     with _timed_section("Verification from the record alone"), progress_bar("Verifying") as bar:
         report = audit_record(office.record, progress=bar, means=VerifyOptions(engine))
     print_steps(report)
@@ -303,7 +303,7 @@ def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
         if not contest.startswith("cspm"):
             say(_seats_line(seats.questions[0]))
     for college in COLLEGES:
-        say_result(manifest, manifest.contest(college.contest), outcome.seats[college.contest])
+        show_contest_result(manifest, manifest.contest(college.contest), outcome.seats[college.contest])
 
 
 def _seats_line(seats: QuestionOutcome) -> Phrase:

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from evote.cli.terminal.i18n import translated
-from evote.documents.outcome_text import verdict
-from evote.documents.question_text import contest_name, is_of_pairs, seats_in_words
-from evote.documents.works_council import elected_twice, passed_over
+from evote.documents.outcome_text import describe_verdict
+from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
+from evote.documents.works_council import describe_double_mandates, describe_passed_over
 from evote.manifest import Manifest, Question
 from evote.manifest.contests import AnyContest
 from evote.office.count.pipeline import Outcome
@@ -35,7 +35,10 @@ def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Ou
             for pieces in _result_paragraphs(question, result, manifest.weight_of(contest.id)):
                 yield from _wrapped(pieces, _INDENT * (2 if several else 1))
         # Ties are left to the minutes: with them the summary would not fit a screen.
-        for sentence in (*passed_over(contest, counted), *elected_twice(manifest, outcome.seats, contest.id)):
+        for sentence in (
+            *describe_passed_over(contest, counted),
+            *describe_double_mandates(manifest, outcome.seats, contest.id),
+        ):
             yield from _wrapped(_words(sentence), _INDENT)
 
 
@@ -48,8 +51,8 @@ def _result_paragraphs(question: Question, result: QuestionOutcome, registered: 
         if won.seats
     ]
     if not seats:
-        lines = list(map(_words, verdict(question, result, registered)))
-        return lines if is_of_pairs(question) else [[word for line in lines for word in line]]
+        lines = list(map(_words, describe_verdict(question, result, registered)))
+        return lines if elects_pairs(question) else [[word for line in lines for word in line]]
     if result.vacant:
         seats.append(translated("Vacant: {seats}", seats=seats_in_words(result.vacant)))
     return [[*(f"{piece}," for piece in seats[:-1]), seats[-1]]]

@@ -14,16 +14,15 @@ from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import language_chosen, translated
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, workers_option
-from evote.documents.blocks import Paper
-from evote.documents.candidate_lists import lists_paper
+from evote.documents.blocks import Printout
+from evote.documents.candidate_lists import lists_printout
 from evote.documents.cerfa import cerfa_csv
 from evote.documents.fonts import missing_fonts, printed_texts
-from evote.documents.formatting import Wording
-from evote.documents.layout_data import Plain, compose
-from evote.documents.minutes import minutes_paper
-from evote.documents.record_data import Reading
-from evote.documents.render import all_documents as all_documents  # noqa: PLC0414 - released here
-from evote.documents.render import as_unverified, read_verified, record_in, render, would_replace
+from evote.documents.formatting import LocaleFormatter
+from evote.documents.layout_data import LayoutData, compose
+from evote.documents.minutes import minutes_printout
+from evote.documents.record_data import RecordContents
+from evote.documents.render import as_unverified, find_record, read_verified, render, would_replace
 from evote.documents.results_export import results_csv, results_json
 from evote.documents.spreadsheet import results_table
 from evote.languages import DEFAULT_ZONE, Language, zone_of
@@ -55,12 +54,12 @@ def _format_options(command: Callable[..., None]) -> Callable[..., None]:
     return command
 
 
-def _verify_and_read(folder: Path, workers: int | None) -> Reading:
+def _verify_and_read(folder: Path, workers: int | None) -> RecordContents:
     with progress_bar("Verifying the record first") as progress:
         return read_verified(folder, workers, progress)
 
 
-def _exit_if_unverified(reading: Reading) -> None:
+def _exit_if_unverified(reading: RecordContents) -> None:
     """Warn and exit with status 1 if the record is not verified."""
     if not reading.report.verified:
         click.echo(translated("The record is NOT fully verified; run: evote verify"), err=True)
@@ -97,7 +96,7 @@ def minutes(
     hours = zone_of(zone)
     reading = _verify_and_read(folder, workers)
     only_operations = operations and not contests
-    paper = minutes_paper(
+    paper = minutes_printout(
         reading, () if only_operations else contests or None, operations=operations or not contests
     )
     documents = _compose_by_language(paper, "minutes", reading.election.manifest.languages, hours)
@@ -109,17 +108,17 @@ def minutes(
 
 
 def _compose_by_language(
-    paper: Paper, name: str, languages: Sequence[Language], hours: ZoneInfo
-) -> dict[str, Plain]:
+    paper: Printout, name: str, languages: Sequence[Language], hours: ZoneInfo
+) -> dict[str, LayoutData]:
     """Return a document in all languages or the chosen one, by file name without its extension."""
     chosen = language_chosen()
     return {
-        f"{name}-{language}": compose(paper, Wording(language, hours))
+        f"{name}-{language}": compose(paper, LocaleFormatter(language, hours))
         for language in ((chosen,) if chosen else languages)
     }
 
 
-def _write_documents(documents: Mapping[str, Plain], forms: Sequence[str], out: Path) -> None:
+def _write_documents(documents: Mapping[str, LayoutData], forms: Sequence[str], out: Path) -> None:
     """Write documents as HTML and PDF unless other forms are asked for."""
     out.mkdir(parents=True, exist_ok=True)
     for form in sorted(forms or ("html", "pdf")):  # HTML first: it needs no optional dependency
@@ -147,8 +146,8 @@ def print_lists(
     Example: evote lists print election --out lists
     """
     hours = zone_of(zone)
-    election = RecordFolder(record_in(folder)).election()
-    paper = lists_paper(election, contests or None)
+    election = RecordFolder(find_record(folder)).election()
+    paper = lists_printout(election, contests or None)
     _write_documents(_compose_by_language(paper, "lists", election.manifest.languages, hours), forms, out)
 
 

@@ -11,7 +11,7 @@ from evote.cli.terminal.console import say
 from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.wizard.file_transfer import say_collected
+from evote.wizard.file_transfer import show_collected
 
 medium_argument = click.argument("folder", metavar="FOLDER", type=FOLDER_PATH)
 
@@ -57,6 +57,6 @@ def collect(directory: Path, folder: Path, actor: str, *, new_key: bool) -> None
     Example: evote collect election /media/usb/election
     """
     found = Office(directory, actor).collect(folder, new_key=new_key)
-    say_collected(found)
+    show_collected(found)
     if found.refused:
         raise SystemExit(1)

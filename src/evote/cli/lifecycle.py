@@ -19,7 +19,7 @@ from evote.cli.terminal.console import format_time, say, say_digest
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument, signed_option
 from evote.cli.terminal.path_arguments import verify_is_election
-from evote.documents.act_text import describe_doubts, describe_hours, describe_minimum
+from evote.documents.act_text import describe_hours, describe_minimum, describe_warnings
 from evote.documents.question_text import seats_in_words
 from evote.manifest import roll_digest
 from evote.manifest.anonymity import ballots_to_cast, name_unsure
@@ -31,8 +31,8 @@ from evote.office.setup.checklist import candidate_doubts
 from evote.office.setup.from_rehearsal import create_from_rehearsal
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
-from evote.wizard.prompts import confirm, read_out
-from evote.wizard.sealing import say_check_list
+from evote.wizard.prompts import confirm, show_lines
+from evote.wizard.sealing import show_check_list
 
 _HOUR = 3600
 _EARLY = Phrase(" (before the sealed time, mode TEST)")
@@ -141,9 +141,11 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     if only_check:
         verify_is_election(directory)
         items = Office(directory).check_list()
-        say_check_list(items)
+        show_check_list(items)
         raise SystemExit(0 if items else 1)
-    read_out(describe_doubts([*odd_hours(directory), *candidate_doubts(directory, read_draft(directory))]))
+    show_lines(
+        describe_warnings([*odd_hours(directory), *candidate_doubts(directory, read_draft(directory))])
+    )
     with showing_unsigned_act(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest
@@ -160,8 +162,8 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         contests=Phrase("{number} contest", "{number} contests", len(manifest.contests)),
         ballots=Phrase("{number} ballot", "{number} ballots", most),
     )
-    read_out(describe_hours(manifest))
-    read_out(describe_minimum(manifest))
+    show_lines(describe_hours(manifest))
+    show_lines(describe_minimum(manifest))
     minimum = manifest.counting.minimum
     if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):
         say("POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)

@@ -45,7 +45,7 @@ from evote.protocol.sums import needs_opening
 from evote.record import layout
 from evote.record.quorum import describe_need, role_name
 from evote.verify import VerifiedClosing
-from evote.wizard.results_summary import say_results
+from evote.wizard.results_summary import show_results
 
 
 @click.group(cls=DefaultCommandGroup)
@@ -207,7 +207,7 @@ def finish(
     _warn_of_omitted_remarks(directory, before, remarks)
     for sentence in outcome.refused:
         say("Refused: {sentence}", sentence=sentence)
-    say_results(office.election.manifest, outcome, directory)
+    show_results(office.election.manifest, outcome, directory)
     if outcome.unsigned is not None:
         say(
             "The minutes await the bureau. Next: trustees run: evote sign {directory} --share FILE",

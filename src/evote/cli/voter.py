@@ -25,7 +25,7 @@ from evote.cli.terminal.i18n import Misuse, Unchecked, translated
 from evote.cli.terminal.options import FILE_PATH, folder_argument, json_option
 from evote.cli.terminal.path_arguments import open_record_argument, record_option, verify_exist
 from evote.cli.terminal.secret_input import ask_without_echo
-from evote.documents.question_text import how_to_vote, with_candidates
+from evote.documents.question_text import how_to_vote, option_label
 from evote.encoding.text import decode_text
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
 from evote.manifest import Contest, QuestionContest
@@ -206,7 +206,7 @@ def _ask_answers(contest: QuestionContest) -> Choice:
             say(
                 "  {id}: {name}",
                 id=option.id,
-                name=option.name if question.strike else with_candidates(option),
+                name=option.name if question.strike else option_label(option),
             )
             for place, candidate in enumerate(option.candidates if question.strike else (), 1):
                 say("    {place}. {name}", place=place, name=candidate.name)

@@ -21,11 +21,11 @@ from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
 from evote.wizard.ceremony import CeremonySession
-from evote.wizard.runner import KEPT, Leave, leave
-from evote.wizard.sealing import say_election_id
-from evote.wizard.share_prompt import Visitors
+from evote.wizard.runner import PROGRESS_SAVED, QuitSession, quit_session
+from evote.wizard.sealing import show_election_id
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.tally import TallySession
-from evote.wizard.trustee import hold_trustee_session
+from evote.wizard.trustee import run_trustee_session
 
 
 def run_ceremony_wizard(directory: Path, actor: str) -> None:
@@ -44,7 +44,7 @@ def run_ceremony_wizard(directory: Path, actor: str) -> None:
     )
     office = Office(directory, actor, signed=True)
     with resumable_session(Phrase("evote ceremony {directory}", directory=directory)):
-        CeremonySession(office, Visitors(directory)).run()
+        CeremonySession(office, SharePrompt(directory)).run()
     _say_end_of_ceremony(office)
 
 
@@ -73,7 +73,7 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
         )
     office = Office(directory, actor, signed=True, workers=None)
     with resumable_session(Phrase("evote tally {directory}", directory=directory)):
-        TallySession(office, election, Visitors(directory)).run()
+        TallySession(office, election, SharePrompt(directory)).run()
     tell("Next, print the minutes, and sign them by hand:")
     show_command("evote minutes {directory} --out minutes", directory=office.folder)
     tell("Publish the record folder so that others can verify it:")
@@ -89,19 +89,26 @@ def _run_trustee_wizard(directory: Path, command: Phrase) -> None:
         Phrase("evote tally decrypt {directory} --share FILE --code-file FILE", directory=directory),
     )
     with resumable_session(command):
-        hold_trustee_session(directory)
+        run_trustee_session(directory)
 
 
 @contextmanager
 def resumable_session(command: Phrase) -> Iterator[None]:
     """On Ctrl-C, end of input or a closed terminal, show `command` as the way to resume and exit with status 1."""
-    with keyboard(), signal_handler(signal.SIGHUP, leave), signal_handler(signal.SIGTERM, leave):
+    with (
+        keyboard(),
+        signal_handler(signal.SIGHUP, quit_session),
+        signal_handler(signal.SIGTERM, quit_session),
+    ):
         try:
             yield
         except (KeyboardInterrupt, EOFError) as left:
             with suppress(OSError):  # the terminal may be gone
                 say()
-                tell("{left} To continue, type:", left=left.left if isinstance(left, Leave) else KEPT)
+                tell(
+                    "{left} To continue, type:",
+                    left=left.message if isinstance(left, QuitSession) else PROGRESS_SAVED,
+                )
                 show_command(command)
             raise SystemExit(1) from None
 
@@ -129,7 +136,7 @@ def _say_end_of_ceremony(office: Office) -> None:
         return
     if phase == Phase.SEALED:
         tell("Done: the election is sealed.")
-        say_election_id(election)
+        show_election_id(election)
         tell("Next, on {time}, the bureau opens the vote:", time=format_time(election.timetable.opens))
         show_command("evote ceremony {directory}", directory=directory)
         tell("If something must change before that, correct it and run the same command to seal again.")

@@ -6,16 +6,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from evote.board.record_folder import RecordFolder
-from evote.documents.outcome_text import tell_outcome
+from evote.documents.outcome_text import describe_outcome
 from evote.documents.question_text import (
     contest_name,
+    describe_joint_list,
     describe_question,
-    in_sentences,
-    split_of,
-    with_candidates,
+    join_sentences,
+    option_label,
 )
-from evote.documents.record_data import ContestReading, read_contest
-from evote.documents.works_council import tell_mandates
+from evote.documents.record_data import ContestResult, read_contest_result
+from evote.documents.works_council import describe_mandates
 from evote.languages import hour_in_words
 from evote.manifest import CandidateList, Contest, Manifest, QuestionContest
 from evote.manifest.anonymity import name_exposed
@@ -54,7 +54,7 @@ def describe_act(
         yield from _describe_seal(act, election, circle)
     else:
         manifest = election.manifest
-        yield from _if_test(manifest)
+        yield from _test_election_notice(manifest)
         yield Phrase("{election}. Election id:", election=_election_name(manifest))
         yield election.id
     if isinstance(act, Opening):
@@ -78,7 +78,7 @@ def _election_name(manifest: Manifest) -> str:
     return ", ".join(dict.fromkeys((manifest.event, manifest.title)))
 
 
-def _if_test(manifest: Manifest) -> Lines:
+def _test_election_notice(manifest: Manifest) -> Lines:
     if manifest.mode == "TEST":
         yield Phrase("This is a test election: it binds nobody.")
 
@@ -90,7 +90,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
         election=_election_name(manifest),
         bits=parameter_set(manifest.parameters).modulus_bits,
     )
-    yield from _if_test(manifest)
+    yield from _test_election_notice(manifest)
     if act.supersedes:
         yield Phrase(
             "It replaces the seal {id}. Reason: {reason}",
@@ -98,7 +98,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
             reason=act.reason,
         )
     yield from describe_hours(manifest)
-    for contests, lists in by_lists(manifest.contests):
+    for contests, lists in group_by_lists(manifest.contests):
         for contest in contests:
             yield Phrase(
                 "  {contest}; seats: {seats}; voters on the roll: {voters}.",
@@ -118,7 +118,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
                 voters=voters,
             )
             yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
-    yield from describe_doubts(namesakes(manifest.questions))
+    yield from describe_warnings(namesakes(manifest.questions))
     yield from describe_minimum(manifest)
     yield from describe_drawings(manifest.drawings, manifest)
     if election.keys.is_distributed:
@@ -142,7 +142,7 @@ def describe_hours(manifest: Manifest) -> Lines:
     )
 
 
-def describe_doubts(doubts: Iterable[Phrase]) -> Lines:
+def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
     """Warn about settings that are allowed but may be mistakes."""
     for doubt in doubts:
         yield Phrase("  [CHECK] {doubt}.", doubt=doubt)
@@ -164,7 +164,7 @@ def describe_minimum(manifest: Manifest) -> Lines:
         yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
 
 
-def by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
+def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
     """Yield each group of contests that share the same lists, with a line describing each list."""
     groups: dict[tuple[CandidateList, ...], list[Contest]] = {}
     for contest in contests:
@@ -193,10 +193,10 @@ def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
         yield from (Phrase("  {line}", line=paragraph) for paragraph in question.details or ())
         if question.attachment:
             yield Phrase("  {line}", line=Phrase("Attached text: {file}", file=question.attachment.file))
-        yield Phrase("  {line}", line=in_sentences(describe_question(question)))
+        yield Phrase("  {line}", line=join_sentences(describe_question(question)))
         for place, one in enumerate(question.options, 1):
-            yield Phrase("  {place}. {option}", place=place, option=with_candidates(one))
-            yield from (Phrase("    {lists}", lists=split) for split in split_of(one))
+            yield Phrase("  {place}. {option}", place=place, option=option_label(one))
+            yield from (Phrase("    {lists}", lists=split) for split in describe_joint_list(one))
 
 
 def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
@@ -214,7 +214,7 @@ def _unit_name(manifest: Manifest, unit_id: str) -> str:
     return f"{name} ({', '.join(sections)})" if len(manifest.units_of(unit.contest)) > 1 else name
 
 
-def _describe_seats(name: str, one: ContestReading, outcome: SeatsRecord) -> Lines:
+def _describe_seats(name: str, one: ContestResult, outcome: SeatsRecord) -> Lines:
     yield Phrase(
         "  {contest}: {voters} of {registered} voted. Valid votes: {cast}. Blank: {blank}.",
         contest=name,
@@ -237,7 +237,7 @@ def _describe_seats(name: str, one: ContestReading, outcome: SeatsRecord) -> Lin
         yield Phrase("    Elected: {names}.", names=", ".join(elected))
 
 
-def _describe_answers(name: str, one: ContestReading) -> Lines:
+def _describe_answers(name: str, one: ContestResult) -> Lines:
     voters, registered = one.minutes.voters, one.minutes.registered
     yield Phrase(
         "  {contest}: {voters} of {registered} voted.",
@@ -251,13 +251,15 @@ def _describe_answers(name: str, one: ContestReading) -> Lines:
     for each in one.questions:
         if each.question.title != one.contest.title:
             yield Phrase("    {lists}", lists=each.question.title)
-        for line in tell_outcome(each.question, each.outcome, each.registered):
+        for line in describe_outcome(each.question, each.outcome, each.registered):
             yield Phrase("      {line}", line=line)
 
 
 def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordFolder) -> Lines:
     yield Phrase("Act: the minutes are adopted, {time}.", time=hour_in_words(act.time))
-    contests = [read_contest(record, election, election.manifest.contest(one.contest)) for one in act.minutes]
+    contests = [
+        read_contest_result(record, election, election.manifest.contest(one.contest)) for one in act.minutes
+    ]
     outcomes = {one.contest.id: one.outcome for one in contests}
     for one in contests:
         name, outcome = contest_name(election.manifest, one.contest.id), one.outcome
@@ -265,7 +267,7 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
             yield from _describe_seats(name, one, outcome)
         else:
             yield from _describe_answers(name, one)
-        for sentence in tell_mandates(election.manifest, outcomes, one.contest.id):
+        for sentence in describe_mandates(election.manifest, outcomes, one.contest.id):
             yield Phrase("    {lists}", lists=sentence)
     yield from describe_drawings(
         [drawing for one in contests for drawing in one.drawings.values()], election.manifest
@@ -290,9 +292,11 @@ def _describe_change(before: InForce, after: InForce, change: Change) -> Lines:
                     "the published log."
                 )
         case HoursChange():
-            yield Phrase("The vote closes later:   {hour}", hour=hour_everywhere(change.closes))
-            yield Phrase("              instead of {hour}", hour=hour_everywhere(before.timetable.closes))
-            yield Phrase("Connected voters may finish until {hour}", hour=hour_everywhere(change.grace_ends))
+            yield Phrase("The vote closes later:   {hour}", hour=local_and_utc_time(change.closes))
+            yield Phrase("              instead of {hour}", hour=local_and_utc_time(before.timetable.closes))
+            yield Phrase(
+                "Connected voters may finish until {hour}", hour=local_and_utc_time(change.grace_ends)
+            )
         case SoftwareChange():
             yield Phrase(
                 "The service runs different software: release {release}", release=change.software.release
@@ -314,6 +318,6 @@ def name_contests(contests: frozenset[str]) -> Lines:
         yield Phrase("  {contest}", contest=contest)
 
 
-def hour_everywhere(seconds: int) -> Phrase:
+def local_and_utc_time(seconds: int) -> Phrase:
     """Format POSIX seconds in both the display time zone and UTC, to avoid ambiguity."""
     return Phrase("{local} ({utc})", local=hour_in_words(seconds), utc=utc(seconds))

@@ -34,7 +34,7 @@ class Fraction:
 
 
 @dataclass(frozen=True, slots=True)
-class Aid:
+class Approximation:
     """A fraction shown only as a decimal, marked if rounded. A percentage is not rounded across `thresholds`."""
 
     numerator: int
@@ -44,14 +44,14 @@ class Aid:
 
 
 @dataclass(frozen=True, slots=True)
-class Moment:
+class DateTime:
     """A time in POSIX seconds, shown to the minute."""
 
     seconds: int
 
 
 @dataclass(frozen=True, slots=True)
-class Hours:
+class TimeRange:
     """A time range."""
 
     start: int
@@ -59,7 +59,7 @@ class Hours:
 
 
 @dataclass(frozen=True, slots=True)
-class Zone:
+class ZoneName:
     """The name of the time zone in which times are shown."""
 
 
@@ -77,7 +77,19 @@ class Lines:
     lines: tuple[Phrase | str, ...]
 
 
-Value: TypeAlias = "Phrase | str | int | Ratio | Fraction | Aid | Moment | Hours | Zone | Fingerprint | Lines"
+Value = (
+    Phrase
+    | str
+    | int
+    | Ratio
+    | Fraction
+    | Approximation
+    | DateTime
+    | TimeRange
+    | ZoneName
+    | Fingerprint
+    | Lines
+)
 """A value in a table or text. A `str` is shown as it is; a `Phrase` is translated."""
 
 
@@ -147,7 +159,7 @@ class Bar:
     number: int
     name: str
     value: int
-    share: Aid
+    share: Approximation
     seats: bool = False
 
 
@@ -169,7 +181,7 @@ class SeatChart:
 
 
 @dataclass(frozen=True, slots=True)
-class Space:
+class BlankLines:
     """Ruled lines to write on."""
 
     lines: int
@@ -182,7 +194,7 @@ class Signatures:
     places: tuple[tuple[str, Value, Value], ...]
 
 
-Block: TypeAlias = "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart | Space | Signatures"
+Block: TypeAlias = "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart | BlankLines | Signatures"
 
 
 @dataclass(frozen=True, slots=True)
@@ -217,7 +229,7 @@ class Caution:
 
 
 @dataclass(frozen=True, slots=True)
-class Paper:
+class Printout:
     """A whole document.
 
     Attributes:

@@ -9,26 +9,26 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from evote.documents.blocks import (
+    BlankLines,
     Block,
     Cell,
     Column,
-    Moment,
+    DateTime,
     Paragraph,
     Signatures,
-    Space,
     Table,
     Value,
     prose,
 )
-from evote.documents.labels import CHANGES, ROLES, joined, word
-from evote.documents.record_data import Reading
+from evote.documents.labels import CHANGES, ROLES, comma_separated, display_name
+from evote.documents.record_data import RecordContents
 from evote.phrases import Phrase
 from evote.record.incidents import Incident, incidents, incidents_of
 
 _LINES = 3
 
 
-def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
+def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Block]:
     """Yield the departures from the planned procedure, for one contest or by default for all.
 
     Spec: DOC-5
@@ -44,7 +44,7 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
                 Column(Phrase("Detail"), width=4),
                 Column(Phrase("Reason"), width=4),
             ),
-            tuple(_row(one) for one in found),
+            tuple(_incident_row(one) for one in found),
         )
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
@@ -62,20 +62,20 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
         yield prose("None.")
 
 
-def _row(one: Incident) -> tuple[Cell, ...]:
-    when: Value = Moment(one.time) if one.time >= 0 else Phrase("before the opening")
-    return (word(CHANGES, one.what), when, _detail(one), one.reason)
+def _incident_row(one: Incident) -> tuple[Cell, ...]:
+    when: Value = DateTime(one.time) if one.time >= 0 else Phrase("before the opening")
+    return (display_name(CHANGES, one.what), when, _incident_detail(one), one.reason)
 
 
-def _detail(one: Incident) -> Value:
+def _incident_detail(one: Incident) -> Value:
     if one.hours_after is not None:
         return Phrase(
             "Closing at {closes}, for connected voters until {grace}.",
-            closes=Moment(one.hours_after.closes),
-            grace=Moment(one.hours_after.grace_ends),
+            closes=DateTime(one.hours_after.closes),
+            grace=DateTime(one.hours_after.grace_ends),
         )
     if one.what in ("suspend", "resume"):
-        return joined(one.contests)
+        return comma_separated(one.contests)
     if one.cause == "lost":
         return Phrase("The previous key was lost.")
     if one.cause:
@@ -85,13 +85,13 @@ def _detail(one: Incident) -> Value:
     return Phrase("Replaces election {id}.", id=one.before[:16])
 
 
-def observations(reading: Reading) -> Iterator[Block]:
+def observation_blocks(reading: RecordContents) -> Iterator[Block]:
     """Yield the bureau's remarks, or blank lines for them.
 
     Spec: DOC-5
     """
     if reading.act is None:
-        yield Space(_LINES)
+        yield BlankLines(_LINES)
         return
     lines = [line for line in reading.act.remarks.splitlines() if line.strip()]
     for line in lines:
@@ -100,7 +100,7 @@ def observations(reading: Reading) -> Iterator[Block]:
         yield prose("The bureau has added nothing.")
 
 
-def signature_places(reading: Reading) -> Iterator[Block]:
+def signature_blocks(reading: RecordContents) -> Iterator[Block]:
     """Yield a note of the electronic signatures, and a signature box for each member of the bureau.
 
     A substitute has one only after taking part in the count or signing.
@@ -114,7 +114,7 @@ def signature_places(reading: Reading) -> Iterator[Block]:
                 "Act adopting the minutes, dated {time}, signed electronically by {number} member of the bureau.",
                 "Act adopting the minutes, dated {time}, signed electronically by {number} members of the bureau.",
                 len(signed),
-                time=Moment(reading.act.time),
+                time=DateTime(reading.act.time),
             )
         )
     acted = signed | {holder.trustee for one in reading.contests for holder in one.minutes.key_holders}
@@ -122,7 +122,7 @@ def signature_places(reading: Reading) -> Iterator[Block]:
         tuple(
             (
                 member.name,
-                word(ROLES, member.role),
+                display_name(ROLES, member.role),
                 Phrase("Signed electronically") if member.id in signed else "",
             )
             for _, member in reading.election.manifest.policy.members

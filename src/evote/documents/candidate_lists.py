@@ -14,27 +14,27 @@ from evote.documents.blocks import (
     Cell,
     Chapter,
     Column,
+    DateTime,
     Fingerprint,
     Item,
     Items,
     Lines,
-    Moment,
-    Paper,
     Paragraph,
+    Printout,
     Section,
     Table,
-    Zone,
+    ZoneName,
     prose,
 )
 from evote.documents.question_minutes import text_blocks
 from evote.documents.question_text import (
-    backing,
+    describe_affiliation,
+    describe_joint_list,
     describe_question,
-    in_sentences,
-    is_of_pairs,
-    places_in_words,
-    split_of,
-    with_candidates,
+    describe_seats,
+    elects_pairs,
+    join_sentences,
+    option_label,
 )
 from evote.manifest import Contest, Option, Question
 from evote.manifest.contests import AnyContest
@@ -43,7 +43,7 @@ from evote.phrases import Phrase
 from evote.record.election import PublicElection
 
 
-def lists_paper(election: PublicElection, contests: Sequence[str] | None = None) -> Paper:
+def lists_printout(election: PublicElection, contests: Sequence[str] | None = None) -> Printout:
     """Return the lists of candidates for the given contests (default: all); an unknown id is refused (MAN-1).
 
     Spec: DOC-8
@@ -51,24 +51,24 @@ def lists_paper(election: PublicElection, contests: Sequence[str] | None = None)
     manifest = election.manifest
     chosen = manifest.contests if contests is None else [manifest.contest(one) for one in contests]
     test = Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
-    return Paper(
+    return Printout(
         title=_title(chosen),
         event=manifest.event,
         election=manifest.title,
         cautions=(test,) if manifest.mode == "TEST" else (),
-        lead=tuple(_lead(election, chosen)),
+        lead=tuple(_first_page(election, chosen)),
         chapters=tuple(_chapter(one) for one in chosen),
         fingerprint=election.id,
     )
 
 
-def _lead(election: PublicElection, contests: Sequence[AnyContest]) -> Iterator[Block]:
+def _first_page(election: PublicElection, contests: Sequence[AnyContest]) -> Iterator[Block]:
     hours = election.timetable
     yield prose(
         "The vote is open from {opens} to {closes} ({zone}).",
-        opens=Moment(hours.opens),
-        closes=Moment(hours.closes),
-        zone=Zone(),
+        opens=DateTime(hours.opens),
+        closes=DateTime(hours.closes),
+        zone=ZoneName(),
     )
     yield prose(
         "Compare this election id with the one that the voting site shows: {id}",
@@ -83,7 +83,7 @@ def _lead(election: PublicElection, contests: Sequence[AnyContest]) -> Iterator[
             Column(Phrase("Seats"), number=True),
         ),
         tuple(
-            (each.title, one.college, len(each.options), _seats(each))
+            (each.title, one.college, len(each.options), _seats_cell(each))
             for one in contests
             for each in one.questions
         ),
@@ -97,8 +97,8 @@ def _title(contests: Sequence[AnyContest]) -> Phrase:
     return Phrase("Candidates and questions" if True in elects else "Questions put to the vote")
 
 
-def _seats(question: Question) -> Cell:
-    return places_in_words(question) if is_of_pairs(question) else question.seats or "–"
+def _seats_cell(question: Question) -> Cell:
+    return describe_seats(question) if elects_pairs(question) else question.seats or "–"
 
 
 def _chapter(contest: AnyContest) -> Chapter:
@@ -106,18 +106,18 @@ def _chapter(contest: AnyContest) -> Chapter:
     lead: list[Block] = []
     if shares_seats(contest):
         lead += [] if first.title == contest.title else [Paragraph(first.title, kind="strong")]
-        lead += [*text_blocks(first), _rules(contest, first)]
-        sections = [Section(one.name, tuple(_candidates(one))) for one in first.options]
+        lead += [*text_blocks(first), _rules_paragraph(contest, first)]
+        sections = [Section(one.name, tuple(_candidate_blocks(one))) for one in first.options]
     elif not others and first.title == contest.title:
-        lead, sections = list(_question(contest, first)), []
+        lead, sections = list(_question_blocks(contest, first)), []
     else:
-        sections = [Section(one.title, tuple(_question(contest, one))) for one in contest.questions]
+        sections = [Section(one.title, tuple(_question_blocks(contest, one))) for one in contest.questions]
     return Chapter(Phrase("The ballot"), contest.title, (contest.body, contest.college), lead, sections)
 
 
-def _rules(contest: AnyContest, question: Question) -> Paragraph:
+def _rules_paragraph(contest: AnyContest, question: Question) -> Paragraph:
     if not isinstance(contest, Contest):
-        return Paragraph(in_sentences(describe_question(question)))
+        return Paragraph(join_sentences(describe_question(question)))
     return Paragraph(
         Phrase(
             "{number} seat. Vote for one list, or blank.",
@@ -127,14 +127,16 @@ def _rules(contest: AnyContest, question: Question) -> Paragraph:
     )
 
 
-def _question(contest: AnyContest, question: Question) -> Iterator[Block]:
+def _question_blocks(contest: AnyContest, question: Question) -> Iterator[Block]:
     yield from text_blocks(question)
-    yield _rules(contest, question)
+    yield _rules_paragraph(contest, question)
     if question.options:
-        yield Items(tuple(Item(Lines((with_candidates(one), *split_of(one)))) for one in question.options))
+        yield Items(
+            tuple(Item(Lines((option_label(one), *describe_joint_list(one)))) for one in question.options)
+        )
 
 
-def _candidates(one: Option) -> Iterator[Block]:
-    if said := tuple(backing(one)):
+def _candidate_blocks(one: Option) -> Iterator[Block]:
+    if said := tuple(describe_affiliation(one)):
         yield Paragraph(Lines(said))
     yield Items(tuple(Item(candidate.name) for candidate in one.candidates))

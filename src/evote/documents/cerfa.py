@@ -13,15 +13,15 @@ from collections.abc import Iterator
 from fractions import Fraction
 from typing import Final
 
-from evote.documents.blocks import Moment
-from evote.documents.formatting import Wording
+from evote.documents.blocks import DateTime
+from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import cautions
 from evote.documents.outcome_text import quorum_needed
-from evote.documents.percent import percent
-from evote.documents.question_text import tell_round
-from evote.documents.record_data import ContestReading, QuestionReading, Reading
-from evote.documents.short_lists import is_out, tell_short_lists
-from evote.documents.works_council import audience_basis, audience_title, tell_mandates
+from evote.documents.percent import rounded_percent
+from evote.documents.question_text import describe_second_round
+from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
+from evote.documents.short_lists import describe_short_lists, has_no_candidate_left
+from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
 from evote.encoding.text import plain_words
 from evote.errors import StateError
 from evote.languages import own_zone, say_in, zone_in_words
@@ -38,7 +38,7 @@ _NO_UNION: Final = re.compile(
 )
 
 
-def cerfa_csv(reading: Reading) -> bytes:
+def cerfa_csv(reading: RecordContents) -> bytes:
     """Return a block of figures for each vote with strike-outs, as CSV for a spreadsheet in French.
 
     Raises:
@@ -59,49 +59,55 @@ def cerfa_csv(reading: Reading) -> bytes:
         )
     rows: list[_Row] = [(reading.election.manifest.event, reading.election.manifest.title)]
     rows += [(say_in("fr", one.stamp), say_in("fr", one.sentence)) for one in cautions(reading)]
-    rows += [(say_in("fr", line),) for line in tell_round(manifest)]
+    rows += [(say_in("fr", line),) for line in describe_second_round(manifest)]
     rows.append(("Fuseau horaire", say_in("fr", zone_in_words(own_zone()))))
     for one, each in found:
         rows += [(), ("Scrutin", each.question.title), ("Collège", one.contest.college)]
         rows += [
-            ("Ouverture du scrutin", _hour(one.minutes.opened)),
-            ("Clôture du scrutin", _hour(one.minutes.closed)),
+            ("Ouverture du scrutin", _format_time(one.minutes.opened)),
+            ("Clôture du scrutin", _format_time(one.minutes.closed)),
         ]
         rows.append(("Électeurs inscrits (A)", one.minutes.registered))
-        rows += _figures(one, each) if one.contest.has_candidates else _nobody_stood(each)
-        rows += [(say_in("fr", line),) for line in tell_mandates(manifest, reading.outcomes, one.contest.id)]
-    rows += _audience(reading)
+        rows += _figure_rows(one, each) if one.contest.has_candidates else _rows_without_candidates(each)
+        rows += [
+            (say_in("fr", line),) for line in describe_mandates(manifest, reading.outcomes, one.contest.id)
+        ]
+    rows += _audience_rows(reading)
     return write_table(rows, separator=";", mark=True)
 
 
-def _nobody_stood(one: QuestionReading) -> Iterator[_Row]:
+def _rows_without_candidates(one: QuestionResult) -> Iterator[_Row]:
     yield "Carence", "oui"
     yield "Listes présentées", 0
     yield "Sièges à pourvoir (P)", one.question.seats
     yield "Sièges restés vacants", one.outcome.vacant
 
 
-def _audience(reading: Reading) -> Iterator[_Row]:
+def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
     manifest = reading.election.manifest
     audience = union_audience(manifest, reading.outcomes)
     if audience is None:
         return
-    yield from ((), (say_in("fr", audience_title()),), (say_in("fr", audience_basis(manifest, audience)),))
+    yield from (
+        (),
+        (say_in("fr", audience_title()),),
+        (say_in("fr", describe_audience_basis(manifest, audience)),),
+    )
     if audience.valid:
         yield (
             "Organisation syndicale", "Suffrages", "Audience (%)", "Au moins 10 %", "Poids (%)",
             "Plus de 30 %", "Plus de 50 %",
         )  # fmt: skip
     for one in audience.unions if audience.valid else ():
-        share, weight = (f"{percent(part):f}".replace(".", ",") for part in (one.share, one.weight))
+        share, weight = (f"{rounded_percent(part):f}".replace(".", ",") for part in (one.share, one.weight))
         ten, *others = (
             "oui" if is_so else "non" for is_so in (one.reaches_10, one.exceeds_30, one.exceeds_50)
         )
         yield one.union, _decimal(one.votes), share, ten, weight if one.reaches_10 else "", *others
 
 
-def _hour(seconds: int) -> str:
-    return Wording("fr", own_zone()).write(Moment(seconds))
+def _format_time(seconds: int) -> str:
+    return LocaleFormatter("fr", own_zone()).write(DateTime(seconds))
 
 
 def _decimal(value: Fraction) -> str:
@@ -110,7 +116,7 @@ def _decimal(value: Fraction) -> str:
     return f"{whole},{hundredths:02}"
 
 
-def _figures(contest: ContestReading, one: QuestionReading) -> Iterator[_Row]:
+def _figure_rows(contest: ContestResult, one: QuestionResult) -> Iterator[_Row]:
     outcome, rule = one.outcome, one.question.result
     yield "Votants (B)", contest.minutes.voters
     if contest.is_withheld:
@@ -137,26 +143,26 @@ def _figures(contest: ContestReading, one: QuestionReading) -> Iterator[_Row]:
         "Élu", "Élus de la liste",
     )  # fmt: skip
     for index in range(len(one.lists)):
-        yield from _list(one, index)
+        yield from _candidate_rows(one, index)
     if not outcome.quorum:
         yield (say_in("fr", Phrase("The quorum is not reached: no seats are allocated.")),)
-    yield from ((say_in("fr", line),) for line in tell_short_lists(one))
+    yield from ((say_in("fr", line),) for line in describe_short_lists(one))
 
 
-def _average(one: QuestionReading, index: int, step: SeatStep) -> str:
+def _average_cell(one: QuestionResult, index: int, step: SeatStep) -> str:
     for claim in step.claims:
         if claim.list == one.question.ids[index]:
             return _decimal(Fraction(claim.numerator, claim.denominator))
-    return say_in("fr", Phrase("no candidate left")) if is_out(one, index, step.seat) else ""
+    return say_in("fr", Phrase("no candidate left")) if has_no_candidate_left(one, index, step.seat) else ""
 
 
-def _list(one: QuestionReading, index: int) -> Iterator[_Row]:
+def _candidate_rows(one: QuestionResult, index: int) -> Iterator[_Row]:
     """Yield a line for each candidate; the figures of the list stand on its first."""
     party, won = one.lists[index]
     votes = [won.votes - struck for struck in one.struck(index)]
-    averages = [_average(one, index, step) for step in one.outcome.steps]
+    averages = [_average_cell(one, index, step) for step in one.outcome.steps]
     by_quotient = won.by_quotient if one.outcome.quorum else ""
-    before = (party.name, _unions(party), won.votes)
+    before = (party.name, _affiliation_cell(party), won.votes)
     after = (sum(votes), len(votes), _decimal(Fraction(sum(votes), len(votes))), by_quotient, *averages)
     marks = dict.fromkeys(passed_over_places(one.question, one.outcome, index), "non (élu(e) titulaire)")
     marks |= dict.fromkeys(one.elected_places(index), "élu(e)")
@@ -168,7 +174,7 @@ def _list(one: QuestionReading, index: int) -> Iterator[_Row]:
             yield candidate.name, *before, votes[place], *after, elected, won.seats
 
 
-def _unions(party: Option) -> str:
+def _affiliation_cell(party: Option) -> str:
     if (
         not party.unions
     ):  # a list that declares no affiliation has its own name there, which is mostly a union's

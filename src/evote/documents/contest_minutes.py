@@ -13,25 +13,25 @@ from evote.documents.blocks import (
     Cell,
     Chapter,
     Column,
-    Moment,
+    DateTime,
     Paragraph,
     Ratio,
     Section,
     Strong,
     Table,
     TurnoutByDay,
-    Zone,
+    ZoneName,
     fingerprint_table,
     prose,
 )
-from evote.documents.bureau_sections import incident_blocks, observations, signature_places
-from evote.documents.labels import MACHINES, ROLES, word
+from evote.documents.bureau_sections import incident_blocks, observation_blocks, signature_blocks
+from evote.documents.labels import MACHINES, ROLES, display_name
 from evote.documents.list_vote_minutes import list_sections
-from evote.documents.outcome_text import thresholds, verdict
+from evote.documents.outcome_text import decision_thresholds, describe_verdict
 from evote.documents.question_minutes import question_blocks
-from evote.documents.question_text import contest_name, in_sentences, tell_round
-from evote.documents.record_data import ContestReading, Reading
-from evote.documents.works_council import elected_twice, passed_over
+from evote.documents.question_text import contest_name, describe_second_round, join_sentences
+from evote.documents.record_data import ContestResult, RecordContents
+from evote.documents.works_council import describe_double_mandates, describe_passed_over
 from evote.manifest import QuestionContest, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatsRecord
@@ -39,36 +39,36 @@ from evote.record.tally import SeatsRecord
 _FIGURES = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
 
 
-def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
+def contest_chapter(reading: RecordContents, one: ContestResult) -> Chapter:
     """Return the minutes of a contest as a chapter.
 
     Spec: DOC-5
     """
     minutes, stood = one.minutes, one.contest.has_candidates
     if stood:
-        sections = [Section(Phrase("Turnout and votes"), tuple(_figures(reading, one)))]
-        sections += () if one.is_withheld else _results(reading, one)
-        sections.append(Section(Phrase("Turnout by hour"), tuple(_hours(one))))
+        sections = [Section(Phrase("Turnout and votes"), tuple(_turnout_blocks(reading, one)))]
+        sections += () if one.is_withheld else _result_sections(reading, one)
+        sections.append(Section(Phrase("Turnout by hour"), tuple(_hourly_turnout_blocks(one))))
     else:
-        sections = [Section(Phrase("Result"), tuple(_nobody_stood(one)))]
+        sections = [Section(Phrase("Result"), tuple(_blocks_without_candidates(one)))]
     sections += [
         Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading, one.contest.id))),
-        Section(Phrase("Trustees and fingerprints"), tuple(_proof(one))),
-        Section(Phrase("Observations and complaints"), tuple(observations(reading))),
-        Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
+        Section(Phrase("Trustees and fingerprints"), tuple(_trustee_and_fingerprint_blocks(one))),
+        Section(Phrase("Observations and complaints"), tuple(observation_blocks(reading))),
+        Section(Phrase("Signatures of the bureau"), tuple(signature_blocks(reading))),
     ]
-    done = [_what_was_done(reading, one)] if stood else []
+    done = [_procedure_summary(reading, one)] if stood else []
     return Chapter(
         Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
         minutes.title,
         (minutes.body, minutes.college),
-        tuple(map(Paragraph, (*tell_round(reading.election.manifest), *done))),
+        tuple(map(Paragraph, (*describe_second_round(reading.election.manifest), *done))),
         tuple(sections),
         header=contest_name(reading.election.manifest, one.contest.id),
     )
 
 
-def _nobody_stood(one: ContestReading) -> Iterator[Block]:
+def _blocks_without_candidates(one: ContestResult) -> Iterator[Block]:
     (each,) = one.questions
     rows = (
         (Phrase("Registered voters"), one.minutes.registered),
@@ -76,17 +76,19 @@ def _nobody_stood(one: ContestReading) -> Iterator[Block]:
         (Phrase("Candidates"), 0),
     )
     yield Table(Phrase("Result"), _FIGURES, rows)
-    yield Paragraph(in_sentences(verdict(each.question, each.outcome, each.registered)), kind="strong")
+    yield Paragraph(
+        join_sentences(describe_verdict(each.question, each.outcome, each.registered)), kind="strong"
+    )
 
 
-def _results(reading: Reading, one: ContestReading) -> Iterator[Section]:
+def _result_sections(reading: RecordContents, one: ContestResult) -> Iterator[Section]:
     """Yield a section for each question; a single vote for lists has one for each of its steps."""
     questions, twice = (
         one.questions,
-        elected_twice(reading.election.manifest, reading.outcomes, one.contest.id),
+        describe_double_mandates(reading.election.manifest, reading.outcomes, one.contest.id),
     )
     mandates = [
-        *map(Paragraph, passed_over(one.contest, one.outcome)),
+        *map(Paragraph, describe_passed_over(one.contest, one.outcome)),
         *(Paragraph(sentence, kind="warning") for sentence in twice),
     ]
     for each in questions:
@@ -101,25 +103,25 @@ def _results(reading: Reading, one: ContestReading) -> Iterator[Section]:
             yield from steps
 
 
-def turnout(one: ContestReading) -> Ratio:
+def turnout(one: ContestResult) -> Ratio:
     """Return a contest's turnout, which is not rounded across a quorum."""
-    limits = tuple(limit for question in one.contest.questions for limit in thresholds(question))
+    limits = tuple(limit for question in one.contest.questions for limit in decision_thresholds(question))
     return Ratio(one.minutes.voters, one.minutes.registered, percent=True, thresholds=limits)
 
 
-def _what_was_done(reading: Reading, one: ContestReading) -> Phrase:
+def _procedure_summary(reading: RecordContents, one: ContestResult) -> Phrase:
     """Say what the bureau opened, in one paragraph."""
     return Phrase(
         "The electronic vote was open from {opened} to {closed} ({zone}). {count} The figures below follow from the "
         "public record of the election, and anybody can recompute them.",
-        opened=Moment(one.minutes.opened),
-        closed=Moment(one.minutes.closed),
-        zone=Zone(),
-        count=_what_was_opened(reading, one),
+        opened=DateTime(one.minutes.opened),
+        closed=DateTime(one.minutes.closed),
+        zone=ZoneName(),
+        count=_decryption_summary(reading, one),
     )
 
 
-def _what_was_opened(reading: Reading, one: ContestReading) -> Phrase:
+def _decryption_summary(reading: RecordContents, one: ContestResult) -> Phrase:
     if not one.minutes.voters:
         return Phrase("No ballot was cast.")
     if one.outcome.withheld:
@@ -141,7 +143,7 @@ def _what_was_opened(reading: Reading, one: ContestReading) -> Phrase:
     )
 
 
-def _figures(reading: Reading, one: ContestReading) -> Iterator[Block]:
+def _turnout_blocks(reading: RecordContents, one: ContestResult) -> Iterator[Block]:
     minutes = one.minutes
     rows: list[tuple[Cell, ...]] = [
         (Phrase("Registered voters"), minutes.registered),
@@ -172,7 +174,7 @@ def _figures(reading: Reading, one: ContestReading) -> Iterator[Block]:
         yield _reconciliation(one, outcome)
 
 
-def _reconciliation(one: ContestReading, outcome: SeatsRecord) -> Paragraph:
+def _reconciliation(one: ContestResult, outcome: SeatsRecord) -> Paragraph:
     """Say whether the votes add up to the attendance marks."""
     cast, blank, weight = outcome.votes_cast, outcome.blank, one.minutes.weight
     figures = {"cast": cast, "blank": blank, "weight": weight}
@@ -208,7 +210,7 @@ def _why_withheld(few: bool) -> Phrase:
     )
 
 
-def _hours(one: ContestReading) -> Iterator[Block]:
+def _hourly_turnout_blocks(one: ContestResult) -> Iterator[Block]:
     yield Paragraph(
         Phrase("Hours with few voters are merged with the neighbouring ones."),
         kind="note",
@@ -216,10 +218,10 @@ def _hours(one: ContestReading) -> Iterator[Block]:
     yield TurnoutByDay(one.minutes.turnout)
 
 
-def _proof(one: ContestReading) -> Iterator[Block]:
+def _trustee_and_fingerprint_blocks(one: ContestResult) -> Iterator[Block]:
     minutes = one.minutes
     holders = tuple(
-        (holder.name, word(ROLES, holder.role), word(MACHINES, holder.machine))
+        (holder.name, display_name(ROLES, holder.role), display_name(MACHINES, holder.machine))
         for holder in minutes.key_holders
         if minutes.voters and not one.outcome.withheld
     )

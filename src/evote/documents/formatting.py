@@ -13,8 +13,18 @@ from decimal import Decimal
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from evote.documents.blocks import Aid, Fingerprint, Fraction, Hours, Lines, Moment, Ratio, Strong, Zone
-from evote.documents.percent import percent
+from evote.documents.blocks import (
+    Approximation,
+    DateTime,
+    Fingerprint,
+    Fraction,
+    Lines,
+    Ratio,
+    Strong,
+    TimeRange,
+    ZoneName,
+)
+from evote.documents.percent import rounded_percent
 from evote.languages import MONTHS, Language, say_in, zone_in_words
 from evote.phrases import Phrase
 
@@ -22,7 +32,7 @@ _DECIMALS: Final = 2
 
 
 @dataclass(frozen=True, slots=True)
-class _Habits:
+class _LocaleFormats:
     """A language's number and time formats, which contain no words to translate."""
 
     group: str
@@ -33,22 +43,22 @@ class _Habits:
     first: str
 
 
-_HABITS: Final[dict[Language, _Habits]] = {
-    "fr": _Habits("\u202f", ",", "\u202f%", "{hour}\u00a0h\u00a0{minute:02}", "{hour}\u00a0h", "1er"),
-    "en": _Habits(",", ".", "%", "{hour}:{minute:02}", "{hour}:00", "1"),
+_FORMATS: Final[dict[Language, _LocaleFormats]] = {
+    "fr": _LocaleFormats("\u202f", ",", "\u202f%", "{hour}\u00a0h\u00a0{minute:02}", "{hour}\u00a0h", "1er"),
+    "en": _LocaleFormats(",", ".", "%", "{hour}:{minute:02}", "{hour}:00", "1"),
 }
 
 
 @dataclass(frozen=True)
-class Wording:
+class LocaleFormatter:
     """Formats values for a language and time zone."""
 
     language: Language
     zone: ZoneInfo
 
     @property
-    def _habits(self) -> _Habits:
-        return _HABITS[self.language]
+    def _habits(self) -> _LocaleFormats:
+        return _FORMATS[self.language]
 
     def write(self, value: object) -> str:
         """Format a text, a number or a value from `blocks`.
@@ -68,17 +78,19 @@ class Wording:
                 return "–"
             case Ratio():
                 fraction = self.write(Fraction(value.numerator, value.denominator))
-                aid = self.write(Aid(value.numerator, value.denominator, value.percent, value.thresholds))
+                aid = self.write(
+                    Approximation(value.numerator, value.denominator, value.percent, value.thresholds)
+                )
                 return f"{fraction}\u00a0{aid}"
             case Fraction():
                 return f"{self.write(value.numerator)}/{self.write(value.denominator)}"
-            case Aid():
+            case Approximation():
                 return self._aid(value)
-            case Moment():
+            case DateTime():
                 return self._moment(value.seconds)
-            case Hours():
+            case TimeRange():
                 return self._hours(value)
-            case Zone():
+            case ZoneName():
                 return self.write(zone_in_words(self.zone))
             case Fingerprint():
                 text = value.digest.hex()
@@ -96,12 +108,12 @@ class Wording:
         }
         return phrase.filled(**written)
 
-    def _aid(self, aid: Aid) -> str:
+    def _aid(self, aid: Approximation) -> str:
         if aid.denominator == 0:
             return "–"
         habits, exact = self._habits, fractions.Fraction(aid.numerator, aid.denominator)
         if aid.percent:
-            shown, exact = percent(exact, aid.thresholds, places=_DECIMALS), 100 * exact
+            shown, exact = rounded_percent(exact, aid.thresholds, places=_DECIMALS), 100 * exact
         else:
             shown = Decimal(f"{(2 * exact * 10**_DECIMALS + 1) // 2}e-{_DECIMALS}")
         whole, _, decimals = f"{shown:f}".partition(".")
@@ -131,7 +143,7 @@ class Wording:
             Phrase("{day} {year} at {hour}", day=self.day(seconds), year=str(local.year), hour=hour)
         )
 
-    def _hours(self, hours: Hours) -> str:
+    def _hours(self, hours: TimeRange) -> str:
         start, end = self.local(hours.start), self.local(hours.end)
         until, days = self._hour(end.hour, end.minute), (end.date() - start.date()).days
         if days == 1 and (end.hour, end.minute) == (0, 0):

@@ -10,7 +10,7 @@ from functools import cache
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
-from evote.documents.layout_data import Plain
+from evote.documents.layout_data import LayoutData
 
 
 @cache
@@ -31,7 +31,7 @@ def css_text(text: str) -> str:
     return "".join(one if one.isascii() and one.isalnum() else f"\\{ord(one):06x}" for one in text)
 
 
-def render_html(document: Plain) -> bytes:
+def render_html(document: LayoutData) -> bytes:
     """Render the output of `compose` as UTF-8 HTML, escaping all text.
 
     Spec: DOC-3

@@ -36,7 +36,7 @@ DECISIONS: Final = {
     "lot": Phrase("drawing of lots"),
     "no-effect": Phrase("the tie changes nothing"),
 }
-TENTHS: Final = {
+STRIKE_OUT_RULES: Final = {
     "behind": Phrase(
         "A name that was struck out on at least a tenth of its list's ballots goes behind the others; such names "
         "are ranked among themselves by votes."
@@ -78,12 +78,12 @@ OPERATIONS: Final = {
 }
 
 
-def word(words: dict[str, Phrase], name: str) -> Phrase | str:
+def display_name(words: dict[str, Phrase], name: str) -> Phrase | str:
     """Return an identifier's display name, or the identifier itself if it comes from a later release."""
     return words.get(name, name)
 
 
-def joined(parts: Sequence[Phrase | str]) -> Phrase:
+def comma_separated(parts: Sequence[Phrase | str]) -> Phrase:
     """Join texts with commas; return "none" if there are no texts."""
     if not parts:
         return Phrase("none")

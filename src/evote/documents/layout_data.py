@@ -12,25 +12,25 @@ from typing import Any, Final
 
 from evote.documents.blocks import (
     BarChart,
+    BlankLines,
     Block,
     Cell,
     Chapter,
     Column,
     Fingerprint,
-    Hours,
     Items,
-    Paper,
     Paragraph,
+    Printout,
     SeatChart,
     Section,
     Signatures,
-    Space,
     Strong,
     Table,
+    TimeRange,
     TurnoutByDay,
 )
-from evote.documents.formatting import Wording
-from evote.documents.seat_chart import MOST_SEATS, MOST_WEDGES, WIDTH, half_circle, wedges
+from evote.documents.formatting import LocaleFormatter
+from evote.documents.seat_chart import MAX_CHART_SEATS, MAX_WEDGES, WIDTH, lay_out_seats, lay_out_wedges
 from evote.phrases import Joined, Phrase
 
 _ACCENT, _INK, _WHITE = "#0b4a63", "#1a1a1a", "#ffffff"
@@ -38,15 +38,15 @@ _SHADES: Final = ((_ACCENT, _WHITE), ("#91aeb9", _INK), ("#d3dee3", _INK), ("#4b
 """The voting site's colours for the lists that have seats, in turn: of the seat, and of the number on it."""
 _NO_SEAT: Final = (_WHITE, _INK)
 _VACANT: Final = ("#ecebe5", _INK)
-Plain = dict[str, Any]
+LayoutData = dict[str, Any]
 
 
-def compose(paper: Paper, wording: Wording) -> Plain:
+def compose(paper: Printout, wording: LocaleFormatter) -> LayoutData:
     """Return a document as plain data: strings, lists and integers.
 
     Spec: DOC-1
     """
-    return _Composition(wording).paper(paper)
+    return _Composer(wording).paper(paper)
 
 
 def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:
@@ -54,12 +54,12 @@ def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:
     return dict(zip(dict.fromkeys(numbers), cycle(_SHADES), strict=False))
 
 
-class _Composition:
-    def __init__(self, wording: Wording) -> None:
+class _Composer:
+    def __init__(self, wording: LocaleFormatter) -> None:
         self.write = wording.write
         self._wording = wording
 
-    def paper(self, paper: Paper) -> Plain:
+    def paper(self, paper: Printout) -> LayoutData:
         place = self.write(Phrase("page {page} of {pages}", page="\n", pages="\n"))
         return {
             "language": self._wording.language,
@@ -77,7 +77,7 @@ class _Composition:
             "chapters": [self.chapter(one) for one in paper.chapters],
         }
 
-    def chapter(self, chapter: Chapter) -> Plain:
+    def chapter(self, chapter: Chapter) -> LayoutData:
         title = self.write(chapter.title)
         return {
             "kind": self.write(chapter.kind),
@@ -88,17 +88,17 @@ class _Composition:
             "sections": [self.section(number, one) for number, one in enumerate(chapter.sections, 1)],
         }
 
-    def section(self, number: int, section: Section) -> Plain:
+    def section(self, number: int, section: Section) -> LayoutData:
         title, blocks = self.write(section.title), self.blocks(section.blocks)
         for one in blocks:
             if one.get("caption") == title:  # only screen readers need it again
                 one["captioned"] = False
         return {"number": number, "title": title, "blocks": blocks}
 
-    def blocks(self, blocks: Sequence[Block]) -> list[Plain]:
+    def blocks(self, blocks: Sequence[Block]) -> list[LayoutData]:
         return [self.block(one) for one in blocks]
 
-    def block(self, block: Block) -> Plain:
+    def block(self, block: Block) -> LayoutData:
         match block:
             case Table():
                 return self.table(block)
@@ -115,7 +115,7 @@ class _Composition:
                 return self.bars(block)
             case SeatChart():
                 return self.seats(block)
-            case Space():
+            case BlankLines():
                 return {"type": "space", "lines": block.lines}
             case Signatures():
                 return {
@@ -126,7 +126,7 @@ class _Composition:
                     ],
                 }
 
-    def table(self, table: Table) -> Plain:
+    def table(self, table: Table) -> LayoutData:
         return {
             "type": "table",
             "caption": self.write(table.caption),
@@ -139,7 +139,7 @@ class _Composition:
             "total": table.total,
         }
 
-    def days(self, turnout: TurnoutByDay) -> list[Plain]:
+    def days(self, turnout: TurnoutByDay) -> list[LayoutData]:
         columns = (
             Column(Phrase("Hours"), width=1),
             Column(Phrase("Voters"), number=True),
@@ -150,10 +150,10 @@ class _Composition:
         for cell in turnout.cells:
             so_far += cell.voters
             rows = days.setdefault(self._wording.day(cell.start), [])
-            rows.append((Hours(cell.start, cell.end), cell.voters, so_far))
+            rows.append((TimeRange(cell.start, cell.end), cell.voters, so_far))
         return [self.table(Table(Phrase("{day}", day=day), columns, rows)) for day, rows in days.items()]
 
-    def cell(self, cell: Cell) -> Plain:
+    def cell(self, cell: Cell) -> LayoutData:
         value = cell.value if isinstance(cell, Strong) else cell
         return {
             "text": self.write(value),
@@ -161,7 +161,7 @@ class _Composition:
             "code": isinstance(value, Fingerprint),
         }
 
-    def bars(self, chart: BarChart) -> Plain:
+    def bars(self, chart: BarChart) -> LayoutData:
         shades = _shades(one.number for one in chart.bars if one.seats)
         return {
             "type": "bars",
@@ -180,10 +180,10 @@ class _Composition:
             ],
         }
 
-    def seats(self, chart: SeatChart) -> Plain:
+    def seats(self, chart: SeatChart) -> LayoutData:
         number, shades = len(chart.seats), _shades(filter(None, chart.seats))
-        draw = wedges if number <= MOST_WEDGES else half_circle
-        drawn = draw(number) if 0 < number <= MOST_SEATS else None
+        draw = lay_out_wedges if number <= MAX_WEDGES else lay_out_seats
+        drawn = draw(number) if 0 < number <= MAX_CHART_SEATS else None
         places = zip(drawn.places, drawn.outlines or [()] * number, chart.seats, strict=True) if drawn else ()
         return {
             "type": "seats",

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from evote.documents.blocks import (
-    Aid,
+    Approximation,
     Bar,
     BarChart,
     Block,
@@ -25,10 +25,10 @@ from evote.documents.blocks import (
     exact_votes,
     prose,
 )
-from evote.documents.labels import TENTHS, joined
-from evote.documents.outcome_text import vacancies
-from evote.documents.question_text import split_of
-from evote.documents.record_data import QuestionReading
+from evote.documents.labels import STRIKE_OUT_RULES, comma_separated
+from evote.documents.outcome_text import describe_vacancies
+from evote.documents.question_text import describe_joint_list
+from evote.documents.record_data import QuestionResult
 from evote.documents.seat_allocation import seat_blocks
 from evote.manifest import SeatsRule
 from evote.phrases import Phrase
@@ -36,19 +36,19 @@ from evote.seats.strike_outs import is_demoted
 from evote.seats.unions import union_parts, votes_of_unions
 
 
-def list_sections(one: QuestionReading, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:
+def list_sections(one: QuestionResult, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:
     """Yield the sections of a question under the rule `seats`; `mandates` follow the table of the elected."""
-    yield Section(_title(one), tuple(_votes(one)))
+    yield Section(_title(one), tuple(_vote_blocks(one)))
     if one.question.strike:
-        yield Section(Phrase("Strike-outs"), tuple(_strike_outs(one, rule)))
+        yield Section(Phrase("Strike-outs"), tuple(_strike_out_blocks(one, rule)))
     if one.outcome.quorum:
         yield Section(Phrase("Allocation of the seats"), tuple(seat_blocks(one, rule)))
-    yield Section(Phrase("Elected"), tuple(_elected(one, mandates)))
+    yield Section(Phrase("Elected"), tuple(_elected_blocks(one, mandates)))
     if one.question.strike or any(party.unions for party, _ in one.lists):
-        yield Section(Phrase("Votes by union"), tuple(_unions(one)))
+        yield Section(Phrase("Votes by union"), tuple(_union_blocks(one)))
 
 
-def _strike_outs(one: QuestionReading, rule: SeatsRule) -> Iterator[Block]:
+def _strike_out_blocks(one: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
     yield prose(
         "A candidate's votes are the list's ballots minus the times that the name was struck out. A list wins seats "
         "with the mean of its candidates' votes."
@@ -69,11 +69,11 @@ def _strike_outs(one: QuestionReading, rule: SeatsRule) -> Iterator[Block]:
     )
     columns = (Column(Phrase("List"), width=1), *(Column(title, number=True) for title in figures))
     yield Table(Phrase("Mean votes of each list"), columns, means)
-    yield Paragraph(TENTHS[rule.struck])
-    yield from (_names(one, index) for index in range(len(one.lists)))
+    yield Paragraph(STRIKE_OUT_RULES[rule.struck])
+    yield from (_candidates_table(one, index) for index in range(len(one.lists)))
 
 
-def _names(one: QuestionReading, index: int) -> Table:
+def _candidates_table(one: QuestionResult, index: int) -> Table:
     party, ballots, order = one.question.options[index], one.outcome.votes[index], one.order(index)
     rows = [
         (
@@ -95,21 +95,23 @@ def _names(one: QuestionReading, index: int) -> Table:
     return Table(Phrase("Candidates of list {list}", list=one.name_of(party.id)), columns, rows)
 
 
-def _title(one: QuestionReading) -> Phrase:
+def _title(one: QuestionResult) -> Phrase:
     """With strike-outs a list's votes are not its ballots."""
     return Phrase("Ballots by list") if one.question.strike else Phrase("Votes by list")
 
 
-def _votes(one: QuestionReading) -> Iterator[Block]:
+def _vote_blocks(one: QuestionResult) -> Iterator[Block]:
     total = one.outcome.votes_cast
     rows: list[tuple[Cell, ...]] = []
     bars = []
     for number, (party, outcome) in enumerate(one.lists, 1):
         name = party.name if party.affiliation == party.name else f"{party.name} ({party.affiliation})"
-        share = Aid(outcome.votes, total, percent=True)
+        share = Approximation(outcome.votes, total, percent=True)
         rows.append((str(number), name, outcome.votes, Fraction(outcome.votes, total), share))
         bars.append(Bar(number, party.name, outcome.votes, share, seats=bool(outcome.seats)))
-    rows.append(("", Phrase("Valid votes"), total, Fraction(total, total), Aid(total, total, percent=True)))
+    rows.append(
+        ("", Phrase("Valid votes"), total, Fraction(total, total), Approximation(total, total, percent=True))
+    )
     columns = (
         Column(Phrase("No.")),
         Column(Phrase("List"), width=1),
@@ -122,7 +124,7 @@ def _votes(one: QuestionReading) -> Iterator[Block]:
     yield BarChart(_title(one), tuple(bars))
 
 
-def _elected(one: QuestionReading, mandates: Sequence[Block]) -> Iterator[Block]:
+def _elected_blocks(one: QuestionResult, mandates: Sequence[Block]) -> Iterator[Block]:
     rows: list[tuple[Cell, ...]] = []
     for index, (party, outcome) in enumerate(one.lists):
         places = zip(outcome.elected, one.elected_places(index), strict=False)
@@ -137,10 +139,10 @@ def _elected(one: QuestionReading, mandates: Sequence[Block]) -> Iterator[Block]
     if rows:
         yield _seat_chart(one)
     if one.outcome.vacant:
-        yield Paragraph(vacancies(one.question, one.outcome.vacant))
+        yield Paragraph(describe_vacancies(one.question, one.outcome.vacant))
 
 
-def _seat_chart(one: QuestionReading) -> SeatChart:
+def _seat_chart(one: QuestionResult) -> SeatChart:
     seats, words = list[int](), list[Phrase]()
     for number, (_, outcome) in enumerate(one.lists, 1):
         if outcome.seats:
@@ -149,14 +151,18 @@ def _seat_chart(one: QuestionReading) -> SeatChart:
     if one.outcome.vacant:
         seats += [0] * one.outcome.vacant
         words.append(Phrase("vacant: {number}", number=one.outcome.vacant))
-    return SeatChart(Phrase("The seats, each with the number of its list"), tuple(seats), joined(words))
+    return SeatChart(
+        Phrase("The seats, each with the number of its list"), tuple(seats), comma_separated(words)
+    )
 
 
-def _unions(one: QuestionReading) -> Iterator[Block]:
+def _union_blocks(one: QuestionResult) -> Iterator[Block]:
     if one.outcome.struck:
         yield prose("A union's votes are the ballots for its lists, whatever names were struck out.")
     for party in one.question.options:
-        yield from (prose("{list} – {split}", list=party.name, split=split) for split in split_of(party))
+        yield from (
+            prose("{list} – {split}", list=party.name, split=split) for split in describe_joint_list(party)
+        )
     if shared := one.question.shared_affiliations:
         yield prose("Separate lists of one affiliation are not added up: {unions}.", unions=", ".join(shared))
     columns = (
@@ -169,7 +175,7 @@ def _unions(one: QuestionReading) -> Iterator[Block]:
         (
             union,
             exact_votes(votes),
-            Aid(votes.numerator, votes.denominator * one.outcome.votes_cast, percent=True),
+            Approximation(votes.numerator, votes.denominator * one.outcome.votes_cast, percent=True),
         )
         for union, votes in found.items()
     )

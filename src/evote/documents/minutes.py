@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from evote.documents.blocks import (
-    Aid,
+    Approximation,
     Block,
     Caution,
     Cell,
     Chapter,
     Column,
     Lines,
-    Paper,
     Paragraph,
+    Printout,
     Strong,
     Table,
     exact_votes,
@@ -25,19 +25,29 @@ from evote.documents.blocks import (
 )
 from evote.documents.contest_minutes import contest_chapter, turnout
 from evote.documents.operations_minutes import operations_chapter
-from evote.documents.outcome_text import counting_notes, tie_for_last_seats, ties_of_lists, verdict
+from evote.documents.outcome_text import (
+    describe_candidate_tie,
+    describe_list_ties,
+    describe_valid_votes,
+    describe_verdict,
+)
 from evote.documents.proof_annex import proof_chapter
-from evote.documents.question_text import contest_name, is_of_pairs, places_in_words, tell_round
-from evote.documents.record_data import ContestReading, Reading
-from evote.documents.works_council import audience_basis, audience_title, elected_twice, passed_over
+from evote.documents.question_text import contest_name, describe_seats, describe_second_round, elects_pairs
+from evote.documents.record_data import ContestResult, RecordContents
+from evote.documents.works_council import (
+    audience_title,
+    describe_audience_basis,
+    describe_double_mandates,
+    describe_passed_over,
+)
 from evote.manifest import Question
 from evote.phrases import Phrase
 from evote.seats.audience import UnionAudience, union_audience
 
 
-def minutes_paper(
-    reading: Reading, contests: Sequence[str] | None = None, *, operations: bool = True
-) -> Paper:
+def minutes_printout(
+    reading: RecordContents, contests: Sequence[str] | None = None, *, operations: bool = True
+) -> Printout:
     """Return the minutes of the given contests (default: all); an unknown id is refused (MAN-1).
 
     Spec: DOC-4
@@ -48,18 +58,18 @@ def minutes_paper(
     if operations:
         chapters.append(operations_chapter(reading))
     chapters.append(proof_chapter(reading))
-    return Paper(
+    return Printout(
         title=Phrase("Minutes of the election"),
         event=manifest.event,
         election=manifest.title,
         cautions=tuple(cautions(reading)),
-        lead=tuple(_lead(reading)),
+        lead=tuple(_first_page(reading)),
         chapters=tuple(chapters),
         fingerprint=reading.election.id,
     )
 
 
-def cautions(reading: Reading) -> Iterator[Caution]:
+def cautions(reading: RecordContents) -> Iterator[Caution]:
     """Yield the reasons why a document is not the valid, signed minutes of a real election.
 
     Spec: DOC-4
@@ -77,11 +87,13 @@ def cautions(reading: Reading) -> Iterator[Caution]:
         )
 
 
-def _lead(reading: Reading) -> Iterator[Block]:
+def _first_page(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
-    yield from (Paragraph(one, kind="warning") for one in elected_twice(manifest, reading.outcomes))
-    yield from map(Paragraph, tell_round(manifest))
-    yield _contests(reading)
+    yield from (
+        Paragraph(one, kind="warning") for one in describe_double_mandates(manifest, reading.outcomes)
+    )
+    yield from map(Paragraph, describe_second_round(manifest))
+    yield _contests_table(reading)
     struck = any(one.strike for one in manifest.questions.values())
     if elected := _elected_rows(reading):
         yield Table(
@@ -99,7 +111,7 @@ def _lead(reading: Reading) -> Iterator[Block]:
         subject = Phrase("Contest" if elected or struck else "Question")
         columns = (Column(subject, width=2), Column(Phrase("Result"), width=3))
         yield Table(Phrase("Other results" if elected else "What was decided"), columns, decided)
-    yield from _audience(reading)
+    yield from _audience_blocks(reading)
     yield Paragraph(
         Phrase(
             "This document follows from the public record of the election alone: anybody who has a copy can "
@@ -116,7 +128,7 @@ def _lead(reading: Reading) -> Iterator[Block]:
     )
 
 
-def _contests(reading: Reading) -> Table:
+def _contests_table(reading: RecordContents) -> Table:
     return Table(
         Phrase("All contests"),
         (
@@ -132,15 +144,15 @@ def _contests(reading: Reading) -> Table:
     )
 
 
-def _contest_row(reading: Reading, one: ContestReading) -> tuple[Cell, ...]:
+def _contest_row(reading: RecordContents, one: ContestResult) -> tuple[Cell, ...]:
     first, *others = questions = one.questions
-    plain = not (others or one.outcome.withheld or any(counting_notes(first.question)))
+    plain = not (others or one.outcome.withheld or any(describe_valid_votes(first.question)))
     stood = one.contest.has_candidates
     seats = sum(each.question.seats for each in questions)
     filled = seats - sum(each.outcome.vacant for each in questions)
-    pairs = [each.question for each in questions if is_of_pairs(each.question)]
+    pairs = [each.question for each in questions if elects_pairs(each.question)]
     places = (
-        places_in_words(pairs[0], seats) if pairs and sum(each.seats for each in pairs) == seats else seats
+        describe_seats(pairs[0], seats) if pairs and sum(each.seats for each in pairs) == seats else seats
     )
     return (
         contest_name(reading.election.manifest, one.contest.id),
@@ -153,7 +165,7 @@ def _contest_row(reading: Reading, one: ContestReading) -> tuple[Cell, ...]:
     )
 
 
-def _subject(reading: Reading, one: ContestReading, question: Question) -> Phrase | str:
+def _question_label(reading: RecordContents, one: ContestResult, question: Question) -> Phrase | str:
     """Name a question, with its contest if that is needed to tell it from another."""
     manifest = reading.election.manifest
     name = contest_name(manifest, one.contest.id)
@@ -163,10 +175,10 @@ def _subject(reading: Reading, one: ContestReading, question: Question) -> Phras
     return Phrase("{name}: {detail}", name=name, detail=question.title) if alike > 1 else question.title
 
 
-def _elected_rows(reading: Reading) -> tuple[tuple[Cell, ...], ...]:
+def _elected_rows(reading: RecordContents) -> tuple[tuple[Cell, ...], ...]:
     return tuple(
         (
-            _subject(reading, one, each.question),
+            _question_label(reading, one, each.question),
             each.name_of(party.id),
             outcome.votes,
             outcome.seats,
@@ -179,7 +191,7 @@ def _elected_rows(reading: Reading) -> tuple[tuple[Cell, ...], ...]:
     )
 
 
-def _decided_rows(reading: Reading) -> Iterator[tuple[Cell, ...]]:
+def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
     """Yield the results that the table of lists does not show."""
     for one in reading.contests:
         if one.is_withheld:
@@ -187,18 +199,21 @@ def _decided_rows(reading: Reading) -> Iterator[tuple[Cell, ...]]:
             continue
         for each in one.questions:
             if any(outcome.won for _, outcome in each.lists):
-                said = (*ties_of_lists(each.question, each.outcome), *passed_over(one.contest, one.outcome))
+                said = (
+                    *describe_list_ties(each.question, each.outcome),
+                    *describe_passed_over(one.contest, one.outcome),
+                )
             else:
                 said = (
-                    *verdict(each.question, each.outcome, each.registered),
-                    *tie_for_last_seats(each.question, each.outcome),
-                    *counting_notes(each.question),
+                    *describe_verdict(each.question, each.outcome, each.registered),
+                    *describe_candidate_tie(each.question, each.outcome),
+                    *describe_valid_votes(each.question),
                 )
             if said:
-                yield _subject(reading, one, each.question), Lines(said)
+                yield _question_label(reading, one, each.question), Lines(said)
 
 
-def _audience(reading: Reading) -> Iterator[Block]:
+def _audience_blocks(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
     audience = union_audience(manifest, reading.outcomes)
     if audience is None:
@@ -215,13 +230,15 @@ def _audience(reading: Reading) -> Iterator[Block]:
         columns = (Column(Phrase("Union"), width=1), *(Column(title, number=True) for title in titles))
         yield Table(audience_title(), columns, [_union_row(one) for one in audience.unions])
     if audience.valid or audience.withheld:
-        yield Paragraph(audience_basis(manifest, audience))
+        yield Paragraph(describe_audience_basis(manifest, audience))
 
 
 def _union_row(one: UnionAudience) -> tuple[Cell, ...]:
     def said(reached: bool) -> Cell:
         return Strong(Phrase("yes")) if reached else Phrase("no")
 
-    share, weight = (Aid(*part.as_integer_ratio(), percent=True) for part in (one.share, one.weight))
+    share, weight = (
+        Approximation(*part.as_integer_ratio(), percent=True) for part in (one.share, one.weight)
+    )
     weighed = (weight, said(one.exceeds_30), said(one.exceeds_50)) if one.reaches_10 else ("–",) * 3
     return (one.union, exact_votes(one.votes), share, said(one.reaches_10), *weighed)

@@ -13,23 +13,23 @@ from evote.documents.blocks import (
     Cell,
     Chapter,
     Column,
-    Moment,
+    DateTime,
     Paragraph,
     Section,
     Table,
-    Zone,
+    ZoneName,
     fingerprint_table,
     prose,
 )
-from evote.documents.bureau_sections import incident_blocks, observations, signature_places
-from evote.documents.labels import DESTRUCTIONS, OPERATIONS, ROLES, joined, word
-from evote.documents.record_data import Reading
+from evote.documents.bureau_sections import incident_blocks, observation_blocks, signature_blocks
+from evote.documents.labels import DESTRUCTIONS, OPERATIONS, ROLES, comma_separated, display_name
+from evote.documents.record_data import RecordContents
 from evote.phrases import Phrase
 from evote.record.event_translation import read_detail
 from evote.record.events import Event
 
 
-def operations_chapter(reading: Reading) -> Chapter:
+def operations_chapter(reading: RecordContents) -> Chapter:
     """Return the minutes of the operations as a chapter.
 
     Spec: DOC-6
@@ -39,21 +39,21 @@ def operations_chapter(reading: Reading) -> Chapter:
         Phrase("Minutes of the operations"),
         manifest.title,
         (manifest.event,),
-        (Paragraph(Phrase("All times are in {zone}.", zone=Zone()), kind="note"),),
+        (Paragraph(Phrase("All times are in {zone}.", zone=ZoneName()), kind="note"),),
         (
-            Section(Phrase("Bureau and key"), tuple(_bureau(reading))),
-            Section(Phrase("Sealing, opening, closing"), tuple(_course(reading))),
+            Section(Phrase("Bureau and key"), tuple(_bureau_blocks(reading))),
+            Section(Phrase("Sealing, opening, closing"), tuple(_timeline_blocks(reading))),
             Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading))),
-            Section(Phrase("Log of operations"), tuple(_log(reading))),
-            Section(Phrase("Destruction of the key shares"), tuple(_destroyed(reading))),
-            Section(Phrase("Observations and complaints"), tuple(observations(reading))),
-            Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
+            Section(Phrase("Log of operations"), tuple(_log_blocks(reading))),
+            Section(Phrase("Destruction of the key shares"), tuple(_destruction_blocks(reading))),
+            Section(Phrase("Observations and complaints"), tuple(observation_blocks(reading))),
+            Section(Phrase("Signatures of the bureau"), tuple(signature_blocks(reading))),
         ),
         header=Phrase("Minutes of the operations"),
     )
 
 
-def _bureau(reading: Reading) -> Iterator[Block]:
+def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
     groups = reading.election.manifest.policy.groups
     needs = [
         Phrase("{number} of {size} in '{group}'", number=one.threshold, size=one.size, group=one.name)
@@ -61,10 +61,10 @@ def _bureau(reading: Reading) -> Iterator[Block]:
     ]
     yield prose(
         "The key that opens the ballot box is divided among the trustees. Opening it requires: {needs}.",
-        needs=joined(needs),
+        needs=comma_separated(needs),
     )
     rows = tuple(
-        (member.name, word(ROLES, member.role), group.name, f"{group.id}-{member.index}")
+        (member.name, display_name(ROLES, member.role), group.name, f"{group.id}-{member.index}")
         for group in groups
         for member in group.members
     )
@@ -80,7 +80,7 @@ def _bureau(reading: Reading) -> Iterator[Block]:
     )
 
 
-def _course(reading: Reading) -> Iterator[Block]:
+def _timeline_blocks(reading: RecordContents) -> Iterator[Block]:
     election, manifest = reading.election, reading.election.manifest
     hours = election.timetable
     marks = sum(entry.voters for entry in reading.closing.marks)
@@ -88,11 +88,11 @@ def _course(reading: Reading) -> Iterator[Block]:
         Phrase("Acts of the bureau"),
         (Column(Phrase("Act"), width=2), Column(Phrase("Date or value"), width=3)),
         (
-            (Phrase("Sealed opening time"), Moment(hours.opens)),
-            (Phrase("Vote opened, box and attendance list empty"), Moment(reading.opening.time)),
-            (Phrase("Sealed closing time"), Moment(hours.closes)),
-            (Phrase("Deadline for connected voters"), Moment(hours.grace_ends)),
-            (Phrase("Vote closed, box frozen"), Moment(reading.closing.time)),
+            (Phrase("Sealed opening time"), DateTime(hours.opens)),
+            (Phrase("Vote opened, box and attendance list empty"), DateTime(reading.opening.time)),
+            (Phrase("Sealed closing time"), DateTime(hours.closes)),
+            (Phrase("Deadline for connected voters"), DateTime(hours.grace_ends)),
+            (Phrase("Vote closed, box frozen"), DateTime(reading.closing.time)),
             (Phrase("Ballots in the box, all contests"), marks),
             (Phrase("Entries of the public log at the closing"), reading.checkpoint.size),
         ),
@@ -122,7 +122,7 @@ def _course(reading: Reading) -> Iterator[Block]:
         )
 
 
-def _log(reading: Reading) -> Iterator[Block]:
+def _log_blocks(reading: RecordContents) -> Iterator[Block]:
     if not reading.events:
         yield prose("The log of operations is empty.")
         return
@@ -130,10 +130,10 @@ def _log(reading: Reading) -> Iterator[Block]:
     rows = tuple(
         (
             str(event.number),
-            Moment(event.time),
-            word(OPERATIONS, event.operation),
+            DateTime(event.time),
+            display_name(OPERATIONS, event.operation),
             event.actor,
-            _told(event, reading.election.id),
+            _event_detail(event, reading.election.id),
         )
         for event in reading.events
     )
@@ -150,14 +150,21 @@ def _log(reading: Reading) -> Iterator[Block]:
     )
 
 
-def _destroyed(reading: Reading) -> Iterator[Block]:
+def _destruction_blocks(reading: RecordContents) -> Iterator[Block]:
     if not reading.destroyed:
         yield prose("No destruction of a key share had been declared when the record was ended.")
         return
     rows: list[tuple[Cell, ...]] = []
     for one in reading.destroyed:
         _, member = reading.election.manifest.policy.find(one.trustee)
-        rows.append((member.name, word(ROLES, member.role), Moment(one.time), word(DESTRUCTIONS, one.method)))
+        rows.append(
+            (
+                member.name,
+                display_name(ROLES, member.role),
+                DateTime(one.time),
+                display_name(DESTRUCTIONS, one.method),
+            )
+        )
     yield Table(
         Phrase("Key shares destroyed after the count, as attested by their trustees"),
         (
@@ -170,9 +177,9 @@ def _destroyed(reading: Reading) -> Iterator[Block]:
     )
 
 
-def _told(event: Event, election: bytes) -> Phrase | str:
+def _event_detail(event: Event, election: bytes) -> Phrase | str:
     """Return an operation's detail and reason, omitting a detail that only names this election."""
     if not event.detail or event.detail == f"Election {election.hex()[:16]}.":
         return event.reason
-    detail = read_detail(event.detail, Moment)
+    detail = read_detail(event.detail, DateTime)
     return Phrase("{detail} {reason}", detail=detail, reason=event.reason) if event.reason else detail

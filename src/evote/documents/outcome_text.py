@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from fractions import Fraction
 from math import ceil
 
-from evote.documents.labels import DECISIONS, word
-from evote.documents.question_text import is_of_pairs, places_in_words, seats_in_words
+from evote.documents.labels import DECISIONS, display_name
+from evote.documents.question_text import describe_seats, elects_pairs, seats_in_words
 from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule
 from evote.manifest.motions import abstentions
 from evote.phrases import Joined, Phrase
@@ -22,7 +22,7 @@ from evote.seats.majority import counted_apart, majority_of
 from evote.seats.motions import MotionResult, motion_result
 
 
-def thresholds(question: Question) -> tuple[Fraction, ...]:
+def decision_thresholds(question: Question) -> tuple[Fraction, ...]:
     """Return a question's majority and quorum, across which no percentage may be rounded (SEA-21)."""
     rule = question.result
     majority = (rule.majority.fraction,) if isinstance(rule, AnswerRule | MostVotesRule) else ()
@@ -44,7 +44,7 @@ def votes_to_win(question: Question, outcome: QuestionOutcome, registered: int) 
     return majority_of(question, outcome, registered).needed if required else 0
 
 
-def winners(question: Question, outcome: QuestionOutcome) -> tuple[str, ...]:
+def winning_options(question: Question, outcome: QuestionOutcome) -> tuple[str, ...]:
     """Return the ids of the options that win. An earlier record may name an abstention, which decides nothing."""
     return tuple(one for one in outcome.winners if one not in abstentions(question))
 
@@ -64,7 +64,7 @@ def valid_votes_label(question: Question) -> Phrase:
     )
 
 
-def counting_notes(question: Question) -> Iterator[Phrase]:
+def describe_valid_votes(question: Question) -> Iterator[Phrase]:
     """Say what the sealed rule counts as a valid vote, where a reader would not expect it."""
     if question.empty_ballots_raise_majority:
         yield Phrase("Under the sealed rule, empty ballots count as valid votes and raise the majority.")
@@ -74,30 +74,30 @@ def counting_notes(question: Question) -> Iterator[Phrase]:
         yield Phrase("Under the sealed rule, abstentions count as valid votes.")
 
 
-def verdict(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
+def describe_verdict(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
     """Say, line by line, what a question has decided; it was opened, or has no candidates."""
     if not question.options:
         yield Phrase("No candidate stood.")
     elif not outcome.quorum:
-        yield _without_quorum(question, outcome, registered)
+        yield _describe_missed_quorum(question, outcome, registered)
     elif (motion := motion_result(question, outcome, registered)) is not None:
-        yield _motion(motion)
+        yield _describe_motion(motion)
         if (least := majority_of(question, outcome, registered).needed) < motion.needed:
             yield Phrase(
                 "The motion needs at least {votes}, and also more votes for than against.",
                 votes=_votes(least),
             )
     elif isinstance(question.result, AnswerRule):
-        yield _answer(question, outcome, registered)
+        yield _describe_winning_answer(question, outcome, registered)
     if question.options and question.seats:
-        yield from _elected(question, outcome)
+        yield from _describe_elected(question, outcome)
     if outcome.vacant:
-        yield vacancies(question, outcome.vacant)
+        yield describe_vacancies(question, outcome.vacant)
     for one in outcome.median:
         yield Phrase("Median grade: {grade}.", grade=_option(question, one).name)
 
 
-def ties_of_lists(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
     """Say which seats a tie between lists decided: not those after which every tied list won a seat anyway."""
     for place, step in enumerate(outcome.steps):
         served = {later.winner for later in outcome.steps[place:]}
@@ -107,11 +107,11 @@ def ties_of_lists(question: Question, outcome: QuestionOutcome) -> Iterator[Phra
                 seat=step.seat,
                 tied=" / ".join(_option(question, one).name for one in step.tied),
                 list=_option(question, step.winner).name,
-                rule=word(DECISIONS, step.decided_by),
+                rule=display_name(DECISIONS, step.decided_by),
             )
 
 
-def tie_for_last_seats(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+def describe_candidate_tie(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
     """Say who was tied where the most votes win, and what decided between them."""
     if outcome.tied:
         tied = ", ".join(_option(question, one).name for one in outcome.tied)
@@ -119,9 +119,9 @@ def tie_for_last_seats(question: Question, outcome: QuestionOutcome) -> Iterator
         yield Joined(" ", [Phrase("Tied for the last seats: {tied}.", tied=tied), how])
 
 
-def vacancies(question: Question, number: int) -> Phrase:
+def describe_vacancies(question: Question, number: int) -> Phrase:
     """Say how many seats are not filled."""
-    if is_of_pairs(question):
+    if elects_pairs(question):
         return Phrase("{number} pair remains to be elected.", "{number} pairs remain to be elected.", number)
     return Phrase("{number} seat remains vacant.", "{number} seats remain vacant.", number)
 
@@ -138,7 +138,7 @@ def _needed(number: int) -> Phrase:
     return Phrase("{number} needed", "{number} needed", number)
 
 
-def _without_quorum(question: Question, outcome: QuestionOutcome, registered: int) -> Phrase:
+def _describe_missed_quorum(question: Question, outcome: QuestionOutcome, registered: int) -> Phrase:
     needed = quorum_needed(question, registered)
     if isinstance(question.result, SeatsRule):
         valid = Phrase("{number} valid vote", "{number} valid votes", outcome.votes_cast)
@@ -150,7 +150,7 @@ def _without_quorum(question: Question, outcome: QuestionOutcome, registered: in
     )
 
 
-def _motion(motion: MotionResult) -> Phrase:
+def _describe_motion(motion: MotionResult) -> Phrase:
     parts = [Phrase("{yes} for, {no} against", yes=motion.votes_for, no=motion.votes_against)]
     if motion.abstentions:
         parts.append(Phrase("{number} abstention", "{number} abstentions", motion.abstentions))
@@ -158,14 +158,14 @@ def _motion(motion: MotionResult) -> Phrase:
     return Phrase("Adopted: {figures}." if motion.adopted else "Rejected: {figures}.", figures=figures)
 
 
-def _answer(question: Question, outcome: QuestionOutcome, registered: int) -> Phrase:
+def _describe_winning_answer(question: Question, outcome: QuestionOutcome, registered: int) -> Phrase:
     needed = majority_of(question, outcome, registered).needed
     votes = {
         one: number
         for one, number in zip(question.ids, outcome.votes, strict=True)
         if one not in abstentions(question)
     }
-    for one in winners(question, outcome):
+    for one in winning_options(question, outcome):
         return Phrase(
             "Result: {answer}, with {votes}; {needed}.",
             answer=_option(question, one).name,
@@ -177,25 +177,25 @@ def _answer(question: Question, outcome: QuestionOutcome, registered: int) -> Ph
     return Phrase("No answer has the majority required: {votes}.", votes=_votes(needed))
 
 
-def _people(option: Option) -> str:
+def _candidate_names(option: Option) -> str:
     """Return who an option stands for: its name, unless that is only a label."""
     names = [one.name for one in option.candidates]
     return option.name if all(name in option.name for name in names) else " / ".join(names)
 
 
-def _elected(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    names = [_people(_option(question, one)) for one in outcome.winners]
+def _describe_elected(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+    names = [_candidate_names(_option(question, one)) for one in outcome.winners]
     names += [name for one in outcome.lists for name in one.elected]
     if not names:
         yield Phrase("Nobody is elected.")
-    elif is_of_pairs(question):
-        yield Phrase("Elected ({pairs}):", pairs=places_in_words(question, len(names)))
+    elif elects_pairs(question):
+        yield Phrase("Elected ({pairs}):", pairs=describe_seats(question, len(names)))
         yield from (Phrase("{text}", text=one) for one in names)
     else:
         yield Phrase("Elected: {names}.", "Elected: {names}.", len(names), names=", ".join(names))
 
 
-def tell_outcome(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
+def describe_outcome(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
     """Yield a question's votes and verdict, in lines to read aloud; it was opened, or has no candidates."""
     if question.options:
         totals = [Phrase("{name}: {detail}.", name=valid_votes_label(question), detail=outcome.votes_cast)]
@@ -210,5 +210,5 @@ def tell_outcome(question: Question, outcome: QuestionOutcome, registered: int) 
         if outcome.lists:
             parts.append(seats_in_words(outcome.lists[index].seats))
         yield Phrase("{name}: {detail}", name=one.name, detail=Joined(", ", parts))
-    yield from tie_for_last_seats(question, outcome)
-    yield from verdict(question, outcome, registered)
+    yield from describe_candidate_tie(question, outcome)
+    yield from describe_verdict(question, outcome, registered)

@@ -11,7 +11,7 @@ from importlib.resources import as_file, files
 from typing import Literal
 
 from evote.documents.fonts import missing_packages, printed_texts
-from evote.documents.layout_data import Plain
+from evote.documents.layout_data import LayoutData
 from evote.errors import StateError
 from evote.languages import say_in
 from evote.phrases import Phrase
@@ -20,7 +20,7 @@ PIXELS_PER_INCH = 144
 _LAYOUT = "document.typ"
 
 
-def render_pdf(document: Plain) -> bytes:
+def render_pdf(document: LayoutData) -> bytes:
     """Render the output of `compose` as tagged PDF, treating all text as data and never as markup.
 
     The result is PDF/UA-1 unless this machine lacks a font for one of its scripts; its first page then says so.
@@ -30,7 +30,7 @@ def render_pdf(document: Plain) -> bytes:
     return _render(document, "pdf")[0]
 
 
-def render_png(document: Plain, pixels_per_inch: int = PIXELS_PER_INCH) -> list[bytes]:
+def render_png(document: LayoutData, pixels_per_inch: int = PIXELS_PER_INCH) -> list[bytes]:
     """Render the output of `compose` as one PNG per page.
 
     Spec: DOC-3
@@ -38,7 +38,7 @@ def render_png(document: Plain, pixels_per_inch: int = PIXELS_PER_INCH) -> list[
     return _render(document, "png", pixels_per_inch)
 
 
-def _with_font_warning(document: Plain) -> Plain:
+def _with_font_warning(document: LayoutData) -> LayoutData:
     """Say in the document itself that names are missing from it, since its reader may not be who made it."""
     packages = missing_packages(printed_texts(document))
     if not packages:
@@ -54,7 +54,7 @@ def _with_font_warning(document: Plain) -> Plain:
 
 
 def _render(
-    document: Plain, form: Literal["pdf", "png"], pixels_per_inch: int = PIXELS_PER_INCH
+    document: LayoutData, form: Literal["pdf", "png"], pixels_per_inch: int = PIXELS_PER_INCH
 ) -> list[bytes]:
     try:
         import typst

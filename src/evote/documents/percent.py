@@ -11,10 +11,10 @@ from decimal import Decimal
 from fractions import Fraction
 from typing import Final
 
-THRESHOLDS: Final = tuple(Fraction(percent, 100) for percent in (0, 10, 30, 50, 100))
+THRESHOLDS: Final = tuple(Fraction(rounded_percent, 100) for rounded_percent in (0, 10, 30, 50, 100))
 
 
-def percent(share: Fraction, thresholds: Iterable[Fraction] = (), *, places: int = 2) -> Decimal:
+def rounded_percent(share: Fraction, thresholds: Iterable[Fraction] = (), *, places: int = 2) -> Decimal:
     """Return a share in percent, rounded half up, with more decimals where fewer would mislead: 9.999, not 10.00.
 
     Args:

@@ -19,11 +19,11 @@ from evote.documents.blocks import (
     Table,
     prose,
 )
-from evote.documents.record_data import Reading
+from evote.documents.record_data import RecordContents
 from evote.phrases import Phrase
 
 
-def proof_chapter(reading: Reading) -> Chapter:
+def proof_chapter(reading: RecordContents) -> Chapter:
     """Return the annex of the proof as a chapter.
 
     Spec: DOC-6
@@ -35,14 +35,14 @@ def proof_chapter(reading: Reading) -> Chapter:
         (manifest.title,),
         (),
         (
-            Section(Phrase("What proves the count"), tuple(_proof())),
-            Section(Phrase("How to verify it"), (Items(tuple(_steps(reading))),)),
-            Section(Phrase("Verification of this copy"), tuple(_found(reading))),
+            Section(Phrase("What proves the count"), tuple(_explanation_blocks())),
+            Section(Phrase("How to verify it"), (Items(tuple(_verification_steps(reading))),)),
+            Section(Phrase("Verification of this copy"), tuple(_report_blocks(reading))),
         ),
     )
 
 
-def _proof() -> Iterator[Block]:
+def _explanation_blocks() -> Iterator[Block]:
     yield prose(
         "The public record of this election holds every encrypted ballot, with a proof that it is a valid vote "
         "or a blank one. Anyone can multiply the ballots of a counting unit: the product encrypts "
@@ -56,7 +56,7 @@ def _proof() -> Iterator[Block]:
     )
 
 
-def _steps(reading: Reading) -> Iterator[Item]:
+def _verification_steps(reading: RecordContents) -> Iterator[Item]:
     election = reading.election
     yield Item(Phrase("Get the record from the organiser: a folder of plain files. No password is needed."))
     yield Item(
@@ -81,7 +81,7 @@ def _steps(reading: Reading) -> Iterator[Item]:
     )
 
 
-def _found(reading: Reading) -> Iterator[Block]:
+def _report_blocks(reading: RecordContents) -> Iterator[Block]:
     report = reading.report
     rows = tuple(
         (

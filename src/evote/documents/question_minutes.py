@@ -11,7 +11,7 @@ from itertools import accumulate
 from typing import Final
 
 from evote.documents.blocks import (
-    Aid,
+    Approximation,
     Bar,
     BarChart,
     Block,
@@ -26,17 +26,17 @@ from evote.documents.blocks import (
     Table,
     prose,
 )
-from evote.documents.labels import joined
+from evote.documents.labels import comma_separated
 from evote.documents.outcome_text import (
-    counting_notes,
+    decision_thresholds,
+    describe_valid_votes,
+    describe_verdict,
     quorum_needed,
-    thresholds,
     valid_votes_label,
-    verdict,
-    winners,
+    winning_options,
 )
-from evote.documents.question_text import in_sentences, who_wins, with_candidates
-from evote.documents.record_data import QuestionReading
+from evote.documents.question_text import describe_winning_rule, join_sentences, option_label
+from evote.documents.record_data import QuestionResult
 from evote.documents.seat_allocation import lots_blocks
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
@@ -57,29 +57,29 @@ def text_blocks(question: Question) -> Iterator[Block]:
         )
 
 
-def question_blocks(one: QuestionReading, *, weighted: bool) -> Iterator[Block]:
+def question_blocks(one: QuestionResult, *, weighted: bool) -> Iterator[Block]:
     """Yield a question's rule and figures; under the rule `seats`, the lists follow in sections of their own."""
     yield from text_blocks(one.question)
-    if rules := [*who_wins(one.question), *counting_notes(one.question)]:
-        yield Paragraph(in_sentences(rules))
+    if rules := [*describe_winning_rule(one.question), *describe_valid_votes(one.question)]:
+        yield Paragraph(join_sentences(rules))
     columns = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
-    yield Table(Phrase("Votes and thresholds"), columns, list(_figures(one, weighted=weighted)))
+    yield Table(Phrase("Votes and thresholds"), columns, list(_threshold_rows(one, weighted=weighted)))
     if one.lists:
         if not one.outcome.quorum:
             yield prose("The quorum is not reached: no seats are allocated.")
         return
-    yield from _votes(one)
+    yield from _vote_blocks(one)
     if one.outcome.tied:
-        tied = joined([one.name_of(option) for option in one.outcome.tied])
+        tied = comma_separated([one.name_of(option) for option in one.outcome.tied])
         yield prose("Tied for the last seats: {tied}.", tied=tied)
         yield from (
             lots_blocks(one, one.drawing) if one.drawing else [prose("The oldest candidate goes first.")]
         )
-    if decided := tuple(verdict(one.question, one.outcome, one.registered)):
+    if decided := tuple(describe_verdict(one.question, one.outcome, one.registered)):
         yield Paragraph(Lines(decided), kind="strong")
 
 
-def _figures(one: QuestionReading, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
+def _threshold_rows(one: QuestionResult, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
     question, outcome = one.question, one.outcome
     rule, apart = question.result, counted_apart(question, outcome.votes)
     base = rule.of if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else ""
@@ -101,9 +101,9 @@ def _figures(one: QuestionReading, *, weighted: bool) -> Iterator[tuple[Cell, Ce
         yield Phrase("Needed for the majority"), one.needed
 
 
-def _votes(one: QuestionReading) -> Iterator[Block]:
+def _vote_blocks(one: QuestionResult) -> Iterator[Block]:
     question, outcome, total = one.question, one.outcome, one.outcome.votes_cast
-    rule, limits = question.result, thresholds(question)
+    rule, limits = question.result, decision_thresholds(question)
     grades = isinstance(rule, CountsRule) and rule.grades
     # A share of the valid votes alone would look like a majority that was not reached.
     other = _OTHER_BASES.get(rule.of) if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else None
@@ -112,11 +112,15 @@ def _votes(one: QuestionReading) -> Iterator[Block]:
     bars = []
     figures = zip(question.options, outcome.votes, accumulate(outcome.votes), strict=True)
     for number, (option, votes, reached) in enumerate(figures, 1):
-        name, share = with_candidates(option), Aid(votes, total, percent=True, thresholds=limits)
-        shown = Strong(name) if option.id in (*winners(question, outcome), *outcome.median) else name
+        name, share = option_label(option), Approximation(votes, total, percent=True, thresholds=limits)
+        shown = Strong(name) if option.id in (*winning_options(question, outcome), *outcome.median) else name
         shares: list[Cell] = ["–", "–"]
         if one.is_valid_vote(option.id):
-            shares = [share, Aid(reached, total, percent=True)] if grades else [Fraction(votes, total), share]
+            shares = (
+                [share, Approximation(reached, total, percent=True)]
+                if grades
+                else [Fraction(votes, total), share]
+            )
             bars.append(Bar(number, option.name, votes, share))
         if other:
             shares.append(Ratio(votes, base, percent=True, thresholds=limits))

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator
 from fractions import Fraction
 from typing import Final
 
-from evote.documents.labels import TENTHS
-from evote.documents.percent import percent
+from evote.documents.labels import STRIKE_OUT_RULES
+from evote.documents.percent import rounded_percent
 from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule
 from evote.manifest.candidate_checks import is_second_round
 from evote.manifest.questions import HALF
@@ -36,7 +36,7 @@ _BASES: Final = {
 }
 
 
-def in_sentences(sentences: Iterable[Phrase]) -> Phrase:
+def join_sentences(sentences: Iterable[Phrase]) -> Phrase:
     """Join sentences into a paragraph."""
     return Joined(" ", sentences)
 
@@ -48,7 +48,7 @@ def contest_name(election: Election, contest_id: str) -> str:
     return f"{contest.title}, {contest.college}" if alike > 1 else contest.title
 
 
-def tell_round(election: Election) -> Iterator[Phrase]:
+def describe_second_round(election: Election) -> Iterator[Phrase]:
     """Say that a second round's results are not those of the whole election; nothing for any other."""
     if is_second_round(election):
         yield Phrase(
@@ -59,19 +59,19 @@ def tell_round(election: Election) -> Iterator[Phrase]:
 
 def percent_in_words(share: Fraction, *, places: int = 2) -> Phrase:
     """Return a share as a percentage that is not rounded across a threshold (SEA-21)."""
-    whole, _, decimals = f"{percent(share, places=places):f}".partition(".")
+    whole, _, decimals = f"{rounded_percent(share, places=places):f}".partition(".")
     if not decimals:
         return Phrase("{whole}%", whole=whole)
     return Phrase("{whole}.{decimals}%", whole=whole, decimals=decimals)
 
 
-def _exactly(share: Fraction) -> Phrase | str:
+def _exact_share(share: Fraction) -> Phrase | str:
     return percent_in_words(share, places=0) if 100 % share.denominator == 0 else str(share)
 
 
-def part_in_words(part: Fraction) -> Phrase | str:
+def fraction_in_words(part: Fraction) -> Phrase | str:
     """Return a majority or a quorum exactly: «two thirds», «55%» or «4/7»."""
-    return _PARTS.get(part) or _exactly(part)
+    return _PARTS.get(part) or _exact_share(part)
 
 
 def seats_in_words(number: int) -> Phrase:
@@ -79,21 +79,23 @@ def seats_in_words(number: int) -> Phrase:
     return Phrase("{number} seat", "{number} seats", number)
 
 
-def is_of_pairs(question: Question) -> bool:
+def elects_pairs(question: Question) -> bool:
     """Tell whether each seat of a question goes to two people who stand together."""
     sizes = {len(one.candidates) for one in question.options}
     return isinstance(question.result, MostVotesRule) and sizes == {2}
 
 
-def places_in_words(question: Question, number: int | None = None) -> Phrase:
+def describe_seats(question: Question, number: int | None = None) -> Phrase:
     """Return a number of a question's seats or pairs; by default, all that it fills."""
     number = question.seats if number is None else number
     return (
-        Phrase("{number} pair", "{number} pairs", number) if is_of_pairs(question) else seats_in_words(number)
+        Phrase("{number} pair", "{number} pairs", number)
+        if elects_pairs(question)
+        else seats_in_words(number)
     )
 
 
-def with_candidates(option: Option) -> Phrase | str:
+def option_label(option: Option) -> Phrase | str:
     """Return an option's name, with its affiliation and candidates if they say more."""
     name = option.name if option.affiliation == option.name else f"{option.name} ({option.affiliation})"
     names = [one.name for one in option.candidates]
@@ -102,25 +104,25 @@ def with_candidates(option: Option) -> Phrase | str:
     return Phrase("{name}: {detail}", name=name, detail=", ".join(names))
 
 
-def split_of(option: Option) -> Iterator[Phrase]:
+def describe_joint_list(option: Option) -> Iterator[Phrase]:
     """Say how the votes for a joint list are divided, which counts only if the voters were told."""
     total = sum(one.parts for one in option.unions)
     if option.unions:
         shares = (
-            Phrase("{union} {parts}", union=one.name, parts=_exactly(Fraction(one.parts, total)))
+            Phrase("{union} {parts}", union=one.name, parts=_exact_share(Fraction(one.parts, total)))
             for one in option.unions
         )
         yield Phrase("Joint list; its votes are divided as follows: {shares}.", shares=Joined(", ", shares))
 
 
-def backing(option: Option) -> Iterator[Phrase]:
+def describe_affiliation(option: Option) -> Iterator[Phrase]:
     """Say which unions stand behind a list, unless its name does."""
     if option.affiliation != option.name:
         yield Phrase("Affiliation: {union}.", union=option.affiliation)
-    yield from split_of(option)
+    yield from describe_joint_list(option)
 
 
-def no_candidates() -> Phrase:
+def describe_no_candidates() -> Phrase:
     """Say that nobody stands in a contest (QST-9)."""
     return Phrase("There are no candidates, so there is no vote.")
 
@@ -129,7 +131,7 @@ def how_to_vote(question: Question) -> Phrase:
     """Say what a voter may mark."""
     least, most = question.least, question.most
     if not question.options:
-        return no_candidates()
+        return describe_no_candidates()
     if question.strike:
         return Phrase("Choose one list, or vote blank. You may strike out names on that list.")
     if not least:
@@ -145,10 +147,10 @@ def how_to_vote(question: Question) -> Phrase:
     )
 
 
-def who_wins(question: Question) -> Iterator[Phrase]:
+def describe_winning_rule(question: Question) -> Iterator[Phrase]:
     """Say how the result follows from the votes."""
     rule = question.result
-    if is_of_pairs(question):
+    if elects_pairs(question):
         yield Phrase("{number} pair is to be elected.", "{number} pairs are to be elected.", question.seats)
     elif question.seats:
         yield Phrase("{number} seat is to be filled.", "{number} seats are to be filled.", question.seats)
@@ -159,12 +161,12 @@ def who_wins(question: Question) -> Iterator[Phrase]:
     if isinstance(rule, SeatsRule) and rule.quorum.numerator:
         yield Phrase(
             "Quorum: the valid votes must reach {part} of the electorate.",
-            part=part_in_words(rule.quorum.fraction),
+            part=fraction_in_words(rule.quorum.fraction),
         )
     if isinstance(rule, AnswerRule) and rule.quorum.numerator:
         yield Phrase(
             "Quorum: turnout, including blank votes, must reach {part} of the electorate.",
-            part=part_in_words(rule.quorum.fraction),
+            part=fraction_in_words(rule.quorum.fraction),
         )
     if isinstance(rule, MostVotesRule | AnswerRule):
         yield from _majority(question, rule)
@@ -179,7 +181,9 @@ def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[
     elif part == 1:
         yield Phrase("The majority required is all {base}.", base=base)
     elif part:
-        yield Phrase("The majority required is at least {part} {base}.", part=part_in_words(part), base=base)
+        yield Phrase(
+            "The majority required is at least {part} {base}.", part=fraction_in_words(part), base=base
+        )
     if question.minority_wins:
         yield Phrase("To win, an answer needs more votes than every other.")
     if isinstance(rule, AnswerRule) and rule.abstentions and rule.of == "valid":
@@ -189,6 +193,6 @@ def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[
 def describe_question(question: Question) -> Iterator[Phrase]:
     """Say all that a bureau seals about a question, but for its text and options."""
     yield how_to_vote(question)
-    yield from who_wins(question)
+    yield from describe_winning_rule(question)
     if isinstance(question.result, SeatsRule) and question.strike and question.options:
-        yield TENTHS[question.result.struck]
+        yield STRIKE_OUT_RULES[question.result.struck]

@@ -35,7 +35,7 @@ from evote.verify.tally_files import read_ties
 
 
 @dataclass(frozen=True, slots=True)
-class QuestionReading:
+class QuestionResult:
     """A question, its outcome, and any drawing of lots that broke a tie; `registered` is the roll's weight."""
 
     question: Question
@@ -99,7 +99,7 @@ class QuestionReading:
 
 
 @dataclass(frozen=True, slots=True)
-class ContestReading:
+class ContestResult:
     """A sealed contest, its minutes, and the drawings that broke ties, by the name of their question."""
 
     contest: AnyContest
@@ -118,17 +118,17 @@ class ContestReading:
         return self.outcome.withheld and self.contest.has_candidates
 
     @property
-    def questions(self) -> tuple[QuestionReading, ...]:
+    def questions(self) -> tuple[QuestionResult, ...]:
         """Its questions; a contest of lists has one."""
         both = zip(self.contest.by_name.items(), self.outcome.questions, strict=True)
         return tuple(
-            QuestionReading(one, outcome, self.drawings.get(name), self.registered)
+            QuestionResult(one, outcome, self.drawings.get(name), self.registered)
             for (name, one), outcome in both
         )
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class RecordContents:
     """The contents of a record that documents use.
 
     Attributes:
@@ -142,7 +142,7 @@ class Reading:
     opening: Opening
     closing: Closing
     checkpoint: Checkpoint
-    contests: tuple[ContestReading, ...]
+    contests: tuple[ContestResult, ...]
     events: tuple[Event, ...]
     act: MinutesAct | None
     destroyed: tuple[ShareDestruction, ...]
@@ -153,7 +153,7 @@ class Reading:
         """Every contest's outcome, by id."""
         return {one.contest.id: one.outcome for one in self.contests}
 
-    def contest(self, contest_id: str) -> ContestReading:
+    def contest(self, contest_id: str) -> ContestResult:
         """Return a contest with its minutes, or raise `ParameterError` (MAN-1)."""
         place = self.election.manifest.contests.index(self.election.manifest.contest(contest_id))
         return self.contests[place]
@@ -168,7 +168,7 @@ def verify_so_far(path: Path, progress: Progress, means: VerifyOptions) -> Repor
         return audit_record(path, progress=progress, means=means)
     report, state = run_audit(path, "closed", means, progress)
     if state is not None:
-        state.folder = _counted(state.folder, state.election)
+        state.folder = _folder_with_count(state.folder, state.election)
         if state.folder.path == path:
             with report.step("Every file of the count is committed", "REC-3") as step:
                 verify_entries(state.folder, state.entries, step, whole=True)
@@ -181,14 +181,14 @@ def verify_so_far(path: Path, progress: Progress, means: VerifyOptions) -> Repor
     return report
 
 
-def _counted(record: RecordFolder, election: PublicElection) -> RecordFolder:
+def _folder_with_count(record: RecordFolder, election: PublicElection) -> RecordFolder:
     """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
     if record.has(layout.minutes_path(election.manifest.contests[0].id)):
         return record
     return fallback_count_folder(record.path.parent, election.manifest) or record
 
 
-def read_record(path: Path, report: Report) -> Reading:
+def read_record(path: Path, report: Report) -> RecordContents:
     """Read an untrusted record strictly and within size limits, and attach its verification report.
 
     Raises:
@@ -200,46 +200,46 @@ def read_record(path: Path, report: Report) -> Reading:
     """
     folder = RecordFolder(path)
     election = folder.election()
-    contests, counted = election.manifest.contests, _counted(folder, election)
+    contests, counted = election.manifest.contests, _folder_with_count(folder, election)
     if missing := [one.id for one in contests if not counted.has(layout.minutes_path(one.id))]:
         raise StateError(
             "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
             contest=missing[0],
             check="DOC-4",
         )
-    return Reading(
+    return RecordContents(
         election=election,
         report=report,
         opening=folder.read(layout.OPEN, Opening),
         closing=folder.read(layout.CLOSE, Closing),
         checkpoint=folder.closing_checkpoint(election),
-        contests=tuple(read_contest(counted, election, one) for one in contests),
+        contests=tuple(read_contest_result(counted, election, one) for one in contests),
         events=tuple(event for event, _ in read_chain(path / layout.EVENTS)),
         act=folder.read(layout.MINUTES, MinutesAct) if folder.has(layout.MINUTES) else None,
-        destroyed=tuple(_destroyed(folder, election)),
+        destroyed=tuple(_read_destructions(folder, election)),
         ended=folder.has(layout.END),
     )
 
 
-def read_contest(folder: RecordFolder, election: PublicElection, one: AnyContest) -> ContestReading:
+def read_contest_result(folder: RecordFolder, election: PublicElection, one: AnyContest) -> ContestResult:
     """Read a contest's minutes, which need not be verified; raise `StateError` if they do not fit it (DOC-4)."""
     name = layout.minutes_path(one.id)
     minutes: AnyMinutes = folder.read(name, minutes_kind(one))
     outcomes = minutes.outcome.questions
-    fits = len(outcomes) == len(one.questions) and all(map(_fits, one.questions, outcomes))
+    fits = len(outcomes) == len(one.questions) and all(map(_outcome_fits, one.questions, outcomes))
     drawings = read_ties(folder, one)
-    fits &= all(_is_among(drawing, one.by_name[name]) for name, drawing in drawings.items())
+    fits &= all(_drawing_fits(drawing, one.by_name[name]) for name, drawing in drawings.items())
     if (minutes.election, minutes.contest) != (election.id, one.id) or not fits:
         raise StateError("These minutes are not from this election.", check="DOC-4", subject=name)
-    return ContestReading(one, minutes, drawings, election.manifest.weight_of(one.id))
+    return ContestResult(one, minutes, drawings, election.manifest.weight_of(one.id))
 
 
-def _is_among(drawing: Drawing, question: Question) -> bool:
+def _drawing_fits(drawing: Drawing, question: Question) -> bool:
     """Tell whether a drawing can be shown for this question."""
     return set(drawing.order) <= set(question.ids) and (drawing.method == "by-hand" or bool(drawing.attempts))
 
 
-def _fits(question: Question, outcome: QuestionOutcome) -> bool:
+def _outcome_fits(question: Question, outcome: QuestionOutcome) -> bool:
     """Tell whether an outcome speaks of this question's options and names, and of no others."""
     named = {*outcome.winners, *outcome.tied, *outcome.median}
     named.update(one for step in outcome.steps for one in (step.winner, *step.tied))
@@ -255,7 +255,7 @@ def _fits(question: Question, outcome: QuestionOutcome) -> bool:
     )
 
 
-def _destroyed(folder: RecordFolder, election: PublicElection) -> Iterator[ShareDestruction]:
+def _read_destructions(folder: RecordFolder, election: PublicElection) -> Iterator[ShareDestruction]:
     for _, member in election.manifest.policy.members:
         name = layout.destruction_path(member.id)
         if folder.has(name):

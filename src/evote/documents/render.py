@@ -10,12 +10,12 @@ from pathlib import Path
 from evote.board.record_folder import ElectionFolder
 from evote.documents.cerfa import cerfa_csv
 from evote.documents.fonts import missing_fonts, printed_texts
-from evote.documents.formatting import Wording
+from evote.documents.formatting import LocaleFormatter
 from evote.documents.html import render_html
-from evote.documents.layout_data import Plain, compose
-from evote.documents.minutes import minutes_paper
+from evote.documents.layout_data import LayoutData, compose
+from evote.documents.minutes import minutes_printout
 from evote.documents.pdf import render_pdf, render_png
-from evote.documents.record_data import Reading, read_record, verify_so_far
+from evote.documents.record_data import RecordContents, read_record, verify_so_far
 from evote.documents.results_export import results_csv, results_json
 from evote.documents.spreadsheet import results_table
 from evote.errors import ParameterError, StateError
@@ -29,7 +29,7 @@ from evote.verify.options import VerifyOptions
 from evote.verify.report import Report, no_progress
 
 
-def record_in(folder: Path) -> Path:
+def find_record(folder: Path) -> Path:
     """Return the record's path, given it or its election folder; raise `StateError` if there is no seal (ACT-1)."""
     for place in (folder, ElectionFolder(folder).record.path):
         if is_file(place / layout.SEAL):
@@ -37,14 +37,16 @@ def record_in(folder: Path) -> Path:
     raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")
 
 
-def read_verified(folder: Path, workers: int | None = None, progress: Progress = no_progress) -> Reading:
+def read_verified(
+    folder: Path, workers: int | None = None, progress: Progress = no_progress
+) -> RecordContents:
     """Verify and read a record, given it or its election folder."""
-    record = record_in(folder)
+    record = find_record(folder)
     with local_engine(workers) as engine:
         return read_record(record, verify_so_far(record, progress, VerifyOptions(engine)))
 
 
-def all_documents(
+def render_documents(
     folder: Path, workers: int | None, progress: Progress = no_progress
 ) -> tuple[dict[str, bytes], bool]:
     """Return the minutes and results by file name, and whether the record verified (the documents say if not).
@@ -52,9 +54,9 @@ def all_documents(
     The minutes come in each of the election's languages, as HTML and, if possible, PDF; so does the table for people.
     """
     reading = read_verified(folder, workers, progress)
-    paper, found = minutes_paper(reading), dict[str, bytes]()
+    paper, found = minutes_printout(reading), dict[str, bytes]()
     for language in reading.election.manifest.languages:
-        document = compose(paper, Wording(language, own_zone()))
+        document = compose(paper, LocaleFormatter(language, own_zone()))
         found[f"results-{language}.csv"] = results_table(reading, language)
         found |= render(document, "html", f"minutes-{language}")
         with suppress(StateError):  # typst is not installed
@@ -65,7 +67,7 @@ def all_documents(
     return found, reading.report.verified
 
 
-def render(document: Plain, form: str, name: str) -> list[tuple[str, bytes]]:
+def render(document: LayoutData, form: str, name: str) -> list[tuple[str, bytes]]:
     """Return a document as «html», «pdf» or «png»: the name and the bytes of each file."""
     if form == "html":
         return [(f"{name}.html", render_html(document))]
@@ -104,7 +106,7 @@ def as_unverified(file: Path) -> Path:
     return file.with_stem(f"{file.stem}.unverified")
 
 
-def render_minutes(reading: Reading, form: str, language: Language | None) -> bytes:
+def render_minutes(reading: RecordContents, form: str, language: Language | None) -> bytes:
     """Return the minutes as «html» or «pdf», by default in the election's first language."""
-    wording = Wording(language or reading.election.manifest.languages[0], own_zone())
-    return render(compose(minutes_paper(reading), wording), form, "minutes")[0][1]
+    wording = LocaleFormatter(language or reading.election.manifest.languages[0], own_zone())
+    return render(compose(minutes_printout(reading), wording), form, "minutes")[0][1]

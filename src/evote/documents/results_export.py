@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from dataclasses import asdict
 from typing import Any, Final
 
-from evote.documents.outcome_text import winners
-from evote.documents.record_data import ContestReading, QuestionReading, Reading
+from evote.documents.outcome_text import winning_options
+from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
 from evote.manifest import Contest
 from evote.seats.audience import union_audience
 from evote.seats.motions import motion_result
@@ -27,15 +27,15 @@ _OF_QUESTIONS: Final = ("question", "question_title", "quorum", "wins", "median"
 """Further columns, in an election that has questions."""
 
 
-def results_json(reading: Reading) -> bytes:
+def results_json(reading: RecordContents) -> bytes:
     """Return the results as one JSON object.
 
     Spec: DOC-7
     """
     answer = {
-        **_head(reading),
-        "contests": [_contest(one) for one in reading.contests],
-        **_audience(reading),
+        **_election_fields(reading),
+        "contests": [_contest_fields(one) for one in reading.contests],
+        **_audience_fields(reading),
     }
     return (json.dumps(answer, ensure_ascii=False, sort_keys=True, indent=1) + "\n").encode()
 
@@ -44,7 +44,7 @@ _COUNTED: Final = ("blank", "votes_cast", "votes", "share_numerator", "share_den
 """Columns that are empty where a contest's result was not opened."""
 
 
-def results_csv(reading: Reading, *, excel: bool = False) -> bytes:
+def results_csv(reading: RecordContents, *, excel: bool = False) -> bytes:
     """Return the results as UTF-8 CSV, with one line per list and contest.
 
     Text that looks like a formula gets a leading apostrophe. Shares take two columns because some fractions look like
@@ -58,7 +58,7 @@ def results_csv(reading: Reading, *, excel: bool = False) -> bytes:
     return write_table([columns, *rows], separator=";" if excel else ",", mark=excel)
 
 
-def _head(reading: Reading) -> dict[str, Any]:
+def _election_fields(reading: RecordContents) -> dict[str, Any]:
     return {
         "election": reading.election.id.hex(),
         "mode": reading.election.manifest.mode,
@@ -68,22 +68,22 @@ def _head(reading: Reading) -> dict[str, Any]:
     }
 
 
-def _rows(reading: Reading) -> Iterator[dict[str, Any]]:
+def _rows(reading: RecordContents) -> Iterator[dict[str, Any]]:
     for one in reading.contests:
-        contest = _contest(one)
+        contest = _contest_fields(one)
         unknown = dict.fromkeys(_COUNTED, "") if one.outcome.withheld else {}
         for question in contest.get("questions", [contest]):
             if not question["lists"]:  # nobody stood
-                yield {**_head(reading), **contest, **question, **unknown}
+                yield {**_election_fields(reading), **contest, **question, **unknown}
             for found in question["lists"]:
                 texts = {
                     "elected": "; ".join(found["elected"]),
                     "struck": " ".join(map(str, found.get("struck", ()))),
                 }
-                yield {**_head(reading), **contest, **question, **found, **texts, **unknown}
+                yield {**_election_fields(reading), **contest, **question, **found, **texts, **unknown}
 
 
-def _contest(one: ContestReading) -> dict[str, Any]:
+def _contest_fields(one: ContestResult) -> dict[str, Any]:
     minutes = one.minutes
     head = {
         "contest": minutes.contest,
@@ -93,19 +93,21 @@ def _contest(one: ContestReading) -> dict[str, Any]:
         "voters": minutes.voters,
     }
     if isinstance(one.contest, Contest):
-        return head | _votes(one.questions[0])
+        return head | _vote_fields(one.questions[0])
     opened = not one.outcome.withheld
     return head | {
-        "questions": [_question(each) | (_motion(each) if opened else {}) for each in one.questions]
+        "questions": [
+            _question_fields(each) | (_motion_fields(each) if opened else {}) for each in one.questions
+        ]
     }
 
 
-def _motion(one: QuestionReading) -> dict[str, Any]:
+def _motion_fields(one: QuestionResult) -> dict[str, Any]:
     motion = motion_result(one.question, one.outcome, one.registered)
     return {} if motion is None else {"motion": asdict(motion)}
 
 
-def _audience(reading: Reading) -> dict[str, Any]:
+def _audience_fields(reading: RecordContents) -> dict[str, Any]:
     audience = union_audience(reading.election.manifest, reading.outcomes)
     if audience is None:
         return {}
@@ -117,10 +119,10 @@ def _audience(reading: Reading) -> dict[str, Any]:
     return {"audience": asdict(audience) | {"unions": unions}}
 
 
-def _question(one: QuestionReading) -> dict[str, Any]:
-    outcome, found = one.outcome, _votes(one)
+def _question_fields(one: QuestionResult) -> dict[str, Any]:
+    outcome, found = one.outcome, _vote_fields(one)
     for index, each in enumerate(found["lists"]):
-        each["wins"] = each["list"] in winners(one.question, outcome) or bool(each["list_seats"])
+        each["wins"] = each["list"] in winning_options(one.question, outcome) or bool(each["list_seats"])
         each["median"] = each["list"] in outcome.median
         each["struck"] = list(outcome.struck[index]) if outcome.struck else []
     return found | {
@@ -130,18 +132,18 @@ def _question(one: QuestionReading) -> dict[str, Any]:
     }
 
 
-def _votes(one: QuestionReading) -> dict[str, Any]:
+def _vote_fields(one: QuestionResult) -> dict[str, Any]:
     outcome = one.outcome
     return {
         "blank": outcome.blank,
         "votes_cast": outcome.votes_cast,
         "seats": one.question.seats,
         "vacant": outcome.vacant,
-        "lists": [_option(one, index) for index in range(len(outcome.votes))],
+        "lists": [_option_fields(one, index) for index in range(len(outcome.votes))],
     }
 
 
-def _option(one: QuestionReading, index: int) -> dict[str, Any]:
+def _option_fields(one: QuestionResult, index: int) -> dict[str, Any]:
     option, outcome = one.question.options[index], one.outcome
     return {
         "number": index + 1,

@@ -22,10 +22,10 @@ from evote.documents.blocks import (
     Table,
     prose,
 )
-from evote.documents.labels import DECISIONS, METHOD_NAMES, joined, word
-from evote.documents.question_text import in_sentences
-from evote.documents.record_data import QuestionReading
-from evote.documents.short_lists import is_out, tell_short_lists
+from evote.documents.labels import DECISIONS, METHOD_NAMES, comma_separated, display_name
+from evote.documents.question_text import join_sentences
+from evote.documents.record_data import QuestionResult
+from evote.documents.short_lists import describe_short_lists, has_no_candidate_left
 from evote.manifest import Drawing, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
@@ -35,7 +35,7 @@ _MOST_CELLS: Final = 400
 """Above this many averages, only the winning one is printed for each seat."""
 
 
-def seat_blocks(one: QuestionReading, rule: SeatsRule) -> Iterator[Block]:
+def seat_blocks(one: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
     """Yield the seat allocation of a counted contest.
 
     Spec: DOC-5
@@ -48,17 +48,17 @@ def seat_blocks(one: QuestionReading, rule: SeatsRule) -> Iterator[Block]:
         method=METHOD_NAMES[rule.method],
         quotient=Ratio(outcome.votes_cast, rule.seats),
     )
-    yield _summary(one)
-    if short := list(tell_short_lists(one)):
-        yield Paragraph(in_sentences(short))
+    yield _summary_table(one)
+    if short := list(describe_short_lists(one)):
+        yield Paragraph(join_sentences(short))
     if outcome.steps:
-        yield from _steps(one, remainders=rule.method == "largest-remainder")
-    yield from _ties(one)
+        yield from _step_tables(one, remainders=rule.method == "largest-remainder")
+    yield from _tie_blocks(one)
     if one.drawing is not None:
         yield from lots_blocks(one, one.drawing)
 
 
-def _summary(one: QuestionReading) -> Table:
+def _summary_table(one: QuestionResult) -> Table:
     rows: list[tuple[Cell, ...]] = [
         (
             str(number),
@@ -95,10 +95,10 @@ def _summary(one: QuestionReading) -> Table:
     return Table(Phrase("Seats of each list"), columns, rows, total=True)
 
 
-def _steps(one: QuestionReading, *, remainders: bool) -> Iterator[Block]:
+def _step_tables(one: QuestionResult, *, remainders: bool) -> Iterator[Block]:
     steps = one.outcome.steps
     if len(steps) * len(one.lists) > _MOST_CELLS:
-        yield _condensed(one)
+        yield _condensed_table(one)
         return
     for start in range(0, len(steps), _STEPS_A_TABLE):
         part = steps[start : start + _STEPS_A_TABLE]
@@ -108,7 +108,7 @@ def _steps(one: QuestionReading, *, remainders: bool) -> Iterator[Block]:
             *(Column(Phrase("Seat {seat}", seat=step.seat), number=True) for step in part),
         )
         rows: list[tuple[Cell, ...]] = [
-            (str(number), party.name, *(_cell(one, number - 1, step) for step in part))
+            (str(number), party.name, *(_step_cell(one, number - 1, step) for step in part))
             for number, (party, _) in enumerate(one.lists, 1)
         ]
         rows.append(("", Phrase("The seat goes to"), *(_label(one, step.winner) for step in part)))
@@ -122,13 +122,13 @@ def _steps(one: QuestionReading, *, remainders: bool) -> Iterator[Block]:
         yield Table(about[remainders, len(part) > 1], columns, rows, total=True)
 
 
-def _cell(one: QuestionReading, index: int, step: SeatStep) -> Cell:
-    if is_out(one, index, step.seat):
+def _step_cell(one: QuestionResult, index: int, step: SeatStep) -> Cell:
+    if has_no_candidate_left(one, index, step.seat):
         return Phrase("no candidate left")
-    return _claim(step, one.question.ids[index])
+    return _claim_cell(step, one.question.ids[index])
 
 
-def _claim(step: SeatStep, party: str) -> Cell:
+def _claim_cell(step: SeatStep, party: str) -> Cell:
     for claim in step.claims:
         if claim.list == party:
             ratio = Ratio(claim.numerator, claim.denominator)
@@ -136,9 +136,14 @@ def _claim(step: SeatStep, party: str) -> Cell:
     return "–"
 
 
-def _condensed(one: QuestionReading) -> Table:
+def _condensed_table(one: QuestionResult) -> Table:
     rows = tuple(
-        (step.seat, one.name_of(step.winner), _claim(step, step.winner), word(DECISIONS, step.decided_by))
+        (
+            step.seat,
+            one.name_of(step.winner),
+            _claim_cell(step, step.winner),
+            display_name(DECISIONS, step.decided_by),
+        )
         for step in one.outcome.steps
     )
     columns = (
@@ -150,13 +155,18 @@ def _condensed(one: QuestionReading) -> Table:
     return Table(Phrase("Seats after the quotient; all averages are in the record"), columns, rows)
 
 
-def _ties(one: QuestionReading) -> Iterator[Block]:
+def _tie_blocks(one: QuestionResult) -> Iterator[Block]:
     tied = [step for step in one.outcome.steps if step.tied]
     if not tied:
         yield prose("No lists were tied for any seat.")
         return
     rows = tuple(
-        (step.seat, _order(one, step.tied), one.name_of(step.winner), word(DECISIONS, step.decided_by))
+        (
+            step.seat,
+            _describe_order(one, step.tied),
+            one.name_of(step.winner),
+            display_name(DECISIONS, step.decided_by),
+        )
         for step in tied
     )
     columns = (
@@ -168,12 +178,12 @@ def _ties(one: QuestionReading) -> Iterator[Block]:
     yield Table(Phrase("Ties and how they were broken"), columns, rows)
 
 
-def lots_blocks(one: QuestionReading, drawing: Drawing) -> Iterator[Block]:
+def lots_blocks(one: QuestionResult, drawing: Drawing) -> Iterator[Block]:
     """Yield how a tie was drawn."""
     if drawing.method == "by-hand":
         yield prose(
             "Lots were drawn by hand. Order drawn: {order}. Drawn and witnessed by: {people}. {remark}",
-            order=_order(one, drawing.order),
+            order=_describe_order(one, drawing.order),
             people=", ".join(drawing.witnesses),
             remark=drawing.remark,
         )
@@ -182,17 +192,17 @@ def lots_blocks(one: QuestionReading, drawing: Drawing) -> Iterator[Block]:
             "Lots were drawn from the secrets of several people: each committed to theirs before any was "
             "revealed, and the order follows from all of them. Order drawn: {order}. Read aloud before they "
             "revealed: {digest}",
-            order=_order(one, drawing.order),
+            order=_describe_order(one, drawing.order),
             digest=Fingerprint(drawing.announced_digests()[-1]),
         )
         yield Items(tuple(Item(who.name) for who in drawing.attempts[-1].participants))
 
 
-def _order(one: QuestionReading, order: Sequence[str]) -> Phrase:
-    return joined([_label(one, party) for party in order])
+def _describe_order(one: QuestionResult, order: Sequence[str]) -> Phrase:
+    return comma_separated([_label(one, party) for party in order])
 
 
-def _label(one: QuestionReading, party: str) -> Phrase | str:
+def _label(one: QuestionResult, party: str) -> Phrase | str:
     if not one.lists:
         return one.name_of(party)
     return Phrase("list {number}", number=str(one.number_of(party)))

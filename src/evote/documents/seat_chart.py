@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from math import cos, pi, sin, sqrt
 from typing import Final
 
-MOST_SEATS: Final = 120
+MAX_CHART_SEATS: Final = 120
 """Above this many seats, only text and tables are shown."""
 WIDTH: Final = 1000
-MOST_WEDGES: Final = 12
+MAX_WEDGES: Final = 12
 """Up to this many seats are drawn as wedges, and more as dots."""
 _GREATEST_RADIUS: Final = 0.13
 _OUTER, _INNER, _LABEL, _SEGMENTS = 490, 285, 62, 48
@@ -21,7 +21,7 @@ _SEATS_A_ROW: Final = 7
 
 
 @dataclass(frozen=True, slots=True)
-class HalfCircle:
+class SeatLayout:
     """Seats in a box of `WIDTH` by `height`: their common radius, centres from left to right, and any outlines."""
 
     height: int
@@ -30,8 +30,8 @@ class HalfCircle:
     outlines: tuple[tuple[tuple[int, int], ...], ...] = ()
 
 
-def wedges(seats: int) -> HalfCircle:
-    """Lay out 1 to `MOST_WEDGES` seats as parts of a ring; the radius is the size of their labels."""
+def lay_out_wedges(seats: int) -> SeatLayout:
+    """Lay out 1 to `MAX_WEDGES` seats as parts of a ring; the radius is the size of their labels."""
     centre, steps = WIDTH // 2, _SEGMENTS // seats
 
     def point(radius: float, place: float) -> tuple[int, int]:
@@ -43,17 +43,17 @@ def wedges(seats: int) -> HalfCircle:
         return (*(point(_OUTER, one) for one in along), *(point(_INNER, one) for one in reversed(along)))
 
     middles = tuple(point((_OUTER + _INNER) / 2, place + 0.5) for place in range(seats))
-    return HalfCircle(centre + 10, _LABEL, middles, tuple(map(outline, range(seats))))
+    return SeatLayout(centre + 10, _LABEL, middles, tuple(map(outline, range(seats))))
 
 
-def half_circle(seats: int) -> HalfCircle:
-    """Lay out 1 to `MOST_SEATS` seats.
+def lay_out_seats(seats: int) -> SeatLayout:
+    """Lay out 1 to `MAX_CHART_SEATS` seats.
 
     Spec: DOC-4
     """
     rows = max(1, round(sqrt(seats / _SEATS_A_ROW)))
     radii = [1.0] if rows == 1 else [0.4 + 0.6 * row / (rows - 1) for row in range(rows)]
-    shares = _shares(seats, radii)
+    shares = _seats_per_row(seats, radii)
     gaps = [pi * radius / (count - 1) for radius, count in zip(radii, shares, strict=True) if count > 1]
     gap = min([*gaps, *([0.6 / (rows - 1)] if rows > 1 else []), 2 * _GREATEST_RADIUS / 0.84])
     size = 0.42 * gap
@@ -67,10 +67,10 @@ def half_circle(seats: int) -> HalfCircle:
         (round(scale * (1 + size + cos(angle) * inward)), round(scale * (1 + size + sin(angle) * inward)))
         for angle, inward in angles
     )
-    return HalfCircle(round(scale * (1 + 2 * size)), round(scale * size), places)
+    return SeatLayout(round(scale * (1 + 2 * size)), round(scale * size), places)
 
 
-def _shares(seats: int, radii: list[float]) -> list[int]:
+def _seats_per_row(seats: int, radii: list[float]) -> list[int]:
     """Divide seats among rows in proportion to their lengths."""
     shares = []
     left, length = seats, sum(radii)

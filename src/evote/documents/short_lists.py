@@ -10,29 +10,29 @@ from collections.abc import Iterator
 from fractions import Fraction
 
 from evote.documents.question_text import seats_in_words
-from evote.documents.record_data import QuestionReading
+from evote.documents.record_data import QuestionResult
 from evote.manifest import SeatsRule
 from evote.phrases import Phrase
 
 
-def _mean(one: QuestionReading, index: int) -> Fraction:
+def _mean_votes(one: QuestionResult, index: int) -> Fraction:
     struck = one.struck(index)
     return one.outcome.votes[index] - Fraction(sum(struck), len(struck) or 1)
 
 
-def _passes_seats_on(one: QuestionReading) -> bool:
+def _passes_seats_on(one: QuestionResult) -> bool:
     rule = one.question.result
     return isinstance(rule, SeatsRule) and rule.incomplete == "second" and one.outcome.quorum
 
 
-def is_out(one: QuestionReading, index: int, seat: int) -> bool:
+def has_no_candidate_left(one: QuestionResult, index: int, seat: int) -> bool:
     """Tell whether a list that has votes does not compete for a seat after the quotient, for lack of candidates."""
     party, outcome = one.lists[index]
     won = outcome.by_quotient + sum(step.winner == party.id for step in one.outcome.steps if step.seat < seat)
-    return _passes_seats_on(one) and won >= len(party.candidates) and _mean(one, index) > 0
+    return _passes_seats_on(one) and won >= len(party.candidates) and _mean_votes(one, index) > 0
 
 
-def tell_short_lists(one: QuestionReading) -> Iterator[Phrase]:
+def describe_short_lists(one: QuestionResult) -> Iterator[Phrase]:
     """Say, list by list, where the number of its candidates limits its seats."""
     seats, valid = one.question.seats, one.outcome.votes_cast
     after_quotient = range(sum(outcome.by_quotient for _, outcome in one.lists) + 1, seats + 1)
@@ -45,7 +45,7 @@ def tell_short_lists(one: QuestionReading) -> Iterator[Phrase]:
                 seats=seats_in_words(outcome.won),
                 candidates=candidates,
             )
-        earned = _mean(one, index) * seats // (valid or 1)
+        earned = _mean_votes(one, index) * seats // (valid or 1)
         if _passes_seats_on(one) and earned > outcome.by_quotient:
             yield Phrase(
                 "{list} has the votes for {seats} by quotient, but only {candidates}.",
@@ -53,7 +53,7 @@ def tell_short_lists(one: QuestionReading) -> Iterator[Phrase]:
                 seats=seats_in_words(earned),
                 candidates=candidates,
             )
-        if first := next((seat for seat in after_quotient if is_out(one, index, seat)), 0):
+        if first := next((seat for seat in after_quotient if has_no_candidate_left(one, index, seat)), 0):
             yield Phrase(
                 "{list} has no candidate left, and so does not compete from seat {seat} on.",
                 list=party.name,

@@ -12,11 +12,21 @@ from fractions import Fraction
 from typing import Final
 
 from evote.documents.minutes import cautions
-from evote.documents.outcome_text import counting_notes, thresholds, tie_for_last_seats, verdict
-from evote.documents.percent import percent
-from evote.documents.question_text import in_sentences, tell_round
-from evote.documents.record_data import ContestReading, QuestionReading, Reading
-from evote.documents.works_council import audience_basis, audience_title, tell_mandates, tell_union
+from evote.documents.outcome_text import (
+    decision_thresholds,
+    describe_candidate_tie,
+    describe_valid_votes,
+    describe_verdict,
+)
+from evote.documents.percent import rounded_percent
+from evote.documents.question_text import describe_second_round, join_sentences
+from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
+from evote.documents.works_council import (
+    audience_title,
+    describe_audience_basis,
+    describe_mandates,
+    describe_union_audience,
+)
 from evote.languages import Language, say_in
 from evote.phrases import Joined, Phrase
 from evote.seats.audience import union_audience
@@ -41,7 +51,7 @@ _HEADINGS: Final = {
 _Row = dict[str, object]
 
 
-def results_table(reading: Reading, language: Language) -> bytes:
+def results_table(reading: RecordContents, language: Language) -> bytes:
     """Return one line for each list or choice, as CSV with the separator and decimal mark of a language.
 
     Every cell is quoted, and text that looks like a formula gets a leading apostrophe.
@@ -56,18 +66,20 @@ def results_table(reading: Reading, language: Language) -> bytes:
         return value if isinstance(value, str | int) else f"{value:f}".replace(".", "," if french else ".")
 
     warning = Joined(" – ", (one.stamp for one in cautions(reading)))
-    rows = [row for one in reading.contests for row in _contest(reading, one)] + list(_audience(reading))
+    rows = [row for one in reading.contests for row in _contest_rows(reading, one)] + list(
+        _audience_rows(reading)
+    )
     lines = ([written((row | {"warning": warning}).get(name, "")) for name in _HEADINGS] for row in rows)
     headings = map(written, _HEADINGS.values())
     return write_table([headings, *lines], separator=";" if french else ",", mark=True, quote=True)
 
 
-def _contest(reading: Reading, one: ContestReading) -> Iterator[_Row]:
+def _contest_rows(reading: RecordContents, one: ContestResult) -> Iterator[_Row]:
     contest = one.contest
     head: _Row = {"contest": contest.title, "college": contest.college}
     head |= {"registered": one.minutes.registered, "voters": one.minutes.voters}
-    mandates = list(tell_mandates(reading.election.manifest, reading.outcomes, contest.id))
-    mandates += tell_round(reading.election.manifest)
+    mandates = list(describe_mandates(reading.election.manifest, reading.outcomes, contest.id))
+    mandates += describe_second_round(reading.election.manifest)
     for each in one.questions:
         question = each.question
         head["question"] = "" if question.title == contest.title else question.title
@@ -75,35 +87,37 @@ def _contest(reading: Reading, one: ContestReading) -> Iterator[_Row]:
             yield head | {"result": Phrase("Too few ballots to open.")}
             continue
         said = [
-            *verdict(question, each.outcome, each.registered),
-            *tie_for_last_seats(question, each.outcome),
+            *describe_verdict(question, each.outcome, each.registered),
+            *describe_candidate_tie(question, each.outcome),
         ]
-        said += [*counting_notes(question), *mandates]
-        first, *others = list(_options(each)) or [{}]
-        yield head | first | {"result": in_sentences(said)}
+        said += [*describe_valid_votes(question), *mandates]
+        first, *others = list(_option_rows(each)) or [{}]
+        yield head | first | {"result": join_sentences(said)}
         yield from (head | row for row in others)
 
 
-def _options(one: QuestionReading) -> Iterator[_Row]:
+def _option_rows(one: QuestionResult) -> Iterator[_Row]:
     question, outcome = one.question, one.outcome
     for index, (option, votes) in enumerate(zip(question.options, outcome.votes, strict=True)):
         row: _Row = {"valid": outcome.votes_cast, "choice": option.name, "votes": votes}
         if question.blank:
             row["blank"] = outcome.blank
         if outcome.votes_cast and one.is_valid_vote(option.id):
-            row["percent"] = percent(Fraction(votes, outcome.votes_cast), thresholds(question))
+            row["percent"] = rounded_percent(
+                Fraction(votes, outcome.votes_cast), decision_thresholds(question)
+            )
         if question.seats:
             row |= {"seats": one.seats_won(index), "elected": ", ".join(one.elected(index))}
         yield row
 
 
-def _audience(reading: Reading) -> Iterator[_Row]:
+def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
     manifest = reading.election.manifest
     audience = union_audience(manifest, reading.outcomes)
     if audience is None:
         return
     if not audience.valid:
-        yield {"contest": audience_title(), "result": audience_basis(manifest, audience)}
+        yield {"contest": audience_title(), "result": describe_audience_basis(manifest, audience)}
         return
     for one in audience.unions:
         yield {
@@ -111,6 +125,6 @@ def _audience(reading: Reading) -> Iterator[_Row]:
             "valid": audience.valid,
             "choice": one.union,
             "votes": int(one.votes) if one.votes.denominator == 1 else Decimal(int(100 * one.votes)) / 100,
-            "percent": percent(one.share),
-            "result": tell_union(one),
+            "percent": rounded_percent(one.share),
+            "result": describe_union_audience(one),
         }

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from evote.documents.outcome_text import ties_of_lists
-from evote.documents.question_text import contest_name, in_sentences, percent_in_words
+from evote.documents.outcome_text import describe_list_ties
+from evote.documents.question_text import contest_name, join_sentences, percent_in_words
 from evote.manifest import Election
 from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
@@ -20,7 +20,7 @@ from evote.seats.audience import Audience, UnionAudience, union_audience
 from evote.seats.mandates import double_mandates, passed_over_places
 
 
-def passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:
+def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:
     """Say, list by list, who takes no substitute's seat and why, and what becomes of that seat."""
     question, counted = contest.questions[0], outcome.questions[0]
     for index, won in enumerate(counted.lists if contest.substitutes_of else ()):
@@ -47,10 +47,10 @@ def passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:
                 "The seats go to the next on that list.",
                 len(names),
             )
-        yield in_sentences([why, then])
+        yield join_sentences([why, then])
 
 
-def elected_twice(
+def describe_double_mandates(
     election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str = ""
 ) -> Iterator[Phrase]:
     """Warn of everybody whom the record elects twice in a college: in one contest, or by default in any."""
@@ -66,17 +66,17 @@ def elected_twice(
             )
 
 
-def tell_mandates(
+def describe_mandates(
     election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str
 ) -> Iterator[Phrase]:
     """Say which of a contest's seats a tie between lists decided, who is passed over, and who is elected twice."""
     contest, outcome = election.contest(contest_id), outcomes[contest_id]
     for question, counted in zip(contest.questions, outcome.questions, strict=True):
-        for tie in ties_of_lists(question, counted):
+        for tie in describe_list_ties(question, counted):
             several = len(contest.questions) > 1
             yield Phrase("{name}: {detail}", name=question.title, detail=tie) if several else tie
-    yield from passed_over(contest, outcome)
-    yield from elected_twice(election, outcomes, contest_id)
+    yield from describe_passed_over(contest, outcome)
+    yield from describe_double_mandates(election, outcomes, contest_id)
 
 
 def audience_title() -> Phrase:
@@ -84,7 +84,7 @@ def audience_title() -> Phrase:
     return Phrase("Audience of the unions: first round, full members, all colleges")
 
 
-def audience_basis(election: Election, audience: Audience) -> Phrase:
+def describe_audience_basis(election: Election, audience: Audience) -> Phrase:
     """Say how many votes the audience rests on, or why it is unknown."""
     if audience.withheld:
         return Phrase(
@@ -98,7 +98,7 @@ def audience_basis(election: Election, audience: Audience) -> Phrase:
     )
 
 
-def tell_union(one: UnionAudience) -> Phrase:
+def describe_union_audience(one: UnionAudience) -> Phrase:
     """Say which thresholds a union reaches."""
     share = percent_in_words(one.share)
     if not one.reaches_10:
@@ -116,9 +116,9 @@ def tell_union(one: UnionAudience) -> Phrase:
     )
 
 
-def tell_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
+def describe_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
     """Yield the lines under `audience_title`; none unless this is a works council's first round."""
     audience = union_audience(election, outcomes)
     if audience is not None:
-        yield audience_basis(election, audience)
-        yield from map(tell_union, audience.unions if audience.valid else ())
+        yield describe_audience_basis(election, audience)
+        yield from map(describe_union_audience, audience.unions if audience.valid else ())

@@ -415,7 +415,7 @@ class Office(Generic[LocationT_co]):
 
         `keepers` maps at least two names to secret codes, each of which opens the sealed roll in the bundle.
         """
-        from evote.documents.render import all_documents
+        from evote.documents.render import render_documents
         from evote.office.archive.writer import ArchiveOrder, Lock, make_archive
 
         manifest = self.election.manifest
@@ -426,7 +426,7 @@ class Office(Generic[LocationT_co]):
                 "Name at least two people who can open the roll: if one code is lost, the other still works.",
                 check="ARC-2",
             )
-        documents, verified = all_documents(self.folder, self.workers, progress)
+        documents, verified = render_documents(self.folder, self.workers, progress)
         locks = tuple(Lock(name, code) for name, code in keepers.items())
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
         order = ArchiveOrder(self.actor, reason or "archive", self.clock(), locks, cost, documents)

@@ -11,13 +11,13 @@ from evote.encoding.text import without_marks
 from evote.tables.row_errors import BadLine
 
 _AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
-_NOTHING: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+")
+_PLACEHOLDER: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+")
 _NO_ID: Final = re.compile(r"(?i:n\.a\.|néant)|NA|null|nan|None|(19|20)[0-9]{2}-[01][0-9]-[0-3][0-9]")
 _ERROR: Final = re.compile(
     r"#(N/A|(REF|VALUE|VALEUR|NAME|NOM|NUM|NOMBRE|NULL?|DIV/0)[!?]|##+)|Err ?:5[0-9]{2}"
 )
 _GARBLED: Final = re.compile("Ã[\u0080-\u00bf‰ˆ‡€]|â€|√[©®´ß]|\ufffd")
-_SHORTENED: Final = re.compile(r"[0-9]([.,][0-9]+[Ee]\+?|[Ee]\+)[0-9]{1,3}")
+_SCIENTIFIC: Final = re.compile(r"[0-9]([.,][0-9]+[Ee]\+?|[Ee]\+)[0-9]{1,3}")
 _FORMATTED: Final = re.compile(r"[0-9]+[.,]0+|[1-9][0-9]{0,2}([ ,.'’][0-9]{3})+([.,]0+)?")
 _WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[.,]00?)?")
 
@@ -28,7 +28,7 @@ class Verbatim(str):
     __slots__ = ()
 
 
-def tidy_cell(cell: str) -> str:
+def clean_cell(cell: str) -> str:
     """Return a cell's cleaned text, or "" for a placeholder such as N/A; raise `BadLine` if it is corrupt."""
     text = " ".join(without_marks(cell).split())
     if _GARBLED.search(text):
@@ -41,12 +41,12 @@ def tidy_cell(cell: str) -> str:
         raise BadLine("{cell} is a spreadsheet error, not a value", cell=text[:60])
     if found := _AS_TEXT.fullmatch(text):
         return Verbatim((found[1] or found[2] or "").strip())
-    return "" if _NOTHING.fullmatch(text) else text
+    return "" if _PLACEHOLDER.fullmatch(text) else text
 
 
-def verify_not_shortened(text: str, column: str) -> None:
+def verify_not_rounded(text: str, column: str) -> None:
     """Raise `BadLine` for digits that a spreadsheet has rounded, as in 3,36E+10."""
-    if _SHORTENED.fullmatch(text):
+    if _SCIENTIFIC.fullmatch(text):
         raise BadLine(
             "{column} {cell} is a number that the spreadsheet shortened; format that column as text and enter it again",
             column=column,
@@ -66,7 +66,7 @@ def read_id(text: str, column: str, most: int) -> str:
         raise BadLine("{column} has more than {most} characters", column=column, most=most)
     if isinstance(text, Verbatim):
         return str(text)
-    verify_not_shortened(text, column)
+    verify_not_rounded(text, column)
     if _NO_ID.fullmatch(text) or _FORMATTED.fullmatch(text):
         raise BadLine(
             "{column} {cell} looks like a number with decimals or thousands, a date, or a missing value; correct "

@@ -23,15 +23,15 @@ _FILLER: Final = re.compile(
 _TIME: Final = re.compile(r"[T ][0-9]{1,2}:[0-9]{2}.*")
 _DAY_ZERO: Final = date(1899, 12, 30)  # the spreadsheet epoch
 _DAY_NUMBERS: Final = range(3654, 73051)  # from 1910, so that a year is not mistaken for a serial day
-_LONGEST: Final = 60
+_MAX_LENGTH: Final = 60
 
 
-def date_of_birth(text: str, *, month_first: bool = False, clock: Clock = system_clock) -> date | None:
+def parse_birth_date(text: str, *, month_first: bool = False, clock: Clock = system_clock) -> date | None:
     """Parse untrusted text as a date from 1900 to today, or return None. `month_first` reads 05/06 as 6 May."""
-    if len(text) > _LONGEST:
+    if len(text) > _MAX_LENGTH:
         return None
     today = datetime.fromtimestamp(clock(), UTC).date()
-    for year, month, day in _readings(_TIME.sub("", text), month_first=month_first):
+    for year, month, day in _interpretations(_TIME.sub("", text), month_first=month_first):
         with suppress(ValueError, OverflowError):
             whole = today.year - (today.year - int(year)) % 100 if len(year) == 2 else int(year)
             if date(1900, 1, 1) <= (found := date(whole, int(month), int(day))) <= today:
@@ -39,17 +39,17 @@ def date_of_birth(text: str, *, month_first: bool = False, clock: Clock = system
     return None
 
 
-def holds_a_date(text: str, clock: Clock = system_clock) -> bool:
+def contains_date(text: str, clock: Clock = system_clock) -> bool:
     """Tell whether a text contains a full date."""
     words = plain_words(text) if any(map(str.isdigit, text)) else []
     threes = (" ".join(words[at : at + 3]) for at in range(len(words) - 2))
     pieces = [*threes, *(word for word in words if len(word) == 8)]
     return any(
-        date_of_birth(one, month_first=order, clock=clock) for one in pieces for order in (False, True)
+        parse_birth_date(one, month_first=order, clock=clock) for one in pieces for order in (False, True)
     )
 
 
-def _readings(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
+def _interpretations(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
     """Yield the possible (year, month, day) readings, most likely first."""
     if (number := whole_number(text) or 0) in _DAY_NUMBERS and text[0] != "0":
         text = (_DAY_ZERO + timedelta(number)).isoformat()

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from typing import Final
 
 from evote.encoding.text import plain_words
-from evote.tables.cells import tidy_cell
+from evote.tables.cells import clean_cell
 from evote.tables.row_errors import BadLine
 
-_LONGEST: Final = 100
+_MAX_HEADING_LENGTH: Final = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,14 +31,14 @@ class Column:
     also: tuple[str, ...] = ()
     optional: bool = False
     filled: bool = False
-    tidy: Callable[[str], str] = tidy_cell
+    tidy: Callable[[str], str] = clean_cell
 
 
 FIRST_NAME: Final = Column("first_name", ("prénom", "prénoms"), optional=True)
 
 
-def _key(heading: str) -> str:
-    return "".join(plain_words(heading[:_LONGEST])) if heading else ""
+def _normalise(heading: str) -> str:
+    return "".join(plain_words(heading[:_MAX_HEADING_LENGTH])) if heading else ""
 
 
 class Header:
@@ -52,12 +52,12 @@ class Header:
     """
 
     def __init__(self, line: int, cells: Sequence[str], columns: Sequence[Column]) -> None:
-        keys = [_key(cell) for cell in cells]
+        keys = [_normalise(cell) for cell in cells]
         self.line = line
         self.places: dict[str, int] = {}
         self.twice: list[str] = []
         for column in columns:
-            names = map(_key, (column.name, *column.also[-1:], *column.also))
+            names = map(_normalise, (column.name, *column.also[-1:], *column.also))
             if key := next((key for key in names if key in keys), None):
                 self.places[column.name] = keys.index(key)
                 if keys.count(key) > 1:
@@ -69,7 +69,7 @@ class Header:
         ]
         named = [place for place, cell in enumerate(cells) if cell.strip()]
         self.unread = [
-            cells[place].strip()[:_LONGEST] for place in named if place not in self.places.values()
+            cells[place].strip()[:_MAX_HEADING_LENGTH] for place in named if place not in self.places.values()
         ]
         self._cells, self._width = cells, max(named, default=-1) + 1
         self._read = [(one, self.places[one.name]) for one in columns if one.name in self.places]
@@ -81,7 +81,7 @@ class Header:
 
     def is_repeated(self, cells: Sequence[str]) -> bool:
         """Tell whether a row repeats this header, as in concatenated files."""
-        return cells[1:] == self._cells[1:] and _key(cells[0]) == _key(self._cells[0])
+        return cells[1:] == self._cells[1:] and _normalise(cells[0]) == _normalise(self._cells[0])
 
     def read(self, cells: Sequence[str], least: int = 2) -> dict[str, str]:
         """Return a row by column name, with "" for absent columns; raise `BadLine` if it is misaligned or corrupt."""

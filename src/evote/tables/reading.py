@@ -17,7 +17,7 @@ from evote.notices import notice
 from evote.phrases import Phrase, printable
 from evote.tables.header import Column, Header
 from evote.tables.row_errors import BadLine, Faults
-from evote.tables.workbook import UNREADABLE, Rows, sheets_of
+from evote.tables.workbook import UNREADABLE, Rows, read_sheets
 
 _SEPARATORS: Final = ",;\t|"
 _TITLE_LINES: Final = 100
@@ -56,16 +56,16 @@ def read_cells(data: bytes, columns: Sequence[Column], faults: Faults, limit: in
     if data.startswith(_OTHER_FORMATS):
         raise faults.error(UNREADABLE)
     if data.startswith(b"PK\x03\x04"):
-        header, rows = _in_workbook(sheets_of(data, faults, limit), columns, faults)
+        header, rows = _read_workbook(read_sheets(data, faults, limit), columns, faults)
     else:
-        header, rows = _in_text(_text(data, faults), columns, faults)
+        header, rows = _read_csv(_decode(data, faults), columns, faults)
     _verify_header(header, faults)
     return header, (
         (line, cells) for line, cells in rows if any(map(str.strip, cells)) and not header.is_repeated(cells)
     )
 
 
-def _fit(header: Header) -> tuple[int, int]:
+def _match_score(header: Header) -> tuple[int, int]:
     return -len(header.missing), len(header.places)
 
 
@@ -73,7 +73,7 @@ def _find_header(rows: Rows, columns: Sequence[Column]) -> Header:
     """Read up to the header; if there is none, return the closest match."""
     best = Header(1, [], columns)
     for line, cells in islice(rows, _TITLE_LINES):
-        best = max(best, Header(line, cells, columns), key=_fit)
+        best = max(best, Header(line, cells, columns), key=_match_score)
         if not best.missing:
             break
     return best
@@ -89,7 +89,7 @@ def _verify_header(header: Header, faults: Faults) -> None:
         notice("These columns were ignored: {columns}.", columns=printable(", ".join(header.unread)))
 
 
-def _in_workbook(
+def _read_workbook(
     sheets: Mapping[str, Rows], columns: Sequence[Column], faults: Faults
 ) -> tuple[Header, Rows]:
     headers = {name: _find_header(rows, columns) for name, rows in sheets.items()}
@@ -102,13 +102,13 @@ def _in_workbook(
                 sheets=printable(", ".join(tables)),
             )
         )
-    name = max(headers, key=lambda name: _fit(headers[name]))
+    name = max(headers, key=lambda name: _match_score(headers[name]))
     if tables and len(sheets) > 1:
         notice("Only the sheet {sheet!r} was read.", sheet=name)
     return headers[name], sheets[name]
 
 
-def _text(data: bytes, faults: Faults) -> str:
+def _decode(data: bytes, faults: Faults) -> str:
     try:
         text = decode_text(data)
     except UnicodeDecodeError as error:
@@ -126,7 +126,7 @@ def _text(data: bytes, faults: Faults) -> str:
     return text
 
 
-def _in_text(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Header, Rows]:
+def _read_csv(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Header, Rows]:
     """Find the header and separator. Parsing restarts at each line, since a title may have an unclosed quote."""
     lines = io.StringIO(text)
     top = [line[:_LONGEST_HEADER] for line in islice(lines, _TITLE_LINES)]
@@ -140,7 +140,7 @@ def _in_text(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Head
             yield start + reader.line_num, cells
 
     headers = {one: _find_header(rows_with(one), columns) for one in _SEPARATORS}
-    separator, header = max(headers.items(), key=lambda found: _fit(found[1]))
+    separator, header = max(headers.items(), key=lambda found: _match_score(found[1]))
     lines.seek(0)
     return header, _rows_below(header, islice(lines, header.line, None), separator, faults)
 
@@ -153,7 +153,7 @@ def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Fa
     try:
         for cells in reader:
             last = header.line + reader.line_num
-            if last > line and _holds_a_row(cells, separator, header):
+            if last > line and _has_merged_rows(cells, separator, header):
                 faults.add(line, unclosed)
             else:
                 yield line, cells
@@ -162,7 +162,7 @@ def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Fa
         faults.add(line, unclosed)
 
 
-def _holds_a_row(cells: Sequence[str], separator: str, header: Header) -> bool:
+def _has_merged_rows(cells: Sequence[str], separator: str, header: Header) -> bool:
     """Tell whether two stray quotation marks have merged several rows into one cell."""
     read = header.places.values()
     return any(

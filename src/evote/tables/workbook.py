@@ -22,7 +22,7 @@ MOST_COLUMNS: Final = 256
 _MOST_ROWS: Final = 1 << 20  # the format's limit
 _MOST_SHEETS: Final = 100
 _EXACT: Final = 10**15  # spreadsheets keep fifteen digits
-_PACKED: Final = 100  # maximum compression ratio; real tables reach 10 to 30
+_MAX_COMPRESSION_RATIO: Final = 100  # maximum compression ratio; real tables reach 10 to 30
 _NOT_COMPUTED: Final = re.compile(rb'(?<!t="str")><f\b[^<]*</f>(<v ?/>|<v></v>)?</c>')
 _FORMAT: Final = re.compile(r'"([^"]*)"|\\(.)|[_*].|\[[^]]*\]|([-+ ()/])|(.)')
 UNREADABLE: Final = Phrase(
@@ -30,18 +30,18 @@ UNREADABLE: Final = Phrase(
 )
 
 
-def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
+def read_sheets(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
     """Return the visible sheets by name; raise `ParameterError` if the workbook is invalid or unpacks too large."""
     from openpyxl import load_workbook
 
-    with _reading(faults), ZipFile(io.BytesIO(data)) as archive:
+    with _parse_errors_as_unreadable(faults), ZipFile(io.BytesIO(data)) as archive:
         size = sum(part.file_size for part in archive.infolist())
-    limit = min(limit, (1 << 20) + _PACKED * len(data))
+    limit = min(limit, (1 << 20) + _MAX_COMPRESSION_RATIO * len(data))
     if size > limit:
         raise faults.error(
             Phrase("unpacked, the workbook has more than {size} MiB; save it as CSV", size=limit >> 20)
         )
-    with _reading(faults), ZipFile(io.BytesIO(data)) as archive:
+    with _parse_errors_as_unreadable(faults), ZipFile(io.BytesIO(data)) as archive:
         sheets = {name for name in archive.namelist() if "worksheets/" in name}
         if any(_NOT_COMPUTED.search(archive.read(name)) for name in sheets):
             notice(
@@ -54,7 +54,7 @@ def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
 
 
 @contextmanager
-def _reading(faults: Faults) -> Iterator[None]:
+def _parse_errors_as_unreadable(faults: Faults) -> Iterator[None]:
     """Blame any parsing error on the file: it is read from memory, so no I/O can fail."""
     try:
         with warnings.catch_warnings(action="ignore"):  # about unsupported styles and extensions
@@ -69,17 +69,17 @@ def _rows(sheet: Any, faults: Faults) -> Rows:
     sheet.reset_dimensions()  # some programs write wrong dimensions, which would lose rows
     rows = sheet.iter_rows()
     for line in range(1, _MOST_ROWS + 2):
-        with _reading(faults):
+        with _parse_errors_as_unreadable(faults):
             if (row := next(rows, None)) is None:
                 return
-            cells = [_text(cell) for cell in row[:MOST_COLUMNS]]
+            cells = [_cell_text(cell) for cell in row[:MOST_COLUMNS]]
         while cells and not cells[-1]:
             cells.pop()
         yield line, cells
     raise faults.error(UNREADABLE)
 
 
-def _text(cell: Any) -> str:
+def _cell_text(cell: Any) -> str:
     value = cell.value
     if value is None or isinstance(value, str):
         return (value or "").replace("_x000D_", "")
@@ -89,10 +89,10 @@ def _text(cell: Any) -> str:
         return str(value)
     if value >= _EXACT:
         return f"{value:E}"
-    return _as_shown(int(value), cell.number_format)
+    return _apply_number_format(int(value), cell.number_format)
 
 
-def _as_shown(number: int, form: str) -> str:
+def _apply_number_format(number: int, form: str) -> str:
     """Apply a zero-padded format, as used for postcodes, phone numbers and ids; ignore other formats."""
     parts = _FORMAT.findall(form.partition(";")[0]) if form != "General" else []
     if not re.fullmatch("0[0#]+", places := "".join(part[3] for part in parts)):

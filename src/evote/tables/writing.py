@@ -24,11 +24,11 @@ def write_table(
     """
     out = io.StringIO()
     quoting: Literal[0, 1] = csv.QUOTE_ALL if quote else csv.QUOTE_MINIMAL
-    csv.writer(out, delimiter=separator, quoting=quoting).writerows(map(_cell, row) for row in rows)
+    csv.writer(out, delimiter=separator, quoting=quoting).writerows(map(_escape_cell, row) for row in rows)
     return out.getvalue().encode("utf-8-sig" if mark else "utf-8")
 
 
-def _cell(value: object) -> str:
+def _escape_cell(value: object) -> str:
     if isinstance(value, bool):
         return "yes" if value else "no"
     return f"'{value}" if isinstance(value, str) and value.lstrip(" ").startswith(_FORMULA) else str(value)

@@ -11,27 +11,27 @@ from evote.record.keys import TrusteeRecord
 from evote.record.quorum import role_name
 
 
-def named(person: Member | TrusteeRecord) -> Phrase:
+def describe_member(person: Member | TrusteeRecord) -> Phrase:
     """Format a person as "name (role)"."""
     return Phrase("{name} ({role})", name=person.name, role=role_name(person.role))
 
 
-def all_named(people: Iterable[Member | TrusteeRecord]) -> Joined:
+def describe_members(people: Iterable[Member | TrusteeRecord]) -> Joined:
     """List people with their roles."""
-    return Joined(", ", map(named, people))
+    return Joined(", ", map(describe_member, people))
 
 
-def everybody(policy: KeyPolicy) -> Joined:
+def describe_bureau(policy: KeyPolicy) -> Joined:
     """List the whole bureau."""
-    return all_named(member for _, member in policy.members)
+    return describe_members(member for _, member in policy.members)
 
 
-def quorum_in_words(policy: KeyPolicy) -> Joined:
+def describe_quorum(policy: KeyPolicy) -> Joined:
     """Describe the quorum needed to open the box."""
-    return Joined("; ", map(_group_in_words, policy.groups))
+    return Joined("; ", map(_describe_group, policy.groups))
 
 
-def _group_in_words(group: Group) -> Phrase:
+def _describe_group(group: Group) -> Phrase:
     return Phrase(
         "{threshold} of {size} in '{group}'", threshold=group.threshold, size=group.size, group=group.name
     )

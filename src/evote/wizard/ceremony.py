@@ -12,7 +12,7 @@ from functools import partial
 
 from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import DRAFT_FILE, odd_hours
-from evote.documents.act_text import describe_doubts
+from evote.documents.act_text import describe_warnings
 from evote.errors import FaultyTrustee, ProtocolError, StateError
 from evote.manifest import Draft
 from evote.manifest.anonymity import ballots_to_cast
@@ -32,40 +32,33 @@ from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import names_at
-from evote.wizard.bureau_summary import quorum_in_words
+from evote.wizard.bureau_summary import describe_quorum
 from evote.wizard.dealing import (
+    current_keys,
     deal_guided,
     hand_over_guided,
-    key_here,
     remind_of_handover,
-    say_fingerprint,
+    show_key_fingerprint,
 )
-from evote.wizard.draft_summary import describe_draft
-from evote.wizard.lots import hold_drawings
-from evote.wizard.manual_lots import corrections
+from evote.wizard.draft_summary import show_draft
+from evote.wizard.lots import run_drawings
+from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import (
-    Way,
+    MenuEntry,
     confirm,
     offer,
-    read_out,
+    show_lines,
     tell,
     tell_in_terminal,
     waiting,
-    worded,
+    wording_for_ui,
 )
-from evote.wizard.runner import (
-    LATER,
-    GuidedStep,
-    Leave,
-    SessionPlan,
-    leave,
-    run_session,
-)
-from evote.wizard.sealing import Sealing
-from evote.wizard.share_operations import take_part
-from evote.wizard.share_prompt import Overtaken, Visitors
-from evote.wizard.signing import HERE, by_stick, turns
-from evote.wizard.ui import front
+from evote.wizard.runner import LATER, GuidedStep, QuitSession, SessionPlan, quit_session, run_session
+from evote.wizard.sealing import SealingSteps
+from evote.wizard.share_operations import take_part_in_drill
+from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
+from evote.wizard.signing import AT_THIS_MACHINE, trustee_menu, usb_drive_entry
+from evote.wizard.ui import current_ui
 
 
 @dataclass(slots=True)
@@ -73,13 +66,13 @@ class CeremonySession:
     """The bureau's ceremony session, with the state that the folder does not record."""
 
     office: Office
-    visitors: Visitors
+    share_prompt: SharePrompt
     looked_at: bool = False
     handing_over: bool = True
-    sealing: Sealing = field(init=False)
+    sealing: SealingSteps = field(init=False)
 
     def __post_init__(self) -> None:
-        self.sealing = Sealing(self.office, self.visitors, self._changes)
+        self.sealing = SealingSteps(self.office, self.share_prompt, self._changes)
 
     def run(self) -> None:
         """Run the remaining steps."""
@@ -93,12 +86,12 @@ class CeremonySession:
             raise StateError("Still missing: {what}", what=wait.text)
         if "opening" in done:
             return draft, ()
-        keys, due = key_here(self.office.folder), agenda.missing("drill")
+        keys, due = current_keys(self.office.folder), agenda.missing("drill")
         names = names_at(keys, sorted({position_of(keys, one) for one in due})) if keys and due else ""
         return draft, (
             self._look(draft, done=self.looked_at or "key" in done),
             self._roll(draft, done="roll" in done),
-            *((self._order(draft, done="order" in done),) if _has_order(draft) else ()),
+            *((self._order(draft, done="order" in done),) if _needs_list_order(draft) else ()),
             self._deal(draft, keys, done="key" in done),
             *((self._hand_over(draft),) if common_folders(self.office.folder) else ()),
             self._contribute(draft, due, names, done="contributions" in done),
@@ -108,21 +101,21 @@ class CeremonySession:
 
     def _look(self, draft: Draft, *, done: bool) -> GuidedStep:
         def look() -> None:
-            describe_draft(draft)
+            show_draft(draft)
             folder = self.office.folder
-            read_out(describe_doubts([*odd_hours(folder), *candidate_doubts(folder, draft)]))
+            show_lines(describe_warnings([*odd_hours(folder), *candidate_doubts(folder, draft)]))
             verify_candidates(complete_draft(draft))
             verify_none_barred(folder, draft)
             if not confirm("Is all of this correct?"):
                 tell_in_terminal(
                     "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE
                 )
-                raise Leave
+                raise QuitSession
             self.looked_at = True
 
         return GuidedStep(
             title=Phrase("The election as it is set up"),
-            does=Phrase(
+            description=Phrase(
                 "Everybody reads what will be sealed: contests, lists, times, bureau and quorum. Correct "
                 "any mistake now; later it will take a new ceremony."
             ),
@@ -131,16 +124,16 @@ class CeremonySession:
             help=Phrase("Compare with the decision that organises the election."),
         )
 
-    def _changes(self, draft: Draft) -> list[Way]:
+    def _changes(self, draft: Draft) -> list[MenuEntry]:
         """Return menu entries for the changes still possible before sealing."""
         return [
             (Phrase("Import another electoral roll"), self._import_roll),
-            (_NEW_KEY, partial(self._deal_anew, draft, key_here(self.office.folder))),
-            *corrections(self.office.folder, [one.subject for one in draft.drawings], self.office.actor),
+            (_NEW_KEY, partial(self._deal_anew, draft, current_keys(self.office.folder))),
+            *correction_menu(self.office.folder, [one.subject for one in draft.drawings], self.office.actor),
         ]
 
     def _import_roll(self) -> None:
-        path = front().ask_path(Phrase("Electoral roll file (CSV or .xlsx):"), "roll")
+        path = current_ui().ask_path(Phrase("Electoral roll file (CSV or .xlsx):"), "roll")
         counted = self.office.import_roll(path)
         ballots = ballots_to_cast(self.office.draft, roll_commitments(self.office.folder))
         tell("On the roll: {voters}, {ballots} to cast.",
@@ -150,7 +143,7 @@ class CeremonySession:
     def _roll(self, draft: Draft, *, done: bool) -> GuidedStep:
         return GuidedStep(
             title=Phrase("The electoral roll"),
-            does=Phrase(
+            description=Phrase(
                 "The roll is read from a spreadsheet with the columns voter_id, name, contests. If a line "
                 "is invalid, it is reported and nothing is imported."
             ),
@@ -161,7 +154,7 @@ class CeremonySession:
                 "this, with the contests in which each person votes:\n"
                 "    voter_id,name,contests\n"
                 "    1001,Ada Martin,{contests}",
-                contests=_entries_like(draft),
+                contests=_sample_contests_cell(draft),
             ),
         )
 
@@ -169,11 +162,11 @@ class CeremonySession:
         waiting = undrawn(draft)
 
         def draw() -> None:
-            hold_drawings(self.office.folder, drawing_tables(self.office.folder, list(waiting)))
+            run_drawings(self.office.folder, drawing_tables(self.office.folder, list(waiting)))
 
         return GuidedStep(
             title=Phrase("The order of the lists is drawn by lot"),
-            does=Phrase(
+            description=Phrase(
                 "On every ballot the lists appear in an order drawn by lot in front of everyone. Each participant "
                 "types secret words; the order follows from all of them together, and anybody can check it later."
             ),
@@ -186,26 +179,29 @@ class CeremonySession:
     def _deal(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> GuidedStep:
         def deal() -> None:
             if keys is None:
-                deal_guided(self.office.folder, draft, self.visitors, self.office.actor, None)
+                deal_guided(self.office.folder, draft, self.share_prompt, self.office.actor, None)
                 return
             tell(
                 "{change} Every trustee needs a share of a new key.",
                 change=describe_trustee_change(keys, draft),
             )
-            restored = worded(
+            restored = wording_for_ui(
                 terminal=Phrase("That was a mistake, and manifest.json is restored: check again"),
                 page=Phrase("That was a mistake, and the bureau is as before: check again"),
             )
             anew = partial(self._deal_anew, draft, keys)
-            offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), (LATER, leave)])
+            offer(
+                "What now?",
+                [(Phrase("Deal a new key"), anew), (restored, lambda: None), (LATER, quit_session)],
+            )
 
         return GuidedStep(
             title=Phrase("The key is created and handed out"),
-            does=Phrase(
+            description=Phrase(
                 "The election key is created and split among the trustees. If this machine deals it, turn its "
                 "network off first. Each trustee chooses an activation code and leaves with their own share file. "
                 "Opening the box will require: {quorum}.",
-                quorum=quorum_in_words(draft.policy),
+                quorum=describe_quorum(draft.policy),
             ),
             done=done,
             perform=deal,
@@ -214,12 +210,12 @@ class CeremonySession:
 
     def _hand_over(self, draft: Draft) -> GuidedStep:
         def hand_over() -> None:
-            self.handing_over = hand_over_guided(self.office.folder, draft, self.visitors)
+            self.handing_over = hand_over_guided(self.office.folder, draft, self.share_prompt)
 
         left = unclaimed_share_files(self.office.folder)
         return GuidedStep(
             title=Phrase("Each trustee takes their share"),
-            does=Phrase(
+            description=Phrase(
                 "The share files are all in one folder, where one person could copy or lose them all. Each "
                 "is copied to its trustee's USB stick, then overwritten in that folder."
             ),
@@ -234,28 +230,28 @@ class CeremonySession:
     ) -> GuidedStep:
         return GuidedStep(
             title=Phrase("Each share is checked: first round"),
-            does=Phrase(
+            description=Phrase(
                 "Each trustee opens their share once. It is compared with the key and provides a random number for the "
                 "drill, which tests the key before anybody votes. Any missing or faulty share shows up now."
             ),
             missing=names,
             done=done,
             perform=lambda: self._round(draft, missing),
-            help=_HELP_SHARES,
+            help=_HELP_DRILL,
         )
 
     def _post(self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool) -> GuidedStep:
 
         return GuidedStep(
             title=Phrase("Each share is checked: second round, and the drill"),
-            does=Phrase(
+            description=Phrase(
                 "Each trustee opens their share once more, for the drill: with every quorum that may be "
                 "needed, the key opens numbers that nobody chose. This proves that the box will open."
             ),
             missing=names,
             done=done,
             perform=lambda: self._round(draft, missing) if missing else self._open_drill(draft),
-            help=_HELP_SHARES,
+            help=_HELP_DRILL,
         )
 
     def _round(self, draft: Draft, missing: Sequence[str]) -> None:
@@ -263,29 +259,32 @@ class CeremonySession:
         keys = read_verified_keys(self.office.folder, draft)
         due = [one for one in keys.trustees if one.id in missing]
         spare = [one for one in keys.trustees if one.role == "substitute" and one not in due]
-        ways: list[Way] = [
-            *turns(HERE, due, partial(self._take_part, keys), _HELP_SHARES),
-            *turns(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_SHARES),
-            by_stick(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_SHARES),
+        entries: list[MenuEntry] = [
+            *trustee_menu(AT_THIS_MACHINE, due, partial(self._take_part, keys), _HELP_DRILL),
+            *trustee_menu(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_DRILL),
+            usb_drive_entry(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_DRILL),
             (_NEW_KEY, partial(self._deal_anew, draft, keys)),
-            (Phrase("A trustee is absent"), partial(tell, worded(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE))),
-            (LATER, leave),
+            (
+                Phrase("A trustee is absent"),
+                partial(tell, wording_for_ui(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE)),
+            ),
+            (LATER, quit_session),
         ]
         try:
-            offer("Who is next?", ways)
-        except Overtaken:
+            offer("Who is next?", entries)
+        except ConcurrentChange:
             tell("A key has been dealt in another window; the session continues with that one.")
-            self.visitors.places.clear()
+            self.share_prompt.files.clear()
 
     def _take_part(self, keys: KeyRecord, trustee: TrusteeRecord) -> None:
-        take_part(self._open_share(keys, trustee))
+        take_part_in_drill(self._open_share(keys, trustee))
 
     def _open_share(self, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
         def verify_same_key() -> None:
             if read_keys(self.office.folder) != keys:
-                raise Overtaken
+                raise ConcurrentChange
 
-        return self.visitors.open_share(keys, trustee, verify_same_key)
+        return self.share_prompt.open_share(keys, trustee, verify_same_key)
 
     def _open_drill(self, draft: Draft) -> None:
         keys = read_keys(self.office.folder)
@@ -296,21 +295,21 @@ class CeremonySession:
             self._mend(draft, keys, error)
             return
         tell("The key opens with every required quorum.")
-        say_fingerprint(keys)
+        show_key_fingerprint(keys)
 
     def _mend(self, draft: Draft, keys: KeyRecord, error: ProtocolError) -> None:
         """After a failed drill, offer to redo the faulty drill shares or deal a new key."""
         tell("The drill failed: {reason}", reason=error)
-        ways: list[Way] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
+        entries: list[MenuEntry] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
         if isinstance(error, FaultyTrustee):
             forget = partial(remove_drill_shares, self.office.folder, keys, error.subject)
-            ways.append((Phrase("The trustee named redoes their drill shares"), forget))
-        offer("What now?", [*ways, (LATER, leave)])
+            entries.append((Phrase("The trustee named redoes their drill shares"), forget))
+        offer("What now?", [*entries, (LATER, quit_session)])
 
     def _deal_anew(self, draft: Draft, keys: KeyRecord | None) -> None:
         if confirm("Deal a new key? All share files for the old one will become useless."):
             self.looked_at = True
-            deal_guided(self.office.folder, draft, self.visitors, self.office.actor, keys)
+            deal_guided(self.office.folder, draft, self.share_prompt, self.office.actor, keys)
 
 
 _TO_CHECK = Phrase("{who}, at this machine: only to check the share")
@@ -323,17 +322,17 @@ _ABSENT_ON_A_PAGE = Phrase(
     "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
     "files on a USB stick. Otherwise, pause the session and change the bureau: a new key is then offered."
 )
-_HELP_SHARES = Phrase(
+_HELP_DRILL = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
     "Lock and the keyboard layout. If a share or code is lost, no harm is done yet: deal a new key."
 )
 
 
-def _has_order(draft: Draft) -> bool:
+def _needs_list_order(draft: Draft) -> bool:
     return draft.mode == "REAL" and any(one.needs_drawing for one in draft.questions.values())
 
 
-def _entries_like(draft: Draft) -> str:
+def _sample_contests_cell(draft: Draft) -> str:
     """Return a sample `contests` cell for a voter in up to two contests."""
     return ";".join(
         f"{one.id}:{one.sections[0].id}" if len(one.sections) > 1 else one.id for one in draft.contests[:2]

@@ -30,21 +30,21 @@ from evote.office.ceremony.share_handover import (
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, KeyShareFile
 from evote.storage.files import make_folder, remove_file
-from evote.wizard.bureau_summary import named
+from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dkg import hold_circle
 from evote.wizard.dkg_steps import CircleLeft
 from evote.wizard.prompts import (
     ask_folder,
     choose,
     confirm,
-    read_aloud,
+    show_fingerprint,
     tell,
     tell_in_terminal,
     waiting,
 )
-from evote.wizard.runner import LATER, Leave, attempt
-from evote.wizard.share_prompt import Visitors
-from evote.wizard.ui import Back, front
+from evote.wizard.runner import LATER, QuitSession, run_with_retry
+from evote.wizard.share_prompt import SharePrompt
+from evote.wizard.ui import GoBack, current_ui
 
 _NO_KEY: Final = Phrase("There is no key yet: every trustee will choose a code again.")
 _OLD_KEY: Final = Phrase(
@@ -53,7 +53,7 @@ _OLD_KEY: Final = Phrase(
 
 
 def deal_guided(
-    directory: Path, draft: Draft, visitors: Visitors, actor: str, before: KeyRecord | None
+    directory: Path, draft: Draft, visitors: SharePrompt, actor: str, before: KeyRecord | None
 ) -> None:
     """Guide the bureau through a deal for a checked draft, and record the share files' paths in `visitors`.
 
@@ -65,23 +65,23 @@ def deal_guided(
     """
     try:
         with dealing_lock(directory, again=True):
-            if key_here(directory) != before:
+            if current_keys(directory) != before:
                 tell("A key has been dealt in another window; the session continues with that one.")
                 return
             _deal(directory, draft, visitors, actor)
     except (KeyboardInterrupt, EOFError) as left:
-        if isinstance(left, CircleLeft) or key_here(directory) != before:
+        if isinstance(left, CircleLeft) or current_keys(directory) != before:
             raise
-        raise Leave(_OLD_KEY if before else _NO_KEY) from None
-    say_fingerprint(read_keys(directory))
+        raise QuitSession(_OLD_KEY if before else _NO_KEY) from None
+    show_key_fingerprint(read_keys(directory))
 
 
-def key_here(directory: Path) -> KeyRecord | None:
+def current_keys(directory: Path) -> KeyRecord | None:
     """Return the dealt key, if any."""
     return read_keys(directory) if is_key_dealt(directory) else None
 
 
-def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None:
+def _deal(directory: Path, draft: Draft, visitors: SharePrompt, actor: str) -> None:
     """Ask for the codes, generate the key, and save the deal once every share is written."""
     separate = Phrase("To each trustee's USB stick or folder in turn (recommended)")
     together = Phrase("All into one folder, to be handed out afterwards")
@@ -96,7 +96,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
         hold_circle(directory, draft, actor)
         return
     if chosen == 1:
-        common = ask_folder("Folder for all share files:", "stick")
+        common = ask_folder("Folder for all share files:", "exchange")
         make_folder(common)  # before anybody types a code
         record_common_folder(directory, common)
     codes = _ask_codes(draft)
@@ -108,20 +108,20 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
             _hand_out(dealt, member, common, visitors)
         save_deal(directory, dealt.record, actor=actor)
     finally:
-        if key_here(directory) != dealt.record:
+        if current_keys(directory) != dealt.record:
             _remove_shares(dealt, visitors)
             tell(
                 "This deal is void. Its share files are useless and are removed from any stick still plugged in."
             )
 
 
-def _remove_shares(void: SealedDeal, visitors: Visitors) -> None:
+def _remove_shares(void: SealedDeal, visitors: SharePrompt) -> None:
     """Remove a void deal's reachable share files, and nothing else."""
-    for trustee, path in list(visitors.places.items()):
+    for trustee, path in list(visitors.files.items()):
         with suppress(EvoteError, OSError):  # its stick may be unplugged
             if read_share_file(path) == void.files[trustee]:
                 remove_file(path)
-                del visitors.places[trustee]
+                del visitors.files[trustee]
 
 
 def _ask_codes(draft: Draft) -> dict[str, str]:
@@ -131,24 +131,24 @@ def _ask_codes(draft: Draft) -> dict[str, str]:
     )
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
-        front().call(named(member))
-        tell_in_terminal("Your turn, {who}.", who=named(member))
-        chosen[member.id] = front().ask_new_code(
+        current_ui().set_current_person(describe_member(member))
+        tell_in_terminal("Your turn, {who}.", who=describe_member(member))
+        chosen[member.id] = current_ui().ask_new_code(
             member.name, partial(verify_trustee_code, member, others=chosen, draft=draft)
         )
     return chosen
 
 
-def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: Visitors) -> None:
+def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: SharePrompt) -> None:
     """Write one trustee's share file, offering to retry on failure."""
 
     def write() -> None:
         folder = common or _ask_folder_of(member)
         path = write_share(dealt.files[member.id], folder)
-        visitors.folder, visitors.places[member.id] = folder, path
-        front().hand_over(named(member), path)
+        visitors.folder, visitors.files[member.id] = folder, path
+        current_ui().deliver_share(describe_member(member), path)
 
-    attempt(
+    run_with_retry(
         write,
         help_text=Phrase("Use another stick, or choose a writable folder."),
         later=Phrase("Quit now and cancel this deal"),
@@ -157,9 +157,9 @@ def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: 
 
 def _ask_folder_of(member: Member) -> Path:
     """Ask for a trustee's folder, with a confirmation if it holds somebody else's share."""
-    front().wait_for_stick(named(member))
+    current_ui().wait_for_usb_drive(describe_member(member))
     while True:
-        folder = ask_folder("Its folder:", "home of a share")
+        folder = ask_folder("Its folder:", "share")
         others = {
             file.header.name for _, file in read_share_files(folder) if file.header.trustee != member.id
         }
@@ -174,23 +174,27 @@ def _ask_folder_of(member: Member) -> Path:
             return folder
 
 
-def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
+def hand_over_guided(directory: Path, draft: Draft, visitors: SharePrompt) -> bool:
     """Let one trustee take their share file from the common folder; return False if the bureau puts that off."""
     left = [
         (draft.policy.find(file.header.trustee)[1], path, file)
         for path, file in unclaimed_share_files(directory).items()
     ]
     not_now = Phrase("Not now: continue and remind me later")
-    ways = [*(Phrase("{who} takes their share", who=named(one)) for one, _, _ in left), not_now, LATER]
+    ways = [
+        *(Phrase("{who} takes their share", who=describe_member(one)) for one, _, _ in left),
+        not_now,
+        LATER,
+    ]
     chosen = choose("Who is next?", ways)
     if ways[chosen] is LATER:
-        raise Leave
+        raise QuitSession
     if ways[chosen] is not_now:
         return False
     member, source, file = left[chosen]
-    with suppress(Back):
-        take = partial(front().hand_over, named(member))
-        visitors.places[member.id] = hand_over(source, file, _ask_folder_of(member), take)
+    with suppress(GoBack):
+        take = partial(current_ui().deliver_share, describe_member(member))
+        visitors.files[member.id] = hand_over(source, file, _ask_folder_of(member), take)
     if not unclaimed_share_files(directory):
         tell(
             "Every trustee has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",
@@ -210,9 +214,9 @@ def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
         )
 
 
-def say_fingerprint(keys: KeyRecord) -> None:
+def show_key_fingerprint(keys: KeyRecord) -> None:
     """Show the fingerprint of the public key for comparison."""
-    read_aloud(
+    show_fingerprint(
         "Fingerprint of the public key",
         keys.digest(),
         "Everybody writes it down. It must be the same on every machine on which a share is checked.",

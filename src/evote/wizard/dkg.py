@@ -20,11 +20,11 @@ from evote.phrases import Phrase
 from evote.record.keys import KeyShareFile
 from evote.storage.files import is_folder, paths_in
 from evote.wizard import dkg_steps
-from evote.wizard.bureau_summary import named
-from evote.wizard.file_transfer import export_to_stick
-from evote.wizard.prompts import BACK, Way, ask, ask_folder, choose, confirm, read_aloud, tell
-from evote.wizard.runner import LATER, attempt, leave
-from evote.wizard.ui import Back, front
+from evote.wizard.bureau_summary import describe_member
+from evote.wizard.file_transfer import export_to_usb_drive
+from evote.wizard.prompts import BACK, MenuEntry, ask, ask_folder, choose, confirm, show_fingerprint, tell
+from evote.wizard.runner import LATER, quit_session, run_with_retry
+from evote.wizard.ui import GoBack, current_ui
 
 _HELP: Final = Phrase("Every attempt starts from nothing, so it is always safe to begin again.")
 
@@ -36,14 +36,17 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
     first = draft.policy.members[0][1].id
 
     def expect() -> None:
-        found = dkg_steps.read_expected(front().ask_path(Phrase("Folder on the stick:"), "stick"))
+        found = dkg_steps.read_expected(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange"))
         absent.update({draft.policy.find(one.trustee)[1].id: one for one in found})
 
     def put_first() -> None:
         nonlocal first
         present = [one for _, one in draft.policy.members if one.id not in absent]
         first = present[
-            choose("Who counts twice, if the number of participants is even?", list(map(named, present)))
+            choose(
+                "Who counts twice, if the number of participants is even?",
+                list(map(describe_member, present)),
+            )
         ].id
 
     def begin(*, by_stick: bool) -> None:
@@ -57,29 +60,33 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
         )
         dkg_steps.say_trust(invitation)
         if not confirm("Does the bureau accept this, and the unreviewed protocol?"):
-            raise Back
+            raise GoBack
         if by_stick:
-            dkg_steps.host_by_stick(directory, invitation, actor, ask_folder("Folder on the stick:", "stick"))
+            dkg_steps.host_by_stick(
+                directory, invitation, actor, ask_folder("Folder on the stick:", "exchange")
+            )
         else:
             dkg_steps.host_by_relay(directory, invitation, actor, "", PORT)
 
     def explain() -> None:
-        dkg_steps.say_verdict(opened_on(Stick(front().ask_path(Phrase("Folder on the stick:"), "stick"))))
+        dkg_steps.say_verdict(
+            opened_on(Stick(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange")))
+        )
 
     tell(
         "Each participant needs a copy of the election on their own machine, where they start the session too."
     )
-    beginnings: list[Way] = [
+    beginnings: list[MenuEntry] = [
         (
             Phrase("Begin, over the local network; this machine passes the messages on"),
             partial(begin, by_stick=False),
         ),
         (Phrase("Begin, with one USB stick that goes round; allow an hour"), partial(begin, by_stick=True)),
     ]
-    ways: list[Way] = [
+    ways: list[MenuEntry] = [
         (
             Phrase("Write the files for the trustees to a stick"),
-            partial(export_to_stick, directory, Phrase("evote ceremony FOLDER")),
+            partial(export_to_usb_drive, directory, Phrase("evote ceremony FOLDER")),
         ),
         *beginnings,
         (Phrase("A trustee is absent: read the keys that they have prepared"), expect),
@@ -89,15 +96,15 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
         ),
         (Phrase("Choose who counts twice in an even circle"), put_first),
         (Phrase("See why an attempt by stick was refused"), explain),
-        (LATER, leave),
+        (LATER, quit_session),
     ]
     while True:
         way = ways[choose("What now?", [words for words, _ in ways])]
-        if attempt(way[1], help_text=_HELP, other=BACK) and way in beginnings:
+        if run_with_retry(way[1], help_text=_HELP, other=BACK) and way in beginnings:
             return
 
 
-def circle_ways(directory: Path, draft: Draft) -> list[Way]:
+def circle_ways(directory: Path, draft: Draft) -> list[MenuEntry]:
     """Return what a trustee can do on their own machine while the key is to be made."""
     return [
         (
@@ -106,20 +113,22 @@ def circle_ways(directory: Path, draft: Draft) -> list[Way]:
         ),
         (
             Phrase("Join the circle with the stick that goes round"),
-            lambda: _join(directory, draft, Stick(ask_folder("Folder on the stick:", "stick"))),
+            lambda: _join(directory, draft, Stick(ask_folder("Folder on the stick:", "exchange"))),
         ),
         (Phrase("I will be absent from the circle: prepare my keys"), partial(_expect, directory, draft)),
     ]
 
 
 def _new_code(draft: Draft, member: Member) -> str:
-    front().call(named(member))
-    return front().ask_new_code(member.name, partial(verify_trustee_code, member, others={}, draft=draft))
+    current_ui().set_current_person(describe_member(member))
+    return current_ui().ask_new_code(
+        member.name, partial(verify_trustee_code, member, others={}, draft=draft)
+    )
 
 
 def _own_folder(member: Member) -> Path:
-    front().wait_for_stick(named(member))
-    return ask_folder("Its folder:", "home of a share")
+    current_ui().wait_for_usb_drive(describe_member(member))
+    return ask_folder("Its folder:", "share")
 
 
 def _join(directory: Path, draft: Draft, carrier: Carrier) -> None:
@@ -128,7 +137,7 @@ def _join(directory: Path, draft: Draft, carrier: Carrier) -> None:
     dkg_steps.verify_invited(draft, invitation)
     dkg_steps.say_trust(invitation)
     if not confirm("Do you agree?"):
-        raise Back
+        raise GoBack
     me = 1 + choose("Who are you?", [Phrase("{who}", who=one.name) for one in invitation.participants])
     dkg_steps.verify_vacant(carrier, invitation, me)
     trustee = invitation.participants[me - 1].trustee
@@ -139,9 +148,9 @@ def _join(directory: Path, draft: Draft, carrier: Carrier) -> None:
 
         def write() -> None:
             written.append(write_share(file, _own_folder(member)))
-            front().hand_over(named(member), written[-1])
+            current_ui().deliver_share(describe_member(member), written[-1])
 
-        attempt(
+        run_with_retry(
             write,
             help_text=Phrase("Use another stick, or choose a writable folder."),
             later=Phrase("Quit now and cancel this deal"),
@@ -164,7 +173,7 @@ def agree_on_attempt() -> None:
 
 def say_made(fingerprint: bytes) -> None:
     """Say that a participant's work is done."""
-    read_aloud(
+    show_fingerprint(
         "Fingerprint of the public key",
         fingerprint,
         "Everybody writes it down. It must be the same on every machine on which a share is checked.",
@@ -176,9 +185,11 @@ def say_made(fingerprint: bytes) -> None:
 
 def _expect(directory: Path, draft: Draft) -> None:
     members = [one for _, one in draft.policy.members]
-    member = members[choose("Who are you?", list(map(named, members)))]
+    member = members[choose("Who are you?", list(map(describe_member, members)))]
     code = _new_code(draft, member)
-    front().hand_over(named(member), dkg_steps.expect(directory, draft, member.id, code, _own_folder(member)))
+    current_ui().deliver_share(
+        describe_member(member), dkg_steps.expect(directory, draft, member.id, code, _own_folder(member))
+    )
 
 
 def fetch_guided(directory: Path) -> None:
@@ -188,9 +199,9 @@ def fetch_guided(directory: Path) -> None:
         found = paths_in(folder, "*.expected")
         return found[0] if len(found) == 1 else None
 
-    path = front().ask_share(Phrase("The file that you prepared (.expected):"), None, find)
+    path = current_ui().ask_share_file(Phrase("The file that you prepared (.expected):"), None, find)
     path = (is_folder(path) and find(path)) or path
-    if not (code := front().ask_hidden(Phrase("Your activation code (hidden):"))):
-        raise Back
+    if not (code := current_ui().ask_hidden(Phrase("Your activation code (hidden):"))):
+        raise GoBack
     share = dkg_steps.fetch(directory, path, code)
-    front().hand_over(Phrase("{who}", who=read_share_file(share).header.name), share)
+    current_ui().deliver_share(Phrase("{who}", who=read_share_file(share).header.name), share)

@@ -32,9 +32,9 @@ from evote.record import layout
 from evote.record.keys import KeyRecord, KeyShareFile
 from evote.storage.files import exists, is_file, paths_in, read_document, write_durably
 from evote.verify.dkg import describe_circle
-from evote.wizard.prompts import read_aloud, read_out, tell, tell_each, waiting
-from evote.wizard.runner import Leave
-from evote.wizard.ui import front
+from evote.wizard.prompts import show_fingerprint, show_lines, tell, tell_each, waiting
+from evote.wizard.runner import QuitSession
+from evote.wizard.ui import current_ui
 
 OPENED_FILE: Final = "opened.json"
 EXPECTED: Final = "expected"
@@ -42,7 +42,7 @@ UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the circl
 _OVER: Final = Phrase("This attempt is over: the office begins a new one, and then everybody joins again.")
 
 
-class CircleLeft(Leave):
+class CircleLeft(QuitSession):
     """Somebody has left a circle. Unlike other work, an attempt cannot be resumed."""
 
 
@@ -70,7 +70,7 @@ def say_trust(invitation: Invitation) -> None:
     )
     for one in invitation.absent:
         name = invitation.policy.find(one.trustee)[1].name
-        read_out(
+        show_lines(
             [
                 Phrase(
                     "{name} is absent. Ask them whether this is the fingerprint of their keys:", name=name
@@ -99,7 +99,7 @@ def showing_waits() -> Iterator[Wait]:
                 last = str(what)
                 shown.close()
                 shown.enter_context(waiting(what))
-            front().rest(0.1)
+            current_ui().pause(0.1)
 
         yield wait
 
@@ -168,7 +168,7 @@ def _round(carrier: Carrier, place: Onlooker) -> None:
 
 
 def _say_attempt(place: Onlooker) -> None:
-    read_aloud(
+    show_fingerprint(
         "Fingerprint of this attempt", place.transcript.attempt, "It must be the same on every machine."
     )
 
@@ -286,7 +286,7 @@ def say_verdict(opened: Opened) -> bool:
     with waiting("Computing every message again"):
         verdict = judge(opened)
     names = ", ".join(map(opened.invitation.name, verdict.named))
-    read_aloud(
+    show_fingerprint(
         "Fingerprint of this attempt",
         opened.transcript().attempt,
         "What follows holds only if this is the fingerprint that the participants compared.",
@@ -324,7 +324,7 @@ def expect(directory: Path, draft: Draft, trustee: str, code: str, folder: Path)
     path = folder / f"{trustee}-{file.public.digest().hex()[:8]}.expected"
     write_durably(path, file.to_bytes(), mode=0o600)
     write_durably(directory / EXPECTED / f"{trustee}.json", file.public.to_bytes())
-    read_aloud(
+    show_fingerprint(
         "Fingerprint of your keys", file.public.digest(), "Write it down: the circle will ask you for it."
     )
     return path

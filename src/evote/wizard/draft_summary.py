@@ -3,15 +3,15 @@
 
 from __future__ import annotations
 
-from evote.documents.act_text import by_lists, describe_questions
+from evote.documents.act_text import describe_questions, group_by_lists
 from evote.languages import hour_in_words
 from evote.manifest import Draft, QuestionContest
 from evote.phrases import Phrase
-from evote.wizard.bureau_summary import named, quorum_in_words
+from evote.wizard.bureau_summary import describe_member, describe_quorum
 from evote.wizard.prompts import tell, tell_each
 
 
-def describe_draft(draft: Draft) -> None:
+def show_draft(draft: Draft) -> None:
     """Say what will be sealed."""
     same = draft.event == draft.title
     tell(
@@ -21,15 +21,15 @@ def describe_draft(draft: Draft) -> None:
     )
     tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
     tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
-    _describe_contests(draft)
+    _show_contests(draft)
     tell("Trustees:")
-    tell_each(named(member) for _, member in draft.policy.members)
-    tell("Opening the box requires: {quorum}.", quorum=quorum_in_words(draft.policy))
+    tell_each(describe_member(member) for _, member in draft.policy.members)
+    tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
 
 
-def _describe_contests(draft: Draft) -> None:
+def _show_contests(draft: Draft) -> None:
     """Print the contests, showing shared lists and candidates only once."""
-    for contests, lists in by_lists(draft.contests):
+    for contests, lists in group_by_lists(draft.contests):
         tell("Contests:")
         tell_each(
             Phrase("{title}, {college}: {seats}", title=one.title, college=one.college,

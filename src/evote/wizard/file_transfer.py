@@ -13,42 +13,36 @@ from evote.office.ceremony.share_handover import read_share_files
 from evote.office.file_exchange import Collected
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.wizard.prompts import (
-    BACK,
-    ask_folder,
-    choose,
-    confirm,
-    failure_in_words,
-    tell,
-    tell_in_terminal,
-)
-from evote.wizard.ui import Back, front
+from evote.wizard.prompts import BACK, ask_folder, choose, confirm, describe_error, tell, tell_in_terminal
+from evote.wizard.ui import GoBack, current_ui
 
-STICK: Final = Phrase("A trustee uses their own machine: carry the files on a spare USB stick")
+USB_DRIVE_LABEL: Final = Phrase("A trustee uses their own machine: carry the files on a spare USB stick")
 
 
-def carry(directory: Path, trustees_command: Phrase) -> None:
+def exchange_files(directory: Path, trustees_command: Phrase) -> None:
     """Export files to a stick (EXC-4) or collect posted ones; raise `Back` if the user cancels."""
-    ways = (
+    entries = (
         Phrase("Write the files for the trustees to a stick"),
         Phrase("Collect what they posted"),
         BACK,
     )
-    chosen = choose("What do you want to do?", ways)
-    if ways[chosen] is BACK:
-        raise Back
+    chosen = choose("What do you want to do?", entries)
+    if entries[chosen] is BACK:
+        raise GoBack
     if chosen == 1:
-        say_collected(
-            Office(directory, SERVICE).collect(front().ask_path(Phrase("Folder on the stick:"), "stick"))
+        show_collected(
+            Office(directory, SERVICE).collect(
+                current_ui().ask_path(Phrase("Folder on the stick:"), "exchange")
+            )
         )
     else:
-        export_to_stick(directory, trustees_command)
+        export_to_usb_drive(directory, trustees_command)
 
 
-def export_to_stick(directory: Path, trustees_command: Phrase) -> None:
+def export_to_usb_drive(directory: Path, trustees_command: Phrase) -> None:
     """Write the trustees' files to a stick, collecting first what it holds of theirs."""
     office = Office(directory, SERVICE)
-    folder = ask_folder("Folder on the stick:", "stick")
+    folder = ask_folder("Folder on the stick:", "exchange")
     if owners := sorted({file.header.name for _, file in read_share_files(folder)}):
         tell(
             "{folder} also holds the share of {names}: do not give this stick to anyone else.",
@@ -56,15 +50,15 @@ def export_to_stick(directory: Path, trustees_command: Phrase) -> None:
             names=", ".join(owners),
         )
         if not confirm("Write the files to it anyway?"):
-            raise Back
+            raise GoBack
     try:
         done = office.export(folder)
     except StateError as error:
         if error.subject != INBOX:
             raise
         if not confirm("This stick holds trustees' files that have not been collected. Collect them first?"):
-            raise Back from None
-        say_collected(office.collect(folder))
+            raise GoBack from None
+        show_collected(office.collect(folder))
         done = office.export(folder)
     tell(
         Phrase(
@@ -74,22 +68,22 @@ def export_to_stick(directory: Path, trustees_command: Phrase) -> None:
             folder=folder,
         )
     )
-    if front().is_terminal:
+    if current_ui().is_terminal:
         tell("Each trustee runs this on their own machine, with this stick:")
-        front().show_command(trustees_command)
+        current_ui().show_command(trustees_command)
     else:
         tell("Each trustee plugs this stick into their own machine, where their desk shows what is due.")
     tell("Then bring the stick back here.")
 
 
-def say_collected(found: Collected) -> None:
+def show_collected(found: Collected) -> None:
     """Report the files collected, already present and refused."""
     for name, file in found.brought:
         if not name:
             tell("Collected: {file}.", file=file)
-        elif front().is_terminal:
+        elif current_ui().is_terminal:
             tell("Collected: {file} from {name}.", file=file, name=name)
-    if not front().is_terminal:
+    if not current_ui().is_terminal:
         for name in dict.fromkeys(name for name, _ in found.brought if name):
             tell("The work of {name} has been collected.", name=name)
     if found.kept:
@@ -101,6 +95,6 @@ def say_collected(found: Collected) -> None:
             )
         )
     for file, error in found.refused:
-        tell("Refused: {file}: {reason}", file=file, reason=failure_in_words(error))
+        tell("Refused: {file}: {reason}", file=file, reason=describe_error(error))
     if not found.brought:
         tell("Nothing new to collect.")

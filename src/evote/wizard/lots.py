@@ -15,13 +15,13 @@ from evote.office.lots.shared_order import leading, share_order
 from evote.office.setup.candidate_lists import apply_drawing
 from evote.phrases import Phrase
 from evote.verify.lot_drawing_summary import drawing_title, list_names
-from evote.wizard.manual_lots import ask_names, election_of, enter_by_hand, titles_of
-from evote.wizard.prompts import Way, ask, confirm, offer, read_aloud, tell, tell_each
-from evote.wizard.runner import LATER, leave
-from evote.wizard.ui import front
+from evote.wizard.manual_lots import ask_names, election_of, enter_manual_draw, titles_of
+from evote.wizard.prompts import MenuEntry, ask, confirm, offer, show_fingerprint, tell, tell_each
+from evote.wizard.runner import LATER, quit_session
+from evote.wizard.ui import current_ui
 
 
-def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
+def run_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
     """Run or resume drawings until all are finished. Contests with the same lists get one order (LOT-9)."""
     if not tables:
         return
@@ -32,7 +32,7 @@ def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
                 "Lots were already drawn between these same lists of {contest}; that order stands.",
                 contest=drawing_title(election, table.subject),
             )
-    session = _Drawings(directory, election, together=ordering)
+    session = _DrawingSession(directory, election, together=ordering)
     while True:
         if session.together:
             share_order(directory, [*election.drawings, *_finished(tables)])
@@ -55,7 +55,7 @@ def _finished(tables: Sequence[DrawingTable]) -> list[Drawing]:
 
 
 @dataclass(slots=True)
-class _Drawings:
+class _DrawingSession:
     """The drawings of a session; `together` says whether the same lists get one order."""
 
     directory: Path
@@ -69,24 +69,27 @@ class _Drawings:
         tables = [table for table in held if table.state() == state]
         self._say_subjects(left if self.together else tables)
         if state.announced:
-            _reveal(tables, state.missing)
+            _offer_reveals(tables, state.missing)
             return
-        ways: list[Way] = [
-            (Phrase("Each participant types secret words, in turn"), partial(_in_turn, tables))
+        entries: list[MenuEntry] = [
+            (
+                Phrase("Each participant types secret words, in turn"),
+                partial(_commit_and_reveal_in_turn, tables),
+            )
         ]
         if state.committed:
             tell("Committed so far: {names}.", names=", ".join(state.committed))
-            ways = [(Phrase("Somebody commits to secret words"), partial(_commit_another, tables))]
+            entries = [(Phrase("Somebody commits to secret words"), partial(_commit_another, tables))]
         if len(state.committed) > 1:
             announce = Phrase("Everyone has committed: read the commitments aloud")
-            ways.append((announce, partial(_announce, tables)))
+            entries.append((announce, partial(_announce, tables)))
         in_the_hat = [one for one in left if one in tables or one not in held]
-        by_hand = partial(enter_by_hand, self.directory, in_the_hat, together=self.together)
-        ways.append((Phrase("Lots were drawn by hand, from a hat: enter what was drawn"), by_hand))
+        by_hand = partial(enter_manual_draw, self.directory, in_the_hat, together=self.together)
+        entries.append((Phrase("Lots were drawn by hand, from a hat: enter what was drawn"), by_hand))
         if self.together and len(left) > 1 and not state.committed:
             tell("One draw serves all ballots that have the same lists.")
-            ways.append((Phrase("Draw a separate order for each ballot instead"), self._separate))
-        offer("How are lots drawn?", [*ways, (LATER, leave)])
+            entries.append((Phrase("Draw a separate order for each ballot instead"), self._separate))
+        offer("How are lots drawn?", [*entries, (LATER, quit_session)])
 
     def _separate(self) -> None:
         self.together = False
@@ -101,7 +104,7 @@ class _Drawings:
             tell("Lots decide between: {items}, in {contest}.", items=items, contest=titles)
 
 
-def _in_turn(tables: Sequence[DrawingTable]) -> None:
+def _commit_and_reveal_in_turn(tables: Sequence[DrawingTable]) -> None:
     """Hold a whole attempt without menus. After a mistake or an interruption, the menus take over."""
     names = ask_names(Phrase("Who takes part (two names or more, separated by commas):"))
     for name in names:
@@ -109,8 +112,8 @@ def _in_turn(tables: Sequence[DrawingTable]) -> None:
     if len(names) > 1:
         _announce(tables)
         for name in names:
-            _reveal_one(tables, name)
-        _reveal(tables, ())
+            _reveal_secret(tables, name)
+        _offer_reveals(tables, ())
 
 
 def _commit_another(tables: Sequence[DrawingTable]) -> None:
@@ -120,7 +123,7 @@ def _commit_another(tables: Sequence[DrawingTable]) -> None:
 def _commit(tables: Sequence[DrawingTable], name: str) -> None:
     for table in tables:
         table.verify_open(name)
-    words = front().ask_new_secret(
+    words = current_ui().ask_new_secret(
         Phrase("Any words chosen by {name}, to be typed again later (hidden; may be empty):", name=name)
     )
     for table in tables:
@@ -130,31 +133,36 @@ def _commit(tables: Sequence[DrawingTable], name: str) -> None:
 
 def _announce(tables: Sequence[DrawingTable]) -> None:
     announced = [table.announce()[0].announced_digest() for table in tables]
-    read_aloud(
+    show_fingerprint(
         "All commitments together",
         announcements_digest(announced),
         "Everybody writes it down. From now on nobody can change their secret, and nobody knows the outcome.",
     )
 
 
-def _reveal(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
+def _offer_reveals(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
     if not missing:
         for table in tables:
             table.finish()
         return
     never = Phrase("Somebody will not reveal: this attempt is void, and a new one begins")
-    ways = [(Phrase("{name} reveals", name=name), partial(_reveal_one, tables, name)) for name in missing]
-    offer("Who reveals next?", [*ways, (never, partial(_void, tables, ", ".join(missing))), (LATER, leave)])
+    entries = [
+        (Phrase("{name} reveals", name=name), partial(_reveal_secret, tables, name)) for name in missing
+    ]
+    offer(
+        "Who reveals next?",
+        [*entries, (never, partial(_void_attempt, tables, ", ".join(missing))), (LATER, quit_session)],
+    )
 
 
-def _reveal_one(tables: Sequence[DrawingTable], name: str) -> None:
-    words = front().ask_hidden(Phrase("Secret words of {name} (hidden):", name=name))
+def _reveal_secret(tables: Sequence[DrawingTable], name: str) -> None:
+    words = current_ui().ask_hidden(Phrase("Secret words of {name} (hidden):", name=name))
     for table in tables:
         table.reveal(name, tidy_name(words))
     tell("{name} has revealed their secret.", name=name)
 
 
-def _void(tables: Sequence[DrawingTable], names: str) -> None:
+def _void_attempt(tables: Sequence[DrawingTable], names: str) -> None:
     if confirm(Phrase("The record will say that {names} did not reveal. Void this attempt?", names=names)):
         for table in tables:
             table.declare_void()

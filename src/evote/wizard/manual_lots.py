@@ -19,8 +19,8 @@ from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.corrections import correct_drawing
 from evote.phrases import Phrase, printable
 from evote.verify.lot_drawing_summary import drawing_title, is_copied_drawing, list_names
-from evote.wizard.prompts import BACK, Way, ask, choose, confirm, tell, tell_each
-from evote.wizard.ui import front
+from evote.wizard.prompts import BACK, MenuEntry, ask, choose, confirm, tell, tell_each
+from evote.wizard.ui import current_ui
 
 
 def election_of(directory: Path, subject: DrawingSubject) -> Election:
@@ -39,7 +39,7 @@ def ask_names(question: Phrase) -> list[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class _Hat:
+class _ManualDraw:
     """The slips for one or more drawings. Lists of one name in different contests have one slip."""
 
     election: Election
@@ -57,7 +57,7 @@ class _Hat:
         found: dict[str, Phrase] = {}
         for subject in self.subjects:
             for item, slip in self.slips_of(subject).items():
-                found.setdefault(slip, _shown(self.election, subject, item))
+                found.setdefault(slip, _list_label(self.election, subject, item))
         return found
 
     def order_of(self, subject: DrawingSubject, drawn: Sequence[str]) -> list[str]:
@@ -77,15 +77,15 @@ class _Hat:
                     tell("This list was already entered; start again.")
                 order = [] if slip in order else [*order, slip]
             order += [slip for slip in slips if slip not in order]
-            if _confirm(self.election, self.subjects, [slips[one] for one in order]):
+            if _confirm_entered_order(self.election, self.subjects, [slips[one] for one in order]):
                 return order
 
 
-def _shown(election: Election, subject: DrawingSubject, item: str) -> Phrase:
+def _list_label(election: Election, subject: DrawingSubject, item: str) -> Phrase:
     """Return a list's name; its id too where commands take it, or where two lists have one name."""
     names = list_names(election, subject)
     name = names.get(item, "?")
-    with_id = front().is_terminal or list(names.values()).count(name) > 1
+    with_id = current_ui().is_terminal or list(names.values()).count(name) > 1
     return Phrase("{text}", text=f"{name} ({printable(item)})" if with_id else name)
 
 
@@ -94,7 +94,9 @@ def titles_of(election: Election, subjects: Iterable[DrawingSubject]) -> str:
     return ", ".join(drawing_title(election, one) for one in subjects)
 
 
-def _confirm(election: Election, subjects: Sequence[DrawingSubject], order: Sequence[Phrase]) -> bool:
+def _confirm_entered_order(
+    election: Election, subjects: Sequence[DrawingSubject], order: Sequence[Phrase]
+) -> bool:
     tell("This order was entered for {contest}:", contest=titles_of(election, subjects))
     tell_each(f"({place}) {name}" for place, name in enumerate(order, 1))
     if subjects[0].purpose == "tie":
@@ -105,26 +107,28 @@ def _confirm(election: Election, subjects: Sequence[DrawingSubject], order: Sequ
 def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]) -> bool:
     """Show an order as it was entered, and ask whether it is the one that was drawn."""
     election = election_of(directory, subject)
-    return _confirm(election, [subject], [_shown(election, subject, one) for one in order])
+    return _confirm_entered_order(election, [subject], [_list_label(election, subject, one) for one in order])
 
 
-def _hats(election: Election, subjects: Sequence[DrawingSubject], *, together: bool) -> list[_Hat]:
+def _group_into_draws(
+    election: Election, subjects: Sequence[DrawingSubject], *, together: bool
+) -> list[_ManualDraw]:
     """Put into one hat the contests that have a list in common."""
-    hats: list[_Hat] = []
+    hats: list[_ManualDraw] = []
     for subject in subjects:
-        own = _Hat(election, [subject])
+        own = _ManualDraw(election, [subject])
         joined = [one for one in hats if together and one.slips.keys() & own.slips.keys()]
         members = [each for one in (*joined, own) for each in one.subjects]
-        hats = [*(one for one in hats if one not in joined), _Hat(election, members)]
+        hats = [*(one for one in hats if one not in joined), _ManualDraw(election, members)]
     return hats
 
 
-def enter_by_hand(directory: Path, tables: Sequence[DrawingTable], *, together: bool) -> None:
+def enter_manual_draw(directory: Path, tables: Sequence[DrawingTable], *, together: bool) -> None:
     """Ask who drew and what came out, and record it for every contest."""
     names = ask_names(Phrase("Who drew and who watched (names, separated by commas):"))
     remark = ask("How it was done (published):")
     subjects = [one.subject for one in tables]
-    hats = _hats(election_of(directory, subjects[0]), subjects, together=together)
+    hats = _group_into_draws(election_of(directory, subjects[0]), subjects, together=together)
     for hat in hats:
         if len(hats) > 1:
             tell("The hat for {contest}:", contest=titles_of(hat.election, hat.subjects))
@@ -133,38 +137,40 @@ def enter_by_hand(directory: Path, tables: Sequence[DrawingTable], *, together: 
             table.draw_by_hand(hat.order_of(table.subject, drawn), names, remark)
 
 
-def _hats_used(election: Election, drawings: Sequence[Drawing]) -> list[_Hat]:
+def _recorded_draws(election: Election, drawings: Sequence[Drawing]) -> list[_ManualDraw]:
     """Return the hats behind drawings: one where the same people found the same lists in the same order."""
     by_subject = {one.subject: one for one in drawings}
 
-    def is_one_draw(hat: _Hat) -> bool:
+    def is_one_draw(hat: _ManualDraw) -> bool:
         orders = [[hat.slips_of(one)[item] for item in by_subject[one].order] for one in hat.subjects]
         before = {(first, later) for one in orders for at, first in enumerate(one) for later in one[at + 1 :]}
         witnesses = {by_subject[one].witnesses for one in hat.subjects}
         return len(witnesses) == 1 and not any(pair[::-1] in before for pair in before)
 
-    hats = _hats(election, list(by_subject), together=drawings[0].subject.purpose == "lists")
+    hats = _group_into_draws(election, list(by_subject), together=drawings[0].subject.purpose == "lists")
     return [
         each
         for hat in hats
-        for each in ([hat] if is_one_draw(hat) else _hats(election, hat.subjects, together=False))
+        for each in ([hat] if is_one_draw(hat) else _group_into_draws(election, hat.subjects, together=False))
     ]
 
 
-def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[Way]:
+def correction_menu(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[MenuEntry]:
     """Return a menu entry for correcting a drawing by hand, if there is such a drawing."""
     drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
     by_hand = [one for one in drawings if one.method == "by-hand" and not is_copied_drawing(one)]
 
     def correct() -> None:
         election = election_of(directory, by_hand[0].subject)
-        hats = _hats_used(election, by_hand)
+        hats = _recorded_draws(election, by_hand)
         entered = [Phrase("{text}", text=titles_of(election, one.subjects)) for one in hats]
         if (chosen := choose("Which one?", [*entered, BACK])) < len(hats):
             reason = ask("Reason for the correction (published, with the previous order):")
             drawn = hats[chosen].ask_order()
             for subject in hats[chosen].subjects:
                 order = hats[chosen].order_of(subject, drawn)
-                correct_drawing(directory, subject, order, reason, actor=actor, language=front().language)
+                correct_drawing(
+                    directory, subject, order, reason, actor=actor, language=current_ui().language
+                )
 
     return [(Phrase("A draw from a hat was entered wrongly: correct it"), correct)] if by_hand else []

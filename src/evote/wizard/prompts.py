@@ -13,10 +13,10 @@ from evote.encoding.text import without_marks
 from evote.errors import EvoteError, reason_of
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists
-from evote.wizard.ui import Wanted, front
+from evote.wizard.ui import PathPurpose, current_ui
 
-_LONGEST: Final = 500
-Way = tuple[Phrase, Callable[[], object]]
+_MAX_ANSWER_LENGTH: Final = 500
+MenuEntry = tuple[Phrase, Callable[[], object]]
 """A menu entry: its label and action."""
 BACK: Final = Phrase("Back")
 
@@ -27,37 +27,37 @@ def _phrase(text: LiteralString | Phrase, **values: object) -> Phrase:
 
 def tell(text: LiteralString | Phrase, **values: object) -> None:
     """Say a paragraph."""
-    front().tell(_phrase(text, **values))
+    current_ui().show_text(_phrase(text, **values))
 
 
 def tell_in_terminal(text: LiteralString | Phrase, **values: object) -> None:
     """Say what to type; a page has buttons instead."""
-    if front().is_terminal:
+    if current_ui().is_terminal:
         tell(text, **values)
 
 
-def worded(*, terminal: Phrase, page: Phrase) -> Phrase:
+def wording_for_ui(*, terminal: Phrase, page: Phrase) -> Phrase:
     """Return the words that fit the front, where people do the same thing by other means."""
-    return terminal if front().is_terminal else page
+    return terminal if current_ui().is_terminal else page
 
 
 def tell_each(items: Iterable[Phrase | str]) -> None:
     """Say items, one per line."""
-    front().tell_each(list(items))
+    current_ui().show_list(list(items))
 
 
-def read_out(lines: Iterable[Phrase | bytes]) -> None:
+def show_lines(lines: Iterable[Phrase | bytes]) -> None:
     """Show sentences and digests."""
     for line in lines:
-        front().show_digest(line) if isinstance(line, bytes) else tell(line)
+        current_ui().show_digest(line) if isinstance(line, bytes) else tell(line)
 
 
-def read_aloud(what: LiteralString | Phrase, digest: bytes, compare: LiteralString | Phrase) -> None:
+def show_fingerprint(what: LiteralString | Phrase, digest: bytes, compare: LiteralString | Phrase) -> None:
     """Show a labelled fingerprint to read aloud, followed by instructions for comparing it."""
-    read_out([Phrase("{what}, to be read aloud:", what=_phrase(what)), digest, _phrase(compare)])
+    show_lines([Phrase("{what}, to be read aloud:", what=_phrase(what)), digest, _phrase(compare)])
 
 
-def failure_in_words(error: EvoteError | OSError) -> Phrase:
+def describe_error(error: EvoteError | OSError) -> Phrase:
     """Return an error as one sentence, with its subject and check."""
     if not isinstance(error, EvoteError):
         return Phrase("{path}: {reason}.", path=str(error.filename or ""), reason=reason_of(error))
@@ -65,66 +65,66 @@ def failure_in_words(error: EvoteError | OSError) -> Phrase:
     return Phrase("{where}{text}{check}", where=where, text=error, check=error.check and f" [{error.check}]")
 
 
-def say_failure(error: EvoteError | OSError) -> None:
+def show_failure(error: EvoteError | OSError) -> None:
     """Say in one sentence why something did not work."""
-    front().show_failure(Phrase("That did not work: {reason}", reason=failure_in_words(error)))
+    current_ui().show_failure(Phrase("That did not work: {reason}", reason=describe_error(error)))
 
 
 def waiting(title: LiteralString | Phrase) -> AbstractContextManager[None]:
     """Show that work of unknown length is going on."""
-    return front().waiting(_phrase(title))
+    return current_ui().waiting(_phrase(title))
 
 
 def working(sentence: LiteralString | Phrase) -> AbstractContextManager[None]:
     """Announce short work: a terminal keeps the sentence, and a page shows it only meanwhile."""
     tell_in_terminal(sentence)
-    return nullcontext() if front().is_terminal else waiting(sentence)
+    return nullcontext() if current_ui().is_terminal else waiting(sentence)
 
 
 def progress_bar(title: LiteralString | Phrase) -> AbstractContextManager[Callable[[str, int, int], None]]:
     """Show progress, and yield its callback (what, done, total)."""
-    return front().progress(_phrase(title))
+    return current_ui().progress(_phrase(title))
 
 
 def confirm(question: LiteralString | Phrase) -> bool:
     """Ask a yes/no question, with no default."""
-    return front().confirm(_phrase(question))
+    return current_ui().confirm(_phrase(question))
 
 
-def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
+def choose(question: LiteralString | Phrase, entries: Sequence[Phrase]) -> int:
     """Show a menu and return the zero-based index of the choice."""
-    return front().choose(_phrase(question), ways)
+    return current_ui().choose(_phrase(question), entries)
 
 
-def offer(question: LiteralString | Phrase, ways: Sequence[Way]) -> object:
+def offer(question: LiteralString | Phrase, entries: Sequence[MenuEntry]) -> object:
     """Show a menu, run the chosen action and return its result."""
-    return ways[choose(question, [words for words, _ in ways])][1]()
+    return entries[choose(question, [words for words, _ in entries])][1]()
 
 
 def ask(question: LiteralString | Phrase) -> str:
     """Ask for a line of text until it can be published."""
     while True:
-        found = " ".join(without_marks(front().ask(_phrase(question))).split())
+        found = " ".join(without_marks(current_ui().ask(_phrase(question))).split())
         if not found:
             tell(
-                worded(
+                wording_for_ui(
                     terminal=Phrase("Type an answer, then press Enter; Ctrl-C quits."),
                     page=Phrase("Type an answer."),
                 )
             )
-        elif not is_visible(found) or len(found) > _LONGEST:
+        elif not is_visible(found) or len(found) > _MAX_ANSWER_LENGTH:
             tell(
                 "This contains an invisible character or more than {most} characters; type it again.",
-                most=_LONGEST,
+                most=_MAX_ANSWER_LENGTH,
             )
         else:
             return found
 
 
-def ask_folder(question: LiteralString | Phrase, wanted: Wanted) -> Path:
+def ask_folder(question: LiteralString | Phrase, wanted: PathPurpose) -> Path:
     """Ask for an output folder, with a confirmation if it does not exist; raise `Back` if the user cancels."""
     while True:
-        folder = front().ask_path(_phrase(question), wanted)
+        folder = current_ui().ask_path(_phrase(question), wanted)
         missing = Phrase(
             "There is no folder {folder}. If the stick is not plugged in, the folder will be created on "
             "this computer. Create it?",

@@ -21,29 +21,29 @@ from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.storage.files import is_file
-from evote.wizard.bureau_summary import all_named
-from evote.wizard.lots import hold_drawings
-from evote.wizard.manual_lots import corrections
-from evote.wizard.prompts import (
-    Way,
-    confirm,
-    offer,
-    progress_bar,
-    tell,
-)
-from evote.wizard.results_summary import say_results
-from evote.wizard.runner import LATER, GuidedStep, leave
+from evote.wizard.bureau_summary import describe_members
+from evote.wizard.lots import run_drawings
+from evote.wizard.manual_lots import correction_menu
+from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, tell
+from evote.wizard.results_summary import show_results
+from evote.wizard.runner import LATER, GuidedStep, quit_session
 from evote.wizard.share_operations import destroy_share
-from evote.wizard.share_prompt import Visitors
-from evote.wizard.share_retention import KEEP, keeps_shares
-from evote.wizard.signing import HELP_SHARES, HERE, by_stick, sign_in_turn, turns
-from evote.wizard.ui import front
+from evote.wizard.share_prompt import SharePrompt
+from evote.wizard.share_retention import RETENTION_ADVICE, keeps_shares
+from evote.wizard.signing import (
+    AT_THIS_MACHINE,
+    HELP_SHARES,
+    collect_signatures,
+    trustee_menu,
+    usb_drive_entry,
+)
+from evote.wizard.ui import current_ui
 
 _HELP_DESTROY: Final = Phrase("A read-only stick must be destroyed by hand: evote share destroy --help")
 
 
 @dataclass(slots=True)
-class Counted:
+class ResultSteps:
     """The steps from the opening of the counts to the verified end.
 
     Attributes:
@@ -56,7 +56,7 @@ class Counted:
 
     office: Office
     election: PublicElection
-    visitors: Visitors
+    share_prompt: SharePrompt
     shown: Outcome | None = None
     asked: bool = False
     destroyed: bool = False
@@ -88,7 +88,7 @@ class Counted:
                 if not ties:
                     raise
                 tell("Some lists are tied for a seat. Lots are drawn first; then the whole result is shown.")
-            hold_drawings(self.office.folder, ties)
+            run_drawings(self.office.folder, ties)
 
     def _open(self) -> GuidedStep:
         def open_box() -> None:
@@ -96,12 +96,12 @@ class Counted:
             for sentence in outcome.refused:
                 tell("Refused: {sentence}", sentence=sentence)
             tell("The box is open. This is the result:")
-            say_results(self.election.manifest, outcome, self.office.folder)
+            show_results(self.election.manifest, outcome, self.office.folder)
             self.shown = outcome
 
         return GuidedStep(
             title=Phrase("The box is opened: the result"),
-            does=Phrase(
+            description=Phrase(
                 "A quorum's parts are combined, each count is opened, and the seats are computed. The "
                 "president reads the result aloud."
             ),
@@ -134,13 +134,13 @@ class Counted:
             ties = tie_subjects(self.office.folder, self.election).values()
             changes = [
                 (again, self._enter_remarks),
-                *corrections(self.office.folder, ties, self.office.actor),
+                *correction_menu(self.office.folder, ties, self.office.actor),
             ]
-            sign_in_turn(self.office.folder, MINUTES, self.visitors, changes)
+            collect_signatures(self.office.folder, MINUTES, self.share_prompt, changes)
 
         return GuidedStep(
             title=Phrase("The minutes are signed"),
-            does=Phrase(
+            description=Phrase(
                 "The minutes of every contest hold the figures, the seats with every average, incidents, and the "
                 "trustees. The bureau enters its observations and the complaints that it received, and signs."
             ),
@@ -154,14 +154,14 @@ class Counted:
         """Let the bureau write its observations, and propose minutes that hold them."""
         folder, remarks = ActsFolder(self.office.folder), Remarks(self.office.folder)
         with remarks.editing():
-            text = front().ask_observations(remarks)
+            text = current_ui().ask_remarks(remarks)
             if remarks.are_final() or any(read_destructions(self.office.folder, self.election)):
                 remarks.move_draft_to_annex()
                 self.say_late_remarks()
                 return
             if text != remarks.proposed():
                 if folder.has(MINUTES) and folder.is_signed(MINUTES, self.election.keys):
-                    reason = say_in(front().language, Phrase("The observations are corrected."))
+                    reason = say_in(current_ui().language, Phrase("The observations are corrected."))
                     self.office.withdraw(MINUTES, reason=reason)
                 self._finish(remarks=text)
             remarks.discard_draft()
@@ -187,36 +187,36 @@ class Counted:
         def destroy() -> None:
             self.expert_agrees = True
 
-        ways: list[Way] = [
+        entries: list[MenuEntry] = [
             (Phrase("Each trustee keeps their share under seal (recommended)"), keep),
             (Phrase("The expert has agreed: destroy the shares"), destroy),
-            (LATER, leave),
+            (LATER, quit_session),
         ]
         return GuidedStep(
             title=Phrase("The key shares are kept under seal"),
-            does=KEEP,
+            description=RETENTION_ADVICE,
             done=ended or self.destroyed,
-            perform=lambda: offer("What becomes of the shares?", ways),
-            help=KEEP,
+            perform=lambda: offer("What becomes of the shares?", entries),
+            help=RETENTION_ADVICE,
         )
 
     def _destroy(self, *, ended: bool) -> GuidedStep:
         def destroy() -> None:
             left = self._undestroyed()
             enough = Phrase("Destroy no more shares now; later ones are entered in the archive")
-            ways: list[Way] = [
-                *turns(HERE, left, self._destroy_here, _HELP_DESTROY),
-                by_stick(
+            entries: list[MenuEntry] = [
+                *trustee_menu(AT_THIS_MACHINE, left, self._destroy_here, _HELP_DESTROY),
+                usb_drive_entry(
                     self.office.folder, Phrase("evote share destroy FOLDER --share FILE"), _HELP_DESTROY
                 ),
                 (enough, partial(self._agree_to_end, left)),
-                (LATER, leave),
+                (LATER, quit_session),
             ]
-            offer("Whose share is to be destroyed?", ways)
+            offer("Whose share is to be destroyed?", entries)
 
         return GuidedStep(
             title=Phrase("The key shares are destroyed"),
-            does=Phrase(
+            description=Phrase(
                 "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
                 "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
             ),
@@ -227,12 +227,12 @@ class Counted:
 
     def _destroy_here(self, trustee: TrusteeRecord) -> None:
         if confirm(Phrase("Destroy the share of {name} for good?", name=trustee.name)):
-            holder = self.visitors.open_share(self.election.keys, trustee)
-            destroy_share(holder, by_hand=front().is_copy(holder.file))
+            unlocked = self.share_prompt.open_share(self.election.keys, trustee)
+            destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))
 
     def _agree_to_end(self, left: Sequence[TrusteeRecord]) -> None:
         if left:
-            tell("Shares not yet destroyed: {who}.", who=all_named(left))
+            tell("Shares not yet destroyed: {who}.", who=describe_members(left))
         self.destroyed = not left or confirm("The public log will now be ended for good. Continue?")
 
     def _end(self, *, ended: bool) -> GuidedStep:
@@ -245,7 +245,7 @@ class Counted:
 
         return GuidedStep(
             title=Phrase("The log is ended"),
-            does=Phrase(
+            description=Phrase(
                 "The signed minutes are added to the record, and its last entry is written. Nothing can follow it."
             ),
             done=ended,
@@ -257,7 +257,7 @@ class Counted:
         def verify() -> None:
             with progress_bar("Verifying the finished record") as progress:
                 report = self.office.verify(progress=progress)
-            front().show_report(report)
+            current_ui().show_report(report)
             if not report.verified:
                 raise StateError(
                     "The record does not verify; keep it as it is and call the experts.", check="END-1"
@@ -266,7 +266,7 @@ class Counted:
 
         return GuidedStep(
             title=Phrase("Everything is verified once more"),
-            does=Phrase(
+            description=Phrase(
                 "The record is verified from its files alone, as anyone can do. The result must be VERIFIED."
             ),
             done=self.verified,

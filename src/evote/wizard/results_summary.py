@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.documents.outcome_text import tell_outcome
-from evote.documents.works_council import audience_title, tell_audience, tell_mandates
+from evote.documents.outcome_text import describe_outcome
+from evote.documents.works_council import audience_title, describe_audience, describe_mandates
 from evote.manifest import Manifest
 from evote.manifest.contests import AnyContest
 from evote.office.count.pipeline import Outcome
@@ -20,13 +20,13 @@ from evote.wizard.prompts import (
 )
 
 
-def say_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
+def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
     """Say the votes and seats of every contest, and the unions' audience if it is measured."""
     for contest in manifest.contests:
-        say_result(manifest, contest, outcome.seats[contest.id])
-        for sentence in tell_mandates(manifest, outcome.seats, contest.id):
+        show_contest_result(manifest, contest, outcome.seats[contest.id])
+        for sentence in describe_mandates(manifest, outcome.seats, contest.id):
             tell("  {line}", line=sentence)
-    if audience := list(tell_audience(manifest, outcome.seats)):
+    if audience := list(describe_audience(manifest, outcome.seats)):
         tell_in_terminal("")
         tell(audience_title())
         tell_each(audience)
@@ -47,7 +47,7 @@ def say_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
         )
 
 
-def say_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:
+def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:
     """Say a contest's totals, then each list's votes, seats and elected candidates."""
     tell_in_terminal("")
     tell(Phrase("{text}", text=", ".join(dict.fromkeys((contest.title, contest.college)))))
@@ -58,7 +58,7 @@ def say_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> No
         for question, outcome in zip(contest.questions, seats.questions, strict=True):
             if question.title != contest.title:
                 tell("  {line}", line=question.title)
-            tell_each(tell_outcome(question, outcome, manifest.weight_of(contest.id)))
+            tell_each(describe_outcome(question, outcome, manifest.weight_of(contest.id)))
         return
     tell("  Valid votes: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
     for party, one in zip(contest.questions[0].options, seats.lists, strict=True):

@@ -14,28 +14,24 @@ from evote.notices import gathered, leave_alone
 from evote.office.agenda import Agenda
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.wizard.bureau_summary import everybody
-from evote.wizard.prompts import (
-    choose,
-    say_failure,
-    tell,
-    tell_in_terminal,
-)
-from evote.wizard.ui import Back, front
+from evote.wizard.bureau_summary import describe_bureau
+from evote.wizard.prompts import choose, show_failure, tell, tell_in_terminal
+from evote.wizard.ui import GoBack, current_ui
 
-KEPT: Final = Phrase("Nothing is lost: your progress is saved.")
+PROGRESS_SAVED: Final = Phrase("Nothing is lost: your progress is saved.")
 LATER: Final = Phrase("Later: quit now, keeping everything done so far")
 
 
-class Leave(KeyboardInterrupt):
+class QuitSession(KeyboardInterrupt):
     """The user quits the session; `left` tells them what happens to their work.
 
     It is an interrupt because a signal can raise it anywhere.
     """
 
-    def __init__(self, left: Phrase = KEPT) -> None:
-        super().__init__(left)
-        self.left = left
+    def __init__(self, message: Phrase = PROGRESS_SAVED) -> None:
+        super().__init__(message)
+        self.message = message
+        self.work_is_saved = message is PROGRESS_SAVED
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,13 +39,13 @@ class GuidedStep:
     """One step of a session.
 
     Attributes:
-        does: A description in two or three sentences.
+        description: A description in two or three sentences.
         perform: Runs all or part of the step; called repeatedly until `done`.
         help: Advice to show on failure.
     """
 
     title: Phrase
-    does: Phrase
+    description: Phrase
     done: bool
     perform: Callable[[], object]
     help: Phrase
@@ -60,38 +56,38 @@ SessionPlan = tuple[Election, Sequence[GuidedStep]]
 
 
 def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
-    """Run the unfinished steps in order, replanning from the office's agenda after each; the user may `Leave`."""
+    """Run the unfinished steps in order, replanning from the office's agenda after each; the user may `QuitSession`."""
     shown = ""
     while True:
-        election, steps = _read(lambda: plan(office.agenda()))
+        election, steps = _plan_with_retry(lambda: plan(office.agenda()))
         step = next((one for one in steps if not one.done), None)
         if step is None:
             return
         if shown != str(step.title):
             shown = str(step.title)
-            front().begin(step.title, step.does, election.mode, [one.title for one in steps])
-            tell_in_terminal("Present: {who}", who=everybody(election.policy))
+            current_ui().begin_step(step.title, step.description, election.mode, [one.title for one in steps])
+            tell_in_terminal("Present: {who}", who=describe_bureau(election.policy))
         if step.missing:
             tell("Still missing: {what}", what=step.missing)
-        attempt(step.perform, help_text=step.help)
+        run_with_retry(step.perform, help_text=step.help)
 
 
-def _read(plan: Callable[[], SessionPlan]) -> SessionPlan:
+def _plan_with_retry(plan: Callable[[], SessionPlan]) -> SessionPlan:
     """Return the plan, offering to retry if the folder cannot be read."""
     found: list[SessionPlan] = []
-    attempt(
+    run_with_retry(
         lambda: found.append(plan()),
         help_text=Phrase("The folder cannot be read as it is: fix the problem reported, then try again."),
     )
     return found[-1]
 
 
-def leave(*_: object) -> NoReturn:
+def quit_session(*_: object) -> NoReturn:
     """Leave the session: from a menu, or on a signal."""
-    raise Leave
+    raise QuitSession
 
 
-def attempt(
+def run_with_retry(
     action: Callable[[], object],
     *,
     help_text: Phrase,
@@ -104,30 +100,30 @@ def attempt(
     Args:
         other: Menu label for giving up on this action, such as moving on to another trustee.
         instead: Shown on failure: who can replace this trustee.
-        later: Menu label for quitting, which raises `Leave`.
+        later: Menu label for quitting, which raises `QuitSession`.
 
     Returns:
         True on success, or False if the user gave up on the action.
     """
     while True:
         try:
-            with _telling_notices():
+            with _showing_notices():
                 action()
-        except Back:
+        except GoBack:
             if other is not None:
                 return False
         except (EvoteError, OSError) as error:  # reported, with an offer to retry
-            say_failure(error)
+            show_failure(error)
             if instead is not None:
                 tell(instead)
         else:
             return True
-        if _ask_what_now(help_text, other, later):
+        if _ask_after_failure(help_text, other, later):
             return False
 
 
 @contextmanager
-def _telling_notices() -> Iterator[None]:
+def _showing_notices() -> Iterator[None]:
     """Print a step's notices as soon as it ends, while the bureau can still act on them."""
     with gathered(alone=True) as noticed:
         try:
@@ -138,12 +134,12 @@ def _telling_notices() -> Iterator[None]:
     leave_alone(noticed.left_alone)
 
 
-def _ask_what_now(help_text: Phrase, another: Phrase | None, later: Phrase) -> bool:
+def _ask_after_failure(help_text: Phrase, another: Phrase | None, later: Phrase) -> bool:
     """Ask what to do after a failure; return whether the user chose `another`."""
     try_again, help_me = Phrase("Try again"), Phrase("Help")
-    ways = [try_again, *((another,) if another else ()), later, help_me]
-    while (chosen := ways[choose("What now?", ways)]) is help_me:
+    entries = [try_again, *((another,) if another else ()), later, help_me]
+    while (chosen := entries[choose("What now?", entries)]) is help_me:
         tell(help_text)
     if chosen is later:
-        raise Leave
+        raise QuitSession
     return another is not None and chosen is another

@@ -10,7 +10,7 @@ from functools import partial
 
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.box.phase import Phase
-from evote.documents.act_text import describe_doubts
+from evote.documents.act_text import describe_warnings
 from evote.languages import hour_in_words
 from evote.manifest import Draft
 from evote.office.agenda import Agenda
@@ -20,33 +20,33 @@ from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.wizard.prompts import (
     BACK,
-    Way,
+    MenuEntry,
     ask,
     confirm,
     offer,
-    read_aloud,
-    read_out,
+    show_fingerprint,
+    show_lines,
     tell,
-    worded,
+    wording_for_ui,
 )
-from evote.wizard.runner import LATER, GuidedStep, leave
-from evote.wizard.share_prompt import Visitors
+from evote.wizard.runner import LATER, GuidedStep, quit_session
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import with_signatures
-from evote.wizard.ui import front
+from evote.wizard.ui import current_ui
 
 
-def say_check_list(items: Iterable[CheckItem]) -> None:
+def show_check_list(items: Iterable[CheckItem]) -> None:
     """Print each item of the check list with its outcome."""
     for item in items:
         if item.failure is None:
-            front().show_check(item.name, item.found, right=True)
+            current_ui().show_check(item.name, item.found, right=True)
         else:
-            front().show_check(item.name, item.failure, right=False)
-        read_out(describe_doubts(item.doubts))
+            current_ui().show_check(item.name, item.failure, right=False)
+        show_lines(describe_warnings(item.doubts))
 
 
 @dataclass(slots=True)
-class Sealing:
+class SealingSteps:
     """The steps from the check list to the open vote.
 
     Attributes:
@@ -55,8 +55,8 @@ class Sealing:
     """
 
     office: Office
-    visitors: Visitors
-    changes: Callable[[Draft], Sequence[Way]]
+    share_prompt: SharePrompt
+    changes: Callable[[Draft], Sequence[MenuEntry]]
     listed: bool = False
 
     def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
@@ -73,21 +73,21 @@ class Sealing:
     def _list(self, draft: Draft, *, done: bool) -> GuidedStep:
         def go_through() -> None:
             items = self.office.check_list()
-            say_check_list(items)
+            show_check_list(items)
             if not all(item.right for item in items):
                 tell("Some checks failed; the election is not sealed.")
             elif confirm("Does the bureau agree to seal this?"):
                 self.listed = True
                 return
-            again = worded(
+            again = wording_for_ui(
                 terminal=Phrase("Something was corrected in manifest.json: check again"),
                 page=Phrase("Something was corrected: check again"),
             )
-            offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, leave)])
+            offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, quit_session)])
 
         return GuidedStep(
             title=Phrase("The sealing checklist"),
-            does=Phrase(
+            description=Phrase(
                 "The president reads every item aloud: lists, roll, times, key, drill, counting plan, "
                 "software, empty box. Nothing is sealed until they are all correct."
             ),
@@ -105,12 +105,12 @@ class Sealing:
                 )
                 reason = ask("Reason for sealing again (published):")
             with_signatures(
-                self.office.folder, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
+                self.office.folder, self.share_prompt, partial(self._seal_signed, reason), self.changes(draft)
             )
 
         return GuidedStep(
             title=Phrase("The sealing"),
-            does=Phrase(
+            description=Phrase(
                 "The lists, roll, times, key and counting plan get one fingerprint, the election id. It is "
                 "signed by as many trustees as it takes to open the box. From now on none of them can change "
                 "without everybody seeing it."
@@ -121,7 +121,7 @@ class Sealing:
         )
 
     def _seal_signed(self, reason: str) -> None:
-        say_election_id(self.office.seal(reason=reason))
+        show_election_id(self.office.seal(reason=reason))
 
     def _open_signed(self) -> None:
         act = self.office.open_vote()
@@ -134,13 +134,13 @@ class Sealing:
         def open_vote() -> None:
             if not confirm("Open the vote now?"):
                 self.listed = False
-                offer("What now?", [(LATER, leave), *self.changes(draft), (BACK, lambda: None)])
+                offer("What now?", [(LATER, quit_session), *self.changes(draft), (BACK, lambda: None)])
                 return
-            with_signatures(self.office.folder, self.visitors, self._open_signed)
+            with_signatures(self.office.folder, self.share_prompt, self._open_signed)
 
         return GuidedStep(
             title=Phrase("The opening of the vote"),
-            does=Phrase(
+            description=Phrase(
                 "The box and the attendance list are empty; the bureau signs to confirm it. Voters can then "
                 "vote until {time}.",
                 time=hour_in_words(draft.timetable.closes),
@@ -151,9 +151,9 @@ class Sealing:
         )
 
 
-def say_election_id(election: PublicElection) -> None:
+def show_election_id(election: PublicElection) -> None:
     """Show the election id for comparison."""
-    read_aloud(
+    show_fingerprint(
         "Election id",
         election.id,
         "Everybody writes it down. Each voter's receipt and every copy of the record carry it: a different "

@@ -7,11 +7,11 @@ from pathlib import Path
 
 from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
-from evote.wizard.bureau_summary import named
-from evote.wizard.prompts import progress_bar, read_out, tell, tell_in_terminal, waiting
+from evote.wizard.bureau_summary import describe_member
+from evote.wizard.prompts import progress_bar, show_lines, tell, tell_in_terminal, waiting
 
 
-def read_out_act(
+def show_pending_act(
     directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
 ) -> Proposal:
     """Verify and show a pending act."""
@@ -19,28 +19,28 @@ def read_out_act(
         proposal = Proposal.read(directory, name, workers=workers, progress=progress)
     if introduction:
         tell(introduction)
-    read_out(proposal.lines)
+    show_lines(proposal.lines)
     return proposal
 
 
-def take_part(holder: Trustee) -> None:
+def take_part_in_drill(trustee: Trustee) -> None:
     """Run and report the trustee's next step in the drill."""
     with waiting("Processing the share"):
-        contributed, posted = holder.drill()
+        contributed, posted = trustee.drill()
     if contributed:
-        tell("{who} has contributed to the drill.", who=named(holder.person))
+        tell("{who} has contributed to the drill.", who=describe_member(trustee.person))
     if posted:
-        tell("{who} has posted the drill shares.", who=named(holder.person))
+        tell("{who} has posted the drill shares.", who=describe_member(trustee.person))
 
 
-def destroy_share(holder: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
+def destroy_share(trustee: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
     """Destroy a share, and say what is left for its trustee to do."""
     with progress_bar("Verifying the record first") as progress:
-        path = holder.destroy(by_hand=by_hand, workers=workers, progress=progress)
+        path = trustee.destroy(by_hand=by_hand, workers=workers, progress=progress)
     if by_hand:
         tell("Destroy the medium now, in front of the bureau: the statement says that it is destroyed.")
     else:
-        tell("The share of {name} has been overwritten and removed.", name=holder.person.name)
+        tell("The share of {name} has been overwritten and removed.", name=trustee.person.name)
     tell_in_terminal(
         "The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path
     )

@@ -14,15 +14,9 @@ from evote.office.trustee import Trustee
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_folder
-from evote.wizard.bureau_summary import named
-from evote.wizard.prompts import (
-    confirm,
-    say_failure,
-    tell,
-    tell_in_terminal,
-    working,
-)
-from evote.wizard.ui import Back, front
+from evote.wizard.bureau_summary import describe_member
+from evote.wizard.prompts import confirm, show_failure, tell, tell_in_terminal, working
+from evote.wizard.ui import GoBack, current_ui
 
 
 def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
@@ -33,27 +27,27 @@ def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: Truste
         ParameterError: The file belongs to another key (KEY-8).
         FaultyTrustee: The share does not match its commitment (KEY-5).
     """
-    while code := front().ask_hidden(Phrase("Activation code for {name} (hidden):", name=trustee.name)):
+    while code := current_ui().ask_hidden(Phrase("Activation code for {name} (hidden):", name=trustee.name)):
         try:
             with working("Opening the share: this takes a few seconds."):
                 return Trustee.open(directory, path, code, keys=keys)
         except StateError as error:
-            say_failure(error)
+            show_failure(error)
             tell_in_terminal("Type the code again. To go back, just press Enter.")
-    raise Back
+    raise GoBack
 
 
-class Overtaken(Exception):
+class ConcurrentChange(Exception):
     """Another window changed the key or act that this session was working on."""
 
 
 @dataclass(slots=True)
-class Visitors:
+class SharePrompt:
     """Remembers the last share folder used (`folder`) and each trustee's share file (`places`)."""
 
     directory: Path
     folder: Path | None = None
-    places: dict[str, Path] = field(default_factory=dict)
+    files: dict[str, Path] = field(default_factory=dict)
     warned: bool = False
 
     def ask_share_file(self, keys: KeyRecord, trustee: TrusteeRecord) -> Path:
@@ -68,8 +62,8 @@ class Visitors:
             )
             return next(found, None)
 
-        known = self.places.get(trustee.id) or (find(self.folder) if self.folder else None)
-        path = front().ask_share(Phrase("Share file of {name}:", name=trustee.name), known, find)
+        known = self.files.get(trustee.id) or (find(self.folder) if self.folder else None)
+        path = current_ui().ask_share_file(Phrase("Share file of {name}:", name=trustee.name), known, find)
         if not is_folder(path):
             file = read_share_file(path)
             void = file.header.trustee == trustee.id and file.header.keys != keys.digest()
@@ -94,8 +88,8 @@ class Visitors:
                 "ballot. Open shares here all the same?"
             )
             if not self.warned:
-                raise Back
-        front().call(named(trustee))
+                raise GoBack
+        current_ui().set_current_person(describe_member(trustee))
         path = self.ask_share_file(keys, trustee)
         file = read_share_file(path)
         if file.header.trustee != trustee.id:
@@ -107,8 +101,8 @@ class Visitors:
                 check="KEY-8",
                 subject=trustee.id,
             )
-        holder = open_with_code(self.directory, path, keys, trustee)
+        unlocked = open_with_code(self.directory, path, keys, trustee)
         verify()
-        self.folder, self.places[trustee.id] = path.parent, path
-        tell("The share of {who} is valid.", who=named(trustee))
-        return holder
+        self.folder, self.files[trustee.id] = path.parent, path
+        tell("The share of {who} is valid.", who=describe_member(trustee))
+        return unlocked

@@ -9,7 +9,7 @@ from evote.manifest import Election
 from evote.phrases import Phrase
 from evote.wizard.prompts import tell
 
-KEEP: Final = Phrase(
+RETENTION_ADVICE: Final = Phrase(
     "A works council's count must remain repeatable until any dispute is settled (code du travail, R2314-17). Each "
     "trustee keeps their share and activation code under seal. Ask the independent expert before destroying any."
 )
@@ -23,4 +23,4 @@ def keeps_shares(election: Election) -> bool:
 def warn_before_destroying(election: Election) -> None:
     """Say that the shares should be kept, if they should."""
     if keeps_shares(election):
-        tell(KEEP)
+        tell(RETENTION_ADVICE)

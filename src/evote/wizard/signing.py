@@ -15,40 +15,38 @@ from evote.office.trustee import Proposal
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import is_wanted
-from evote.wizard.bureau_summary import named
-from evote.wizard.file_transfer import STICK, carry
-from evote.wizard.prompts import (
-    Way,
-    choose,
-    tell,
-)
-from evote.wizard.runner import LATER, attempt, leave
-from evote.wizard.share_operations import read_out_act
-from evote.wizard.share_prompt import Overtaken, Visitors
+from evote.wizard.bureau_summary import describe_member
+from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
+from evote.wizard.prompts import MenuEntry, choose, tell
+from evote.wizard.runner import LATER, quit_session, run_with_retry
+from evote.wizard.share_operations import show_pending_act
+from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
     "Lock and the keyboard layout. If a share or code is lost, another trustee or the substitute can step in."
 )
-OTHER = Phrase("Another trustee first")
-HERE = Phrase("{who}, at this machine")
+OTHER_TRUSTEE = Phrase("Another trustee first")
+AT_THIS_MACHINE = Phrase("{who}, at this machine")
 
 
-def turns(
+def trustee_menu(
     line: Phrase, people: Iterable[TrusteeRecord], visit: Callable[[TrusteeRecord], object], help_text: Phrase
-) -> list[Way]:
+) -> list[MenuEntry]:
     """Return a menu entry for each trustee; if a visit fails, another trustee may go first."""
-    tried = partial(attempt, help_text=help_text, other=OTHER)
-    return [(line.filled(who=named(one)), partial(tried, partial(visit, one))) for one in people]
+    tried = partial(run_with_retry, help_text=help_text, other=OTHER_TRUSTEE)
+    return [(line.filled(who=describe_member(one)), partial(tried, partial(visit, one))) for one in people]
 
 
-def by_stick(directory: Path, command: Phrase, help_text: Phrase = HELP_SHARES) -> Way:
+def usb_drive_entry(directory: Path, command: Phrase, help_text: Phrase = HELP_SHARES) -> MenuEntry:
     """Return the menu entry for trustees who run `command` on their own machines."""
-    return STICK, partial(attempt, partial(carry, directory, command), help_text=help_text, other=OTHER)
+    return USB_DRIVE_LABEL, partial(
+        run_with_retry, partial(exchange_files, directory, command), help_text=help_text, other=OTHER_TRUSTEE
+    )
 
 
 def with_signatures(
-    directory: Path, visitors: Visitors, act: Callable[[], None], changes: Sequence[Way] = ()
+    directory: Path, share_prompt: SharePrompt, act: Callable[[], None], changes: Sequence[MenuEntry] = ()
 ) -> None:
     """Call `act` to propose an act, collect any missing signatures, then call it again to put the act into force."""
     while True:
@@ -58,19 +56,23 @@ def with_signatures(
             name = error.subject
             if error.check != "ACT-8" or name not in ActsFolder(directory).proposed():
                 raise
-        if not sign_in_turn(directory, name, visitors, changes):
+        if not collect_signatures(directory, name, share_prompt, changes):
             return None
 
 
-def sign_in_turn(directory: Path, name: str, visitors: Visitors, changes: Sequence[Way] = ()) -> bool:
+def collect_signatures(
+    directory: Path, name: str, share_prompt: SharePrompt, changes: Sequence[MenuEntry] = ()
+) -> bool:
     """Read out an act and collect signatures on that exact act, here or by stick, until a quorum has signed.
 
     Return False if it was changed, through the `changes` menu entries or elsewhere, and must be read out again.
     """
-    proposal = read_out_act(directory, name, 1, Phrase("This is what the bureau signs:"))
+    proposal = show_pending_act(directory, name, 1, Phrase("This is what the bureau signs:"))
     try:
-        return _Signing(ActsFolder(directory), proposal, proposal.election.keys, visitors).collect(changes)
-    except Overtaken:
+        return _SignatureRound(ActsFolder(directory), proposal, proposal.election.keys, share_prompt).collect(
+            changes
+        )
+    except ConcurrentChange:
         tell(
             "This act was changed in another window after it was read out. Nobody signs what they have not heard."
         )
@@ -78,22 +80,22 @@ def sign_in_turn(directory: Path, name: str, visitors: Visitors, changes: Sequen
 
 
 @dataclass(frozen=True, slots=True)
-class _Signing:
+class _SignatureRound:
     """Collects signatures on an act as it was read out."""
 
     folder: ActsFolder
     proposal: Proposal
     keys: KeyRecord
-    visitors: Visitors
+    share_prompt: SharePrompt
 
-    def collect(self, changes: Sequence[Way]) -> bool:
-        stick = by_stick(self.folder.directory, Phrase("evote tally FOLDER"))
+    def collect(self, changes: Sequence[MenuEntry]) -> bool:
+        stick = usb_drive_entry(self.folder.directory, Phrase("evote tally FOLDER"))
         while left := self._still_to_sign():
-            signs = turns(Phrase("{who} signs, at this machine"), left, self._sign, HELP_SHARES)
-            ways: list[Way] = [*signs, stick, *changes, (LATER, leave)]
-            way = ways[choose("Who is next?", [words for words, _ in ways])]
-            way[1]()
-            if way in changes:
+            signs = trustee_menu(Phrase("{who} signs, at this machine"), left, self._sign, HELP_SHARES)
+            entries: list[MenuEntry] = [*signs, stick, *changes, (LATER, quit_session)]
+            entry = entries[choose("Who is next?", [words for words, _ in entries])]
+            entry[1]()
+            if entry in changes:
                 return False
         return True
 
@@ -110,8 +112,8 @@ class _Signing:
     def _verify_unchanged(self) -> None:
         objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).has_draft()
         if objected or not self.folder.is_still_pending(self.proposal.name, self.proposal.act):
-            raise Overtaken
+            raise ConcurrentChange
 
     def _sign(self, trustee: TrusteeRecord) -> None:
-        self.visitors.open_share(self.keys, trustee, self._verify_unchanged).sign(self.proposal)
-        tell("Signed by {who}.", who=named(trustee))
+        self.share_prompt.open_share(self.keys, trustee, self._verify_unchanged).sign(self.proposal)
+        tell("Signed by {who}.", who=describe_member(trustee))

@@ -25,32 +25,32 @@ from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum import describe_need, describe_replacements, is_wanted
 from evote.verify import VerifiedClosing
-from evote.wizard.bureau_summary import named
+from evote.wizard.bureau_summary import describe_member
 from evote.wizard.prompts import (
     BACK,
-    Way,
+    MenuEntry,
     choose,
     confirm,
     offer,
     progress_bar,
-    read_aloud,
+    show_fingerprint,
     tell,
     tell_in_terminal,
     waiting,
 )
-from evote.wizard.result_steps import Counted
+from evote.wizard.result_steps import ResultSteps
 from evote.wizard.runner import (
     LATER,
     GuidedStep,
-    Leave,
+    QuitSession,
     SessionPlan,
-    attempt,
-    leave,
+    quit_session,
     run_session,
+    run_with_retry,
 )
-from evote.wizard.share_prompt import Visitors
-from evote.wizard.signing import HELP_SHARES, HERE, OTHER, by_stick, with_signatures
-from evote.wizard.ui import front
+from evote.wizard.share_prompt import SharePrompt
+from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, OTHER_TRUSTEE, usb_drive_entry, with_signatures
+from evote.wizard.ui import current_ui
 
 
 @dataclass(slots=True)
@@ -65,14 +65,14 @@ class TallySession:
 
     office: Office
     election: PublicElection
-    visitors: Visitors
+    share_prompt: SharePrompt
     closing: VerifiedClosing | None = None
     common: bool = False
     lost: set[str] = field(default_factory=set)
-    counted: Counted = field(init=False)
+    counted: ResultSteps = field(init=False)
 
     def __post_init__(self) -> None:
-        self.counted = Counted(self.office, self.election, self.visitors)
+        self.counted = ResultSteps(self.office, self.election, self.share_prompt)
 
     def run(self) -> None:
         """Run the remaining steps."""
@@ -97,12 +97,12 @@ class TallySession:
             if early and not confirm(
                 "This test election has not reached its closing time. Close the vote for good?"
             ):
-                raise Leave
-            with_signatures(self.office.folder, self.visitors, self._close_vote)
+                raise QuitSession
+            with_signatures(self.office.folder, self.share_prompt, self._close_vote)
 
         return GuidedStep(
             title=Phrase("The closing of the vote"),
-            does=Phrase(
+            description=Phrase(
                 "The box accepts no more ballots. Every ballot is published, and in every counting unit "
                 "there must be as many ballots as attendance marks. The sealed time is {time}.",
                 time=hour_in_words(self.election.timetable.closes),
@@ -122,25 +122,27 @@ class TallySession:
 
     def _ask_witnesses(self, *, done: bool) -> GuidedStep:
         def say_how() -> None:
-            front().show_command(Phrase("evote board cosign {directory} FILE", directory=self.office.folder))
+            current_ui().show_command(
+                Phrase("evote board cosign {directory} FILE", directory=self.office.folder)
+            )
             tell("Type this in another terminal, then come back and ask again.")
 
-        ways: list[Way] = [
+        entries: list[MenuEntry] = [
             (Phrase("Ask them again now"), self._close_vote),
             (Phrase("Show how to import cosignatures from a file"), say_how),
-            (LATER, leave),
+            (LATER, quit_session),
         ]
         found = count_cosignatures(
             RecordFolder(self.office.record), self.election.manifest, layout.CLOSING_CHECKPOINT
         )
         return GuidedStep(
             title=Phrase("The witnesses of the closing"),
-            does=Phrase(
+            description=Phrase(
                 "Independent witnesses certify that they have seen the whole log. The trustees' tools wait for them."
             ),
             missing="" if found.complete else found.phrase,
             done=done,
-            perform=partial(offer, "What now?", ways),
+            perform=partial(offer, "What now?", entries),
             help=Phrase("Is the network up, and are the witnesses running? They can also cosign by file."),
         )
 
@@ -152,7 +154,7 @@ class TallySession:
                 "The record is valid up to the closing, {time}.",
                 time=hour_in_words(self.closing.closing.time),
             )
-            read_aloud(
+            show_fingerprint(
                 "Closing root",
                 self.closing.root,
                 "Each trustee compares it with what their own machine shows before they decrypt.",
@@ -160,7 +162,7 @@ class TallySession:
 
         return GuidedStep(
             title=Phrase("The record is verified, and the ballots are added up"),
-            does=Phrase(
+            description=Phrase(
                 "Everything that was published is verified once more, ballot by ballot. Then the encrypted ballots of "
                 "each counting unit are multiplied: the product is the encrypted count. No ballot is ever opened."
             ),
@@ -180,7 +182,7 @@ class TallySession:
                 need = describe_need(self.election.keys, given, self.lost)
         return GuidedStep(
             title=Phrase("The trustees decrypt the counts"),
-            does=Phrase(
+            description=Phrase(
                 "Each trustee verifies the record, adds up the ballots, and decrypts their part of each "
                 "count, on their own machine. Nobody can open anything alone."
             ),
@@ -196,14 +198,17 @@ class TallySession:
         due = sorted(left, key=lambda one: not is_wanted(keys, one, given)) if self.common else []
         here = Phrase("Trustees work at this machine: a common machine, which the minutes will record")
         lost = Phrase("A share or a code is lost or faulty: who can act instead?")
-        ways: list[Way] = [
-            *((HERE.filled(who=named(one)), partial(self._visit, one, given)) for one in due),
-            by_stick(self.office.folder, Phrase("evote tally FOLDER")),
+        entries: list[MenuEntry] = [
+            *(
+                (AT_THIS_MACHINE.filled(who=describe_member(one)), partial(self._visit, one, given))
+                for one in due
+            ),
+            usb_drive_entry(self.office.folder, Phrase("evote tally FOLDER")),
             *(() if self.common else ((here, self._choose_this_machine),)),
             (lost, partial(self._declare_lost, [one for one in left if one.id not in self.lost], given)),
-            (LATER, leave),
+            (LATER, quit_session),
         ]
-        offer("Who is next?", ways)
+        offer("Who is next?", entries)
 
     def _choose_this_machine(self) -> None:
         self.common = confirm(
@@ -212,13 +217,15 @@ class TallySession:
 
     def _visit(self, trustee: TrusteeRecord, given: Sequence[str]) -> None:
         instead = describe_replacements(self.election.keys, trustee.id, given, self.lost)
-        attempt(partial(self._decrypt_here, trustee), help_text=HELP_SHARES, other=OTHER, instead=instead)
+        run_with_retry(
+            partial(self._decrypt_here, trustee), help_text=HELP_SHARES, other=OTHER_TRUSTEE, instead=instead
+        )
 
     def _declare_lost(self, holders: Sequence[TrusteeRecord], given: Sequence[str]) -> None:
         """Ask whose share is lost, and say who can act instead, or that no quorum is left."""
         keys = self.election.keys
-        ways = [*map(named, holders), BACK]
-        if ways[chosen := choose("Whose share or code?", ways)] is BACK:
+        entries = [*map(describe_member, holders), BACK]
+        if entries[chosen := choose("Whose share or code?", entries)] is BACK:
             return
         self.lost.add(holders[chosen].id)
         tell(describe_replacements(keys, holders[chosen].id, given, self.lost))
@@ -232,8 +239,8 @@ class TallySession:
     def _decrypt_here(self, trustee: TrusteeRecord) -> None:
         if self.closing is None:
             raise StateError("The record is not verified yet.", check="SUM-1")
-        holder = self.visitors.open_share(self.election.keys, trustee)
+        unlocked = self.share_prompt.open_share(self.election.keys, trustee)
         tell_in_terminal("Decrypting.")
         with waiting("Decrypting"):
-            holder.decrypt(self.closing, common_machine=True)
-        tell("{who} has decrypted their part.", who=named(trustee))
+            unlocked.decrypt(self.closing, common_machine=True)
+        tell("{who} has decrypted their part.", who=describe_member(trustee))

@@ -31,40 +31,40 @@ from evote.protocol.sums import VerifiedClosing
 from evote.record import layout
 from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.storage.files import is_file, is_folder
-from evote.wizard.bureau_summary import named
-from evote.wizard.dealing import say_fingerprint
+from evote.wizard.bureau_summary import describe_member
+from evote.wizard.dealing import show_key_fingerprint
 from evote.wizard.dkg import circle_ways, fetch_guided
 from evote.wizard.dkg_steps import say_circle
 from evote.wizard.prompts import (
-    Way,
+    MenuEntry,
     confirm,
     offer,
     progress_bar,
-    read_aloud,
+    show_fingerprint,
     tell,
     tell_each,
     waiting,
 )
-from evote.wizard.runner import Leave, attempt
-from evote.wizard.share_operations import destroy_share, read_out_act, take_part
+from evote.wizard.runner import QuitSession, run_with_retry
+from evote.wizard.share_operations import destroy_share, show_pending_act, take_part_in_drill
 from evote.wizard.share_prompt import open_with_code
 from evote.wizard.share_retention import warn_before_destroying
 from evote.wizard.signing import HELP_SHARES
-from evote.wizard.ui import front
+from evote.wizard.ui import current_ui
 
-Work = Callable[[Trustee], None]
+ShareAction = Callable[[Trustee], None]
 
 
-def hold_trustee_session(directory: Path) -> None:
+def run_trustee_session(directory: Path) -> None:
     """Run a trustee's tasks in an exported election folder (BOX-12)."""
     record = ElectionFolder(directory).record
     sealed = record.has(layout.SEAL)
     mode = record.election().manifest.mode if sealed else read_draft(directory).mode
-    does = Phrase(
+    description = Phrase(
         "On this machine you carry out your own tasks, alone with your share and your code. Everything "
         "is verified before the code is asked for."
     )
-    front().begin(Phrase("A trustee's session"), does, mode, ())
+    current_ui().begin_step(Phrase("A trustee's session"), description, mode, ())
     known: Path | None = None
 
     def serve() -> None:
@@ -72,45 +72,47 @@ def hold_trustee_session(directory: Path) -> None:
         path = _ask_share_file(directory, known)
         file = read_share_file(path)
         known = path
-        _serve(directory, path, file)
+        _perform_duties(directory, path, file)
 
     def choose_a_task() -> None:
-        ways: list[Way] = [(Phrase("Open my share, and do what is due"), serve)] * is_key_dealt(directory)
-        ways += [
+        entries: list[MenuEntry] = [(Phrase("Open my share, and do what is due"), serve)] * is_key_dealt(
+            directory
+        )
+        entries += [
             (Phrase("I was absent from the circle: fetch my share"), partial(fetch_guided, directory))
         ] * is_file(ceremony_folder(directory) / SENT_FILE)
-        if not ways:
+        if not entries:
             tell("This copy has no key yet. If the circle has already met, ask the office for a new copy.")
-        offer("What do you want to do?", [*ways, *circle_ways(directory, read_draft(directory))])
+        offer("What do you want to do?", [*entries, *circle_ways(directory, read_draft(directory))])
 
     by_a_dealer = is_key_dealt(directory) and not read_keys(directory).is_distributed
-    attempt(
+    run_with_retry(
         serve if sealed or by_a_dealer or ActsFolder(directory).has(SEAL) else choose_a_task,
         help_text=HELP_SHARES,
     )
     tell("You have finished. Take the bureau's files back to it, and keep your share with you.")
 
 
-def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
+def _perform_duties(directory: Path, path: Path, file: KeyShareFile) -> None:
     keys = key_record_for_share(directory, file)
     _, trustee = keys.trustee(file.header.trustee)
     duties = list(pending_duties(directory, keys, trustee.id))
     if not duties:
-        tell("Nothing for {who} to do now.", who=named(trustee))
+        tell("Nothing for {who} to do now.", who=describe_member(trustee))
         return
-    tell("Tasks for {who}:", who=named(trustee))
+    tell("Tasks for {who}:", who=describe_member(trustee))
     tell_each(one.text for one in duties)
-    work = [_prepare(directory, keys, trustee, one) for one in duties]
+    work = [_prepare_duty(directory, keys, trustee, one) for one in duties]
     if not confirm("Do you agree?"):
-        raise Leave
-    holder = open_with_code(directory, path, keys, trustee)
+        raise QuitSession
+    unlocked = open_with_code(directory, path, keys, trustee)
     for one in work:
-        one(holder)
+        one(unlocked)
 
 
 def _ask_share_file(directory: Path, known: Path | None) -> Path:
     """Ask for a share file, or a folder that holds exactly one for this election."""
-    path = front().ask_share(Phrase("Your share file:"), known, lambda _: None)
+    path = current_ui().ask_share_file(Phrase("Your share file:"), known, lambda _: None)
     right = []
     for one, file in read_share_files(path) if is_folder(path) else ():
         try:
@@ -137,37 +139,37 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
     return right[0] if right else path
 
 
-def _prepare(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> Work:
+def _prepare_duty(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> ShareAction:
     """Verify and show a duty; return the action to run once the share is open."""
     match duty.step:
         case "drill":
             say_circle(directory, keys)
-            say_fingerprint(keys)
-            return take_part
+            show_key_fingerprint(keys)
+            return take_part_in_drill
         case "sign":
-            return partial(_sign, read_out_act(directory, duty.act, None))
+            return partial(_sign, show_pending_act(directory, duty.act, None))
         case "destroy":
             return _destroy
     with progress_bar("Verifying the record") as progress:
         closing = read_verified_closing(directory, None, progress)
-    read_aloud("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
+    show_fingerprint("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
     if trustee.id in posted_trustees(directory, closing):
         tell("Your part was already posted; it will be redone.")
     return partial(_decrypt, closing)
 
 
-def _sign(proposal: Proposal, holder: Trustee) -> None:
-    holder.sign(proposal)
-    tell("Signed by {who}.", who=named(holder.person))
+def _sign(proposal: Proposal, unlocked: Trustee) -> None:
+    unlocked.sign(proposal)
+    tell("Signed by {who}.", who=describe_member(unlocked.person))
 
 
-def _decrypt(closing: VerifiedClosing, holder: Trustee) -> None:
+def _decrypt(closing: VerifiedClosing, unlocked: Trustee) -> None:
     with waiting("Decrypting"):
-        counts = Phrase("{number} count", "{number} counts", holder.decrypt(closing))
-    tell("{who} has decrypted their part of {counts}.", who=named(holder.person), counts=counts)
+        counts = Phrase("{number} count", "{number} counts", unlocked.decrypt(closing))
+    tell("{who} has decrypted their part of {counts}.", who=describe_member(unlocked.person), counts=counts)
 
 
-def _destroy(holder: Trustee) -> None:
-    warn_before_destroying(ElectionFolder(holder.folder).election().manifest)
+def _destroy(unlocked: Trustee) -> None:
+    warn_before_destroying(ElectionFolder(unlocked.folder).election().manifest)
     if confirm("Destroy your share for good?"):
-        destroy_share(holder, by_hand=front().is_copy(holder.file))
+        destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))

@@ -19,17 +19,17 @@ if TYPE_CHECKING:  # every command loads this module
     from evote.verify.log_audit import Progress
     from evote.verify.report import Report
 
-Wanted = Literal["roll", "stick", "home of a share"]
+PathPurpose = Literal["roll", "exchange", "share"]
 """What a path is for: the roll's table, a stick that carries public files, or the folder for one holder's share."""
-FindShare = Callable[[Path], Path | None]
+ShareFinder = Callable[[Path], Path | None]
 """Returns the share file that is wanted, if a folder holds it."""
 
 
-class Back(Exception):
+class GoBack(Exception):
     """The user cancels a question and returns to the previous menu."""
 
 
-class Front(ABC):
+class WizardUI(ABC):
     """Shows what a session says, and asks its questions. Any question may raise `Leave`."""
 
     is_terminal: bool
@@ -40,19 +40,19 @@ class Front(ABC):
         """The language of texts that the session publishes."""
 
     @abstractmethod
-    def begin(self, title: Phrase, does: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
+    def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
         """Begin a step; `steps` has the titles of all, or none if there is only this one."""
 
     @abstractmethod
-    def call(self, who: Phrase) -> None:
+    def set_current_person(self, who: Phrase) -> None:
         """Note that the next questions are for one person."""
 
     @abstractmethod
-    def tell(self, text: Phrase) -> None:
+    def show_text(self, text: Phrase) -> None:
         """Show a paragraph."""
 
     @abstractmethod
-    def tell_each(self, items: Sequence[Phrase | str]) -> None:
+    def show_list(self, items: Sequence[Phrase | str]) -> None:
         """Show a list."""
 
     @abstractmethod
@@ -84,7 +84,7 @@ class Front(ABC):
         """Show how far work has come, as the yielded function reports it."""
 
     @abstractmethod
-    def rest(self, seconds: float) -> None:
+    def pause(self, seconds: float) -> None:
         """Do nothing for a moment, during which the user may leave."""
 
     @abstractmethod
@@ -92,7 +92,7 @@ class Front(ABC):
         """Ask for yes or no, with no default."""
 
     @abstractmethod
-    def choose(self, question: Phrase, ways: Sequence[Phrase]) -> int:
+    def choose(self, question: Phrase, entries: Sequence[Phrase]) -> int:
         """Offer a menu, and return the index of the choice."""
 
     @abstractmethod
@@ -112,43 +112,43 @@ class Front(ABC):
         """Let a holder choose a code that `verify` accepts, or take a random one (KEY-13)."""
 
     @abstractmethod
-    def ask_observations(self, remarks: Remarks) -> str:
+    def ask_remarks(self, remarks: Remarks) -> str:
         """Let the bureau write its observations, saving them as it types."""
 
     @abstractmethod
-    def ask_path(self, question: Phrase, wanted: Wanted) -> Path:
-        """Ask for a file or folder; raise `Back` if the user cancels."""
+    def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
+        """Ask for a file or folder; raise `GoBack` if the user cancels."""
 
     @abstractmethod
-    def ask_share(self, question: Phrase, known: Path | None, find: FindShare) -> Path:
-        """Ask for a share file or its folder; raise `Back` if the user cancels."""
+    def ask_share_file(self, question: Phrase, known: Path | None, find: ShareFinder) -> Path:
+        """Ask for a share file or its folder; raise `GoBack` if the user cancels."""
 
     @abstractmethod
-    def wait_for_stick(self, who: Phrase) -> None:
+    def wait_for_usb_drive(self, who: Phrase) -> None:
         """Let somebody plug in their stick."""
 
     @abstractmethod
-    def hand_over(self, who: Phrase, share: Path) -> None:
+    def deliver_share(self, who: Phrase, share: Path) -> None:
         """Say where a holder's share was written, or let them take it from there."""
 
     @abstractmethod
-    def is_copy(self, share: Path) -> bool:
+    def is_temporary_copy(self, share: Path) -> bool:
         """Tell whether `ask_share` returned a copy, so that erasing it leaves the holder's file."""
 
 
-_facing: Final = ContextVar[Front]("front")
+_current: Final = ContextVar[WizardUI]("front")
 
 
-def front() -> Front:
+def current_ui() -> WizardUI:
     """Return the front of this thread."""
-    return _facing.get()
+    return _current.get()
 
 
 @contextmanager
-def facing(chosen: Front) -> Iterator[None]:
+def using_ui(chosen: WizardUI) -> Iterator[None]:
     """Speak through a front in this block."""
-    token = _facing.set(chosen)
+    token = _current.set(chosen)
     try:
         yield
     finally:
-        _facing.reset(token)
+        _current.reset(token)

@@ -16,12 +16,12 @@ import typst
 from PIL import Image
 
 from evote.documents.contest_minutes import contest_chapter
-from evote.documents.formatting import Wording
+from evote.documents.formatting import LocaleFormatter
 from evote.documents.html import css_text, render_html
 from evote.documents.layout_data import compose
-from evote.documents.minutes import minutes_paper
+from evote.documents.minutes import minutes_printout
 from evote.documents.pdf import render_pdf, render_png
-from evote.documents.record_data import Reading
+from evote.documents.record_data import RecordContents
 from evote.errors import StateError
 from evote.languages import zone_of
 from evote.verify.report import Finding
@@ -40,12 +40,12 @@ POINTS_OF_MARGIN = 21 / 25.4 * 72
 
 
 @pytest.fixture(scope="module")
-def reading() -> Reading:
+def reading() -> RecordContents:
     return sample_results.reading()
 
 
-def plain(reading: Reading, language: str = "fr", **options):
-    return compose(minutes_paper(reading, **options), Wording(language, PARIS))
+def plain(reading: RecordContents, language: str = "fr", **options):
+    return compose(minutes_printout(reading, **options), LocaleFormatter(language, PARIS))
 
 
 def texts(value) -> list[str]:
@@ -164,7 +164,7 @@ def test_hostile_names_render_as_plain_text_in_minutes(reading, name) -> None:
         assert squeezed(name) in words
 
 
-def renamed(reading: Reading, name: str) -> Reading:
+def renamed(reading: RecordContents, name: str) -> RecordContents:
     """Return the reading with a name in the place of a list, a union, a candidate, a title and a person."""
     manifest = reading.election.manifest
     first = reading.contests[1]
@@ -239,21 +239,21 @@ def test_test_mode_minutes_are_stamped_on_every_page(reading) -> None:
 
 def test_minutes_are_stamped_when_draft_unsigned_or_unverified(reading) -> None:
     real = replace(reading.election, manifest=reading.election.manifest)
-    assert [str(one.stamp) for one in minutes_paper(reading).cautions] == ["TEST"]
+    assert [str(one.stamp) for one in minutes_printout(reading).cautions] == ["TEST"]
     unended = replace(reading, ended=False, election=real)
-    assert [str(one.stamp) for one in minutes_paper(unended).cautions] == ["TEST", "DRAFT"]
+    assert [str(one.stamp) for one in minutes_printout(unended).cautions] == ["TEST", "DRAFT"]
     unsigned = replace(reading, act=reading.act.replace(signatures=()))
     for one in (unsigned, replace(reading, act=None)):
-        assert [str(each.stamp) for each in minutes_paper(one).cautions] == ["TEST", "NOT SIGNED"]
+        assert [str(each.stamp) for each in minutes_printout(one).cautions] == ["TEST", "NOT SIGNED"]
     wrong = replace(reading, report=sample_results.report(reading.election))
     wrong.report.steps[5].failures.append(Finding("SEL-4", "ballots/7", "The proof does not verify."))
-    assert [str(one.stamp) for one in minutes_paper(wrong).cautions] == ["TEST", "NOT VERIFIED"]
+    assert [str(one.stamp) for one in minutes_printout(wrong).cautions] == ["TEST", "NOT VERIFIED"]
     assert "SEL-4 ballots/7: The proof does not verify." in texts(plain(wrong, "en"))
 
 
 def test_minutes_options_select_chapters(reading) -> None:
     def kinds(**options):
-        return [str(one.kind) for one in minutes_paper(reading, **options).chapters]
+        return [str(one.kind) for one in minutes_printout(reading, **options).chapters]
 
     count, operations, annex = "Minutes of the count", "Minutes of the operations", "Annex"
     assert kinds() == [count, count, count, operations, annex]

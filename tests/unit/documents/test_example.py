@@ -8,10 +8,10 @@ from pathlib import Path
 
 from PIL import Image
 
-from evote.documents.formatting import Wording
+from evote.documents.formatting import LocaleFormatter
 from evote.documents.html import render_html
 from evote.documents.layout_data import compose
-from evote.documents.minutes import minutes_paper
+from evote.documents.minutes import minutes_printout
 from evote.languages import DEFAULT_ZONE, zone_of
 from support import sample_results
 
@@ -25,7 +25,9 @@ def without_digests(html: bytes) -> str:
 
 
 def test_example_minutes_in_docs_are_up_to_date() -> None:
-    document = compose(minutes_paper(sample_results.reading()), Wording("fr", zone_of(DEFAULT_ZONE)))
+    document = compose(
+        minutes_printout(sample_results.reading()), LocaleFormatter("fr", zone_of(DEFAULT_ZONE))
+    )
     kept = (DOCS / "examples" / "proces-verbal.html").read_bytes()
     assert without_digests(kept) == without_digests(render_html(document))
     assert len(kept) < 200_000

@@ -11,8 +11,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.documents.blocks import Aid, Fingerprint, Fraction, Hours, Moment, Ratio
-from evote.documents.formatting import Wording
+from evote.documents.blocks import Approximation, DateTime, Fingerprint, Fraction, Ratio, TimeRange
+from evote.documents.formatting import LocaleFormatter
 from evote.documents.labels import CHANGES, DECISIONS, DESTRUCTIONS, MACHINES, METHOD_NAMES, OPERATIONS, ROLES
 from evote.errors import ParameterError
 from evote.languages import zone_of
@@ -27,7 +27,7 @@ from evote.record.tally import Machine
 from support.forgery import refused
 
 PARIS = zone_of("Europe/Paris")
-ENGLISH, FRENCH = Wording("en", PARIS), Wording("fr", PARIS)
+ENGLISH, FRENCH = LocaleFormatter("en", PARIS), LocaleFormatter("fr", PARIS)
 NINE = 1_718_089_200  # 11 June 2024, 9:00 in Paris
 HOUR = 3600
 
@@ -42,9 +42,9 @@ HOUR = 3600
         (Ratio(1, 3, percent=True), "1/3\u00a0≈\u00a033.33%", "1/3\u00a0≈\u00a033,33\u202f%"),
         (Ratio(0, 0), "–", "–"),
         (Fraction(0, 7), "0/7", "0/7"),
-        (Aid(1, 200, percent=False), "≈\u00a00.01", "≈\u00a00,01"),  # a half is rounded up
-        (Aid(1, 2, percent=True), "=\u00a050.00%", "=\u00a050,00\u202f%"),
-        (Aid(0, 0), "–", "–"),
+        (Approximation(1, 200, percent=False), "≈\u00a00.01", "≈\u00a00,01"),  # a half is rounded up
+        (Approximation(1, 2, percent=True), "=\u00a050.00%", "=\u00a050,00\u202f%"),
+        (Approximation(0, 0), "–", "–"),
         (Fingerprint(b"\x01\x23\x45\x67"), "0123 4567", "0123 4567"),
         ("{not} a template", "{not} a template", "{not} a template"),
     ],
@@ -55,10 +55,10 @@ def test_document_values_are_formatted_in_english_and_french(value, english, fre
 
 
 def test_document_times_use_configured_time_zone() -> None:
-    assert ENGLISH.write(Moment(NINE)) == "11 June 2024 at 9:00"
-    assert ENGLISH.write(Moment(NINE + 61)) == "11 June 2024 at 9:01"
-    assert Wording("en", zone_of("UTC")).write(Moment(NINE)) == "11 June 2024 at 7:00"
-    assert ENGLISH.write(Moment(NINE - 10 * 24 * HOUR)) == "1 June 2024 at 9:00"
+    assert ENGLISH.write(DateTime(NINE)) == "11 June 2024 at 9:00"
+    assert ENGLISH.write(DateTime(NINE + 61)) == "11 June 2024 at 9:01"
+    assert LocaleFormatter("en", zone_of("UTC")).write(DateTime(NINE)) == "11 June 2024 at 7:00"
+    assert ENGLISH.write(DateTime(NINE - 10 * 24 * HOUR)) == "1 June 2024 at 9:00"
 
 
 @pytest.mark.parametrize(
@@ -72,18 +72,18 @@ def test_document_times_use_configured_time_zone() -> None:
     ],
 )
 def test_time_range_past_midnight_shows_day_offset(start, end, text) -> None:
-    assert ENGLISH.write(Hours(NINE + start * HOUR, NINE + end * HOUR)) == text
+    assert ENGLISH.write(TimeRange(NINE + start * HOUR, NINE + end * HOUR)) == text
 
 
 def test_numbers_and_times_inside_phrases_are_localised() -> None:
     inner = Phrase("{number} seat", "{number} seats", 1200)
-    text = Phrase("{seats} of {name} at {when}", seats=inner, name="A{b}", when=Moment(NINE))
+    text = Phrase("{seats} of {name} at {when}", seats=inner, name="A{b}", when=DateTime(NINE))
     assert ENGLISH.write(text) == "1,200 seats of A{b} at 11 June 2024 at 9:00"
 
 
 @given(st.integers(0, 10**9), st.integers(1, 10**9), st.booleans())
 def test_rounded_fraction_is_within_half_of_last_decimal_place(numerator, denominator, percent) -> None:
-    mark, text = ENGLISH.write(Aid(numerator, denominator, percent=percent)).split("\u00a0")
+    mark, text = ENGLISH.write(Approximation(numerator, denominator, percent=percent)).split("\u00a0")
     scale = 100 if percent else 1
     shown = Exact(text.rstrip("%").replace(",", "")) / scale
     off = abs(shown - Exact(numerator, denominator))
@@ -115,14 +115,14 @@ def test_every_record_enum_value_has_label(words, names) -> None:
 
 def test_repeated_daylight_saving_hour_shows_zone_abbreviation() -> None:
     two = 1_729_987_200  # 27 October 2024, 2:00 in Paris, for the first time
-    rows = [ENGLISH.write(Hours(two + one * HOUR, two + (one + 1) * HOUR)) for one in (-1, 0, 1, 2)]
+    rows = [ENGLISH.write(TimeRange(two + one * HOUR, two + (one + 1) * HOUR)) for one in (-1, 0, 1, 2)]
     assert [re.findall("CES?T", row) for row in rows] == [
         ["CEST", "CEST"],
         ["CEST", "CET"],
         ["CET", "CET"],
         [],
     ]
-    assert [ENGLISH.write(Moment(two + one * HOUR)).partition(" at ")[2] for one in (-1, 0, 1, 2)] == [
+    assert [ENGLISH.write(DateTime(two + one * HOUR)).partition(" at ")[2] for one in (-1, 0, 1, 2)] == [
         "1:00",
         "2:00\u00a0CEST",
         "2:00\u00a0CET",

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.documents import render
-from evote.documents.candidate_lists import lists_paper
+from evote.documents.candidate_lists import lists_printout
 from evote.documents.results_export import results_csv, results_json
 from evote.manifest import MostVotesRule, Question, Threshold
 from evote.manifest.questions import HALF
@@ -97,7 +97,7 @@ def test_minutes_name_each_majority_base_and_votes_needed(assembly) -> None:
 )
 def test_printed_lists_spell_out_required_majority(part, english, french) -> None:
     question = motion("Accord", of="registered", majority=Threshold(numerator=part[0], denominator=part[1]))
-    paper = lists_paper(read(meeting(12, (question, votes(7, 3)))).election)
+    paper = lists_printout(read(meeting(12, (question, votes(7, 3)))).election)
     assert english in words(paper)
     assert french in words(paper, "fr")
 
@@ -118,7 +118,7 @@ def test_minutes_list_elected_candidate_pairs_one_per_line() -> None:
 
 
 def test_documents_print_motion_text_and_attachment_digest(assembly) -> None:
-    for text in (minutes(assembly), words(lists_paper(assembly.election))):
+    for text in (minutes(assembly), words(lists_printout(assembly.election))):
         assert "L’article 4 est remplacé par le texte joint. Le siège est transféré" in text
         assert (
             "file professions/statuts.pdf of the public record. Its fingerprint (SHA-256): 7374 6174" in text
@@ -126,7 +126,7 @@ def test_documents_print_motion_text_and_attachment_digest(assembly) -> None:
 
 
 def test_printed_lists_show_affiliation_and_union_vote_split() -> None:
-    text = words(lists_paper(read(*sample_question_results.first_college()).election))
+    text = words(lists_printout(read(*sample_question_results.first_college()).election))
     assert text.count("divided as follows: Alpha 70%, Bêta 30%.") == 2
     assert text.count("Affiliation: Confédération Gamma.") == 2
 
@@ -157,7 +157,7 @@ def test_documents_state_that_contest_had_no_candidates(council) -> None:
     assert "few ballots" not in text.lower()
     assert "Procès-verbal de carence" in minutes(council, "fr")
     assert "Carence;oui" in cerfa(council)
-    assert "There are no candidates, so there is no vote." in words(lists_paper(council.election))
+    assert "There are no candidates, so there is no vote." in words(lists_printout(council.election))
     last = list(csv.DictReader(io.StringIO(results_csv(council).decode())))[-1]
     assert (last["contest"], last["list"], last["vacant"]) == ("supplantscadres", "", "1")
 
@@ -205,7 +205,7 @@ def test_minutes_do_not_sum_separate_lists_of_same_affiliation() -> None:
 def tables(reading, monkeypatch) -> dict[str, bytes]:
     monkeypatch.setitem(sys.modules, "typst", None)
     monkeypatch.setattr(render, "read_verified", lambda *_: reading)
-    return render.all_documents(Path(), None)[0]
+    return render.render_documents(Path(), None)[0]
 
 
 def test_results_table_is_localised_and_escapes_formulas(monkeypatch) -> None:

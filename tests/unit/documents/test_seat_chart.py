@@ -7,12 +7,12 @@ from itertools import combinations
 
 import pytest
 
-from evote.documents.seat_chart import MOST_SEATS, WIDTH, half_circle
+from evote.documents.seat_chart import MAX_CHART_SEATS, WIDTH, lay_out_seats
 
 
-@pytest.mark.parametrize("seats", range(1, MOST_SEATS + 1))
+@pytest.mark.parametrize("seats", range(1, MAX_CHART_SEATS + 1))
 def test_seat_chart_seats_stay_in_bounds_without_overlap(seats) -> None:
-    drawn = half_circle(seats)
+    drawn = lay_out_seats(seats)
     assert len(drawn.places) == seats
     assert drawn.radius > 0
     for x, y in drawn.places:
@@ -26,6 +26,6 @@ def test_seat_chart_seats_stay_in_bounds_without_overlap(seats) -> None:
 
 
 def test_seat_chart_orders_seats_left_to_right() -> None:
-    places = half_circle(5).places
+    places = lay_out_seats(5).places
     assert [x for x, _ in places] == sorted(x for x, _ in places)
     assert places[2][1] == min(y for _, y in places)

@@ -9,10 +9,10 @@ from dataclasses import replace
 import pytest
 
 from evote.documents.act_text import describe_minimum
-from evote.documents.minutes import minutes_paper
-from evote.documents.outcome_text import tell_outcome
+from evote.documents.minutes import minutes_printout
+from evote.documents.outcome_text import describe_outcome
 from evote.documents.spreadsheet import results_table
-from evote.documents.works_council import tell_mandates
+from evote.documents.works_council import describe_mandates
 from evote.languages import say_in
 from evote.manifest import MostVotesRule, Question, Threshold
 from evote.manifest.questions import NOTHING
@@ -109,7 +109,7 @@ def test_minutes_have_signature_line_for_substitute_trustee_who_decrypted() -> N
     reading = sealed(reading, policy=reading.election.manifest.policy.replace(groups=[group, *others]))
     assert "Zoé Noël" not in minutes(reading)
     counted = contest.minutes.replace(key_holders=[KeyHolder.make(trustee="noel", machine="own", **who)])
-    text = words(minutes_paper(replace(reading, contests=(replace(contest, minutes=counted),))))
+    text = words(minutes_printout(replace(reading, contests=(replace(contest, minutes=counted),))))
     assert ["Zoé Noël" in part[:700] for part in text.split("Signatures of the bureau")[1:]] == [True, True]
 
 
@@ -128,7 +128,8 @@ def test_list_tie_is_reported_only_when_it_decides_a_seat() -> None:
         reading = read(college("titulaires", "Cadres", 30, {SUD: 14, NORD: 7}, seats))
         manifest = reading.election.manifest
         return [
-            say_in("en", one) for one in tell_mandates(manifest, reading.outcomes, manifest.contests[0].id)
+            say_in("en", one)
+            for one in describe_mandates(manifest, reading.outcomes, manifest.contests[0].id)
         ]
 
     assert told(2) == ["Tied for seat 2: Sud / Nord. It goes to Sud (most votes)."]
@@ -147,7 +148,7 @@ def test_candidate_tie_is_reported_in_results_table_and_announcement() -> None:
     said = "Tied for the last seats: Ada, Bea. The oldest candidate goes first."
     assert said in results_table(reading, "en").decode()
     assert said in [
-        say_in("en", one) for one in tell_outcome(question, reading.outcomes["ag"].questions[0], 12)
+        say_in("en", one) for one in describe_outcome(question, reading.outcomes["ag"].questions[0], 12)
     ]
 
 

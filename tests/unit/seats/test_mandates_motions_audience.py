@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.documents.percent import percent
+from evote.documents.percent import rounded_percent
 from evote.errors import ParameterError
 from evote.manifest import MostVotesRule, Option, Partner, Threshold
 from evote.manifest.ballot_plan import QuestionCount
@@ -218,7 +218,7 @@ def test_union_audience_is_omitted_for_second_round_or_withheld_college() -> Non
     ],
 )
 def test_percentage_is_never_rounded_onto_or_across_threshold(share, shown) -> None:
-    assert f"{percent(share, [Fraction(2, 3)]):f}" == shown
+    assert f"{rounded_percent(share, [Fraction(2, 3)]):f}" == shown
 
 
 def test_version_2_record_keeps_old_counting_rules_and_gets_notes() -> None:

@@ -13,7 +13,7 @@ from evote.documents.act_text import (
     describe_act,
 )
 from evote.errors import StateError
-from evote.wizard.prompts import read_out
+from evote.wizard.prompts import show_lines
 
 
 @contextmanager
@@ -25,7 +25,7 @@ def showing_unsigned_act(directory: Path, name: str) -> Iterator[None]:
         if (error.check, error.subject) == ("ACT-8", name):
             folder = ActsFolder(directory)
             election = folder.election_of(name)
-            read_out(describe_act(folder.read_any(name), election, folder.record, folder.proposed_circle()))
+            show_lines(describe_act(folder.read_any(name), election, folder.record, folder.proposed_circle()))
             say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
             say("Then run this command again.")
         raise

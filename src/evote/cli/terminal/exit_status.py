@@ -66,9 +66,9 @@ def running_command(context: click.Context) -> Iterator[None]:
         try:
             with converting_errors(), interrupts:
                 from evote.cli.terminal.wizard_ui import TerminalUI
-                from evote.wizard.ui import facing
+                from evote.wizard.ui import using_ui
 
-                with facing(TerminalUI()):
+                with using_ui(TerminalUI()):
                     yield
         except click.ClickException as answer:
             if wants_json:

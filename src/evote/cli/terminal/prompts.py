@@ -25,7 +25,7 @@ from evote.cli.terminal.keyboard import Echo, keyboard
 from evote.errors import StorageError
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists
-from evote.wizard.ui import Back
+from evote.wizard.ui import GoBack
 
 if TYPE_CHECKING:  # every command loads this module
     from evote.manifest import Mode
@@ -126,7 +126,7 @@ def ask_path(
         if default and not typed:
             return default
         tell("Type the path of the file or folder, or drag it into this window; 0 goes back.")
-    raise Back
+    raise GoBack
 
 
 def _looks_like_a_path(typed: str) -> bool:

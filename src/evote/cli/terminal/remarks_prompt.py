@@ -16,8 +16,8 @@ from evote.cli.terminal.prompts import ask_path, press_enter
 from evote.cli.terminal.secret_input import read_text
 from evote.office.count.remarks import Remarks, publishable_remarks, tidy_remarks
 from evote.phrases import Phrase
-from evote.wizard.prompts import BACK, Way, choose, confirm, tell, tell_each
-from evote.wizard.runner import LATER, attempt, leave
+from evote.wizard.prompts import BACK, MenuEntry, choose, confirm, tell, tell_each
+from evote.wizard.runner import LATER, quit_session, run_with_retry
 
 
 def write_observations(remarks: Remarks) -> str:
@@ -30,20 +30,20 @@ def write_observations(remarks: Remarks) -> str:
         lines = _saved_lines(remarks)
         tell("The observations, as they will be published:" if lines else "There are no observations.")
         tell_each(f"({number}) {line}" for number, line in enumerate(lines, 1))
-        complete: Way = (
+        complete: MenuEntry = (
             Phrase("They are complete and correct"),
             partial(publishable_remarks, "\n".join(lines)),
         )
-        ways: list[Way] = [
+        ways: list[MenuEntry] = [
             complete,
             (Phrase("Type or paste more"), partial(_add_typed, remarks)),
             (Phrase("Add them from a text file"), partial(_add_file, remarks)),
             (Phrase("Remove one"), partial(_remove, remarks)),
             (Phrase("Correct them in an editor"), partial(_edit, remarks)),
-            (LATER, leave),
+            (LATER, quit_session),
         ]
         way = ways[choose("What now?", [words for words, _ in ways])]
-        done = attempt(
+        done = run_with_retry(
             way[1], help_text=Phrase("Your text is saved in {file}.", file=remarks.file), other=BACK
         )
         if done and way is complete and _saved_lines(remarks) == lines:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The terminal as the front of guided sessions and commands."""
 
-# ruff: noqa: D102, ARG002 - `Front` documents the methods
+# ruff: noqa: D102, ARG002 - `WizardUI` documents the methods
 from __future__ import annotations
 
 import time
@@ -13,7 +13,7 @@ from evote.cli.terminal import console, new_code_prompt, prompts
 from evote.cli.terminal.i18n import language_in_use, translated
 from evote.languages import Language
 from evote.phrases import Phrase, printable
-from evote.wizard.ui import FindShare, Front, Wanted
+from evote.wizard.ui import PathPurpose, ShareFinder, WizardUI
 
 if TYPE_CHECKING:  # every command loads this module
     from evote.manifest import Mode
@@ -21,7 +21,7 @@ if TYPE_CHECKING:  # every command loads this module
     from evote.verify.report import Report
 
 
-class TerminalUI(Front):
+class TerminalUI(WizardUI):
     """Plain text in reading order, and typed answers."""
 
     is_terminal = True
@@ -38,28 +38,28 @@ class TerminalUI(Front):
     def language(self) -> Language:
         return language_in_use()
 
-    def begin(self, title: Phrase, does: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
+    def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
         if steps:
             number = steps.index(title) + 1
             title = Phrase("Step {step} of {total} — {title}", step=number, total=len(steps), title=title)
         prompts.heading(title, mode)
-        prompts.tell(does)
+        prompts.tell(description)
 
-    def call(self, who: Phrase) -> None:
+    def set_current_person(self, who: Phrase) -> None:
         """Every prompt names the person already."""
 
-    def tell(self, text: Phrase) -> None:
+    def show_text(self, text: Phrase) -> None:
         prompts.tell(text)
 
     def show_command(self, command: Phrase) -> None:
         prompts.show_command(command)
 
-    def rest(self, seconds: float) -> None:
+    def pause(self, seconds: float) -> None:
         time.sleep(seconds)
 
-    def tell_each(self, items: Sequence[Phrase | str]) -> None:
+    def show_list(self, items: Sequence[Phrase | str]) -> None:
         for item in items:
-            self.tell(Phrase("    {item}", item=item))
+            self.show_text(Phrase("    {item}", item=item))
 
     def show_failure(self, sentence: Phrase) -> None:
         console.say()
@@ -67,9 +67,9 @@ class TerminalUI(Front):
 
     def show_check(self, item: object, found: object, *, right: bool) -> None:
         if right:
-            self.tell(Phrase("  [ok]    {item}: {found}", item=item, found=found))
+            self.show_text(Phrase("  [ok]    {item}: {found}", item=item, found=found))
         else:
-            self.tell(Phrase("  [WRONG] {item}: {reason}", item=item, reason=found))
+            self.show_text(Phrase("  [WRONG] {item}: {reason}", item=item, reason=found))
 
     def show_report(self, report: Report) -> None:
         from evote.cli.terminal.report_format import print_report
@@ -79,22 +79,22 @@ class TerminalUI(Front):
     def ask(self, question: Phrase) -> str:
         return prompts.ask_line(translated(question))
 
-    def ask_observations(self, remarks: Remarks) -> str:
+    def ask_remarks(self, remarks: Remarks) -> str:
         from evote.cli.terminal.remarks_prompt import write_observations
 
         return write_observations(remarks)
 
-    def ask_path(self, question: Phrase, wanted: Wanted) -> Path:
+    def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
         return prompts.ask_path(question)
 
-    def ask_share(self, question: Phrase, known: Path | None, find: FindShare) -> Path:
+    def ask_share_file(self, question: Phrase, known: Path | None, find: ShareFinder) -> Path:
         return prompts.ask_path(question, known, before_a_code=True)
 
-    def wait_for_stick(self, who: Phrase) -> None:
+    def wait_for_usb_drive(self, who: Phrase) -> None:
         prompts.press_enter(Phrase("Plug in the USB stick of {who}, then press Enter.", who=who))
 
-    def hand_over(self, who: Phrase, share: Path) -> None:
-        self.tell(Phrase("Written for {who}: {path}", who=who, path=printable(share)))
+    def deliver_share(self, who: Phrase, share: Path) -> None:
+        self.show_text(Phrase("Written for {who}: {path}", who=who, path=printable(share)))
 
-    def is_copy(self, share: Path) -> bool:
+    def is_temporary_copy(self, share: Path) -> bool:
         return False

@@ -16,7 +16,7 @@ from evote.manifest.candidate_checks import person
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults, whole_number
-from evote.tables.dates import date_of_birth
+from evote.tables.dates import parse_birth_date
 
 Age = int | date | None
 
@@ -26,8 +26,10 @@ class Ages:
 
     def __init__(self, cells: Mapping[int, str], faults: Faults, clock: Clock = system_clock) -> None:
         self._faults = faults
-        french = {line: date_of_birth(cell, clock=clock) for line, cell in cells.items()}
-        american = {line: date_of_birth(cell, month_first=True, clock=clock) for line, cell in cells.items()}
+        french = {line: parse_birth_date(cell, clock=clock) for line, cell in cells.items()}
+        american = {
+            line: parse_birth_date(cell, month_first=True, clock=clock) for line, cell in cells.items()
+        }
         day_first = [line for line in cells if french[line] and not american[line]]
         month_first = [line for line in cells if american[line] and not french[line]]
         if day_first and month_first:

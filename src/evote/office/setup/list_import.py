@@ -44,7 +44,7 @@ from evote.office.setup.roll_import import id_from
 from evote.phrases import Joined, Phrase
 from evote.storage.location import Location, LocationLike, as_location
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_rows, whole_number
-from evote.tables.dates import date_of_birth, holds_a_date
+from evote.tables.dates import contains_date, parse_birth_date
 
 MAX_LISTS_BYTES: Final = 16 << 20
 COLUMNS: Final = (
@@ -312,8 +312,8 @@ def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str], clock: Cl
                 list=list_id,
                 line=one.line,
             )
-    if holds_a_date(name, clock) or any(
-        date_of_birth(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
+    if contains_date(name, clock) or any(
+        parse_birth_date(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
     ):
         raise BadLine("a name contains a date, which would be published; dates belong in the age column")
     one.people[line] = name
