@@ -12,7 +12,8 @@ from evote.board import Kind
 from evote.board.trustee_inbox import inbox_folder
 from evote.encoding import canonical_json, encode_base64url
 from evote.errors import VerificationError
-from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.decryption_shares import post_decryption_shares
+from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import find_invalid_shares
 from evote.record import layout

@@ -11,7 +11,7 @@ import pytest
 
 from evote.board import Kind
 from evote.errors import StateError, StorageError
-from evote.office.count.pipeline import post_decryption_shares
+from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.record import layout
 from evote.verify import verify_closing

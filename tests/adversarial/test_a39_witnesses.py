@@ -18,7 +18,8 @@ from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessSigner, add_cosignatures
 from evote.crypto.signed_notes import split_note
 from evote.errors import CouldNotCheck, InvalidSignature, StateError, VerificationError
-from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.decryption_shares import post_decryption_shares
+from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.record import layout
 from evote.record.checkpoint import Checkpoint

@@ -61,7 +61,8 @@ from evote.manifest.draft_completion import format_version
 from evote.manifest.roll_commitment import total_weight
 from evote.manifest.templates import bureau_policy
 from evote.office.act_signing import sign_act, verify_pending_act, verify_proposed_amendment
-from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.decryption_shares import post_decryption_shares
+from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.proofs.selection import exponent_bits

@@ -35,8 +35,7 @@ from evote.cli.terminal.share_unlock import unlock_share
 from evote.errors import StateError
 from evote.notices import notice
 from evote.office.ceremony.share_files import read_share_file
-from evote.office.count.decryption_shares import posted_trustees
-from evote.office.count.pipeline import machine_in_use
+from evote.office.count.decryption_shares import machine_in_use, posted_trustees
 from evote.office.count.remarks import Remarks
 from evote.office.office import Office
 from evote.office.trustee import read_verified_closing

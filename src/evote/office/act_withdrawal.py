@@ -17,8 +17,8 @@ from evote.box.context import BoxContext
 from evote.box.open_close import is_pending_closing_valid
 from evote.errors import StateError
 from evote.office.amendments import is_appliable
+from evote.office.ceremony.share_statements import read_destructions
 from evote.office.count.remarks import Remarks
-from evote.office.count.share_destruction import read_destructions
 from evote.office.setup.resealing import PROPOSED_KEYS
 from evote.record.events import withdrawal
 from evote.storage.files import remove_tree

@@ -28,7 +28,7 @@ from evote.office.ceremony.share_statements import (
     sign_share_check,
     verify_share_not_needed,
 )
-from evote.office.count.pipeline import post_decryption_shares
+from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks import Remarks
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.phrases import Phrase

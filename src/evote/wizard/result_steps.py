@@ -12,9 +12,9 @@ from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.errors import StateError
 from evote.languages import say_in
+from evote.office.ceremony.share_statements import read_destructions
 from evote.office.count.pipeline import Outcome
 from evote.office.count.remarks import Remarks
-from evote.office.count.share_destruction import read_destructions
 from evote.office.count.ties import open_ties, tie_subjects
 from evote.office.office import Office
 from evote.phrases import Phrase

@@ -12,7 +12,8 @@ from evote.box import Phase
 from evote.box.alerts import AlertKind
 from evote.errors import StateError
 from evote.office.amendments import apply_amendment, propose_change
-from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.decryption_shares import post_decryption_shares
+from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.record.amendment_changes import ResumeChange, SuspendChange
 from evote.verify import verify_closing

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import StateError
-from evote.office.count.pipeline import machine_in_use
+from evote.office.count.decryption_shares import machine_in_use
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import find_invalid_shares
 from evote.record.amendment_changes import HoursChange

@@ -12,13 +12,16 @@ from typing import Literal
 
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder
+from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.errors import REFUSALS, StateError
+from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import MinutesAct
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, verify_own_share
-from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
+from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement, verify_statement
 from evote.record.signatures import verify_trustee_signature
+from evote.storage.files import is_file, read_document
 from evote.storage.location import Location
 from evote.verify.audit import audit_record
 from evote.verify.log_audit import Progress
@@ -111,3 +114,29 @@ def sign_destruction_statement(
         election=election.id, trustee=share.trustee.id, time=int(now), method=method, signature=b""
     )
     return sign_statement(bare, share.signing_key)
+
+
+def read_destructions(
+    directory: Location, election: PublicElection
+) -> tuple[list[ShareDestruction], list[Phrase]]:
+    """Return the valid statements of destruction in the untrusted inbox, and a message for each invalid one.
+
+    Spec: KEY-12
+    """
+    valid: list[ShareDestruction] = []
+    refused: list[Phrase] = []
+    for trustee in election.keys.trustees:
+        path = inbox_folder(directory, trustee.id) / DESTROYED
+        if not is_file(path):
+            continue
+        try:
+            statement = read_document(path, ShareDestruction)
+            verify_statement(election.keys, election.id, statement, check="KEY-12")
+            if statement.trustee != trustee.id:
+                raise StateError("it is filed under another name", check="KEY-12")
+            valid.append(statement)
+        except REFUSALS as error:
+            refused.append(
+                Phrase("{name}, {file}: {error} (KEY-12)", name=trustee.name, file=DESTROYED, error=error)
+            )
+    return valid, refused

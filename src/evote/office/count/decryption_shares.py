@@ -1,27 +1,80 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading and verifying the decryption shares in the inbox.
+"""Posting a trustee's decryption shares to the inbox, and reading and verifying them at the office.
 
-Spec: SHR-1 to SHR-4
+Spec: SHR-1 to SHR-4, SHR-7
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 
 from evote.board.damage_check import damaged_file_error
 from evote.board.record_folder import ElectionFolder
-from evote.board.trustee_inbox import inbox_folder, share_name
+from evote.board.trustee_inbox import inbox_folder, post, share_name
 from evote.errors import REFUSALS, EvoteError, StateError
-from evote.phrases import Phrase
+from evote.phrases import Joined, Phrase
 from evote.protocol.sums import VerifiedClosing, find_invalid_shares, needs_opening
 from evote.record import layout
-from evote.record.tally import DecryptionShare
+from evote.record.key_share import KeyShare
+from evote.record.quorum import describe_need
+from evote.record.tally import DecryptionShare, Machine
 from evote.storage.files import exists, is_file, read_document
 from evote.storage.location import Location
+from evote.tally.decrypt import decrypt_sums
+from evote.tally.usage_log import ShareUsageLog
+
+PostedShares = tuple[list[DecryptionShare], list[Phrase]]
+"""The valid decryption shares in the inbox, and a message for each invalid one."""
+
+
+def machine_in_use(directory: Location, mode: str, *, common: bool) -> Machine:
+    """Return the kind of machine to declare in a decryption share.
+
+    `common` means that the bureau lets several trustees decrypt here. Without it, the office's machine (the one with
+    `private/`) raises `StateError` in REAL mode.
+
+    Spec: SHR-7
+    """
+    at_office = ElectionFolder(directory).is_office
+    if at_office and mode == "REAL" and not common:
+        raise StateError(
+            "This is the office's machine. Each trustee decrypts on their own machine, with what evote export wrote; "
+            "if the bureau decides that everyone uses this one, add --common-machine: the minutes will record this.",
+            check="SHR-7",
+        )
+    return "common" if common or at_office else "own"
+
+
+def post_decryption_shares(
+    directory: Location,
+    closing: VerifiedClosing,
+    share: KeyShare,
+    usage_log: ShareUsageLog,
+    now: float,
+    *,
+    common: bool = False,
+    out: Location | None = None,
+) -> tuple[DecryptionShare, ...]:
+    """Compute a trustee's decryption shares and post them; see `decrypt_sums` and `machine_in_use` for errors.
+
+    Args:
+        directory: The election folder, or a copy with `record/` only.
+        closing: Fresh from `verify_closing` on this machine.
+        share: Secret.
+        out: Where to post if the folder is read-only.
+
+    Spec: SHR-1, SHR-5, SHR-7
+    """
+    machine = machine_in_use(directory, closing.election.manifest.mode, common=common)
+    made = decrypt_sums(closing, share, usage_log, now, machine)
+    for decryption in made:
+        post(out or directory, share.trustee.id, share_name(decryption.unit), decryption)
+    return made
 
 
 def posted_trustees(directory: Location, closing: VerifiedClosing) -> list[str]:
-    """Return which trustees have posted a share of every sum."""
+    """Return the trustees who have posted a decryption share of every sum, without verifying the files."""
     wanted = [unit for unit, total in closing.sums.items() if needs_opening(total)]
     return [
         trustee.id
@@ -40,16 +93,14 @@ def trustees_with_valid_shares(
     shares, refused = read_posted_shares(directory, closing)
     wanted = {unit for unit, total in closing.sums.items() if needs_opening(total)}
     given = {
-        one.id: {share.unit for share in shares if share.trustee == one.id}
-        for one in closing.election.keys.trustees
+        trustee.id: {share.unit for share in shares if share.trustee == trustee.id}
+        for trustee in closing.election.keys.trustees
     }
     return tuple(trustee for trustee, units in given.items() if wanted <= units), refused
 
 
-def read_posted_shares(
-    directory: Location, closing: VerifiedClosing
-) -> tuple[list[DecryptionShare], list[Phrase]]:
-    """Return the valid posted shares, and a message for each invalid one."""
+def read_posted_shares(directory: Location, closing: VerifiedClosing) -> PostedShares:
+    """Return the valid decryption shares in the inbox, and a message for each invalid one."""
     shares: dict[tuple[str, str], DecryptionShare] = {}
     refused: list[Phrase] = []
     for trustee in closing.election.keys.trustees:
@@ -63,29 +114,43 @@ def read_posted_shares(
                     raise StateError("it is filed under another name", check="SHR-1")
                 shares[unit, trustee.id] = share
             except REFUSALS as error:
-                refused.append(_refusal(trustee.name, unit, error))
+                refused.append(_refusal_message(trustee.name, unit, error))
     invalid = find_invalid_shares(closing.election, closing.sums, shares.values())
     for name, failure in invalid.items():
         _, trustee = closing.election.keys.trustee(name[1])
-        refused.append(_refusal(trustee.name, name[0], failure))
+        refused.append(_refusal_message(trustee.name, name[0], failure))
     return [share for name, share in shares.items() if name not in invalid], refused
 
 
-def _refusal(name: str, unit: str, error: EvoteError) -> Phrase:
+def _refusal_message(name: str, unit: str, error: EvoteError) -> Phrase:
     return Phrase("{name}, {unit}: {error} ({rule})", name=name, unit=unit, error=error, rule=error.check)
+
+
+def verify_quorum(
+    closing: VerifiedClosing, shares: Sequence[DecryptionShare], refused: Sequence[Phrase]
+) -> None:
+    """Raise `StateError` unless every sum has the shares of a quorum; the message lists those `refused` (RES-3)."""
+    keys = closing.election.keys
+    for unit, total in closing.sums.items():
+        given = [share.trustee for share in shares if share.unit == unit]
+        if needs_opening(total) and (need := describe_need(keys, given)):
+            wrong = Phrase(" Refused: {sentences}.", sentences=Joined("; ", refused)) if refused else ""
+            raise StateError(
+                "Still needed: {need}.{wrong}", need=need, wrong=wrong, check="RES-3", subject=unit
+            )
 
 
 def logged_shares(
     directory: Location, closing: VerifiedClosing, digests: set[bytes]
 ) -> list[DecryptionShare]:
-    """Return the logged shares from the record, falling back on the inbox; raise `StateError` if one is lost.
+    """Read the decryption shares with these digests from the record or the inbox; raise `StateError` if one is lost.
 
     Spec: ANS-4
     """
     record = ElectionFolder(directory).record.path
-    found, spoilt = list[DecryptionShare](), record / "shares"
+    found, damaged_path = list[DecryptionShare](), record / "shares"
     for unit in sorted(closing.sums):
-        for trustee in sorted(one.id for one in closing.election.keys.trustees):
+        for trustee in sorted(trustee.id for trustee in closing.election.keys.trustees):
             published = record / layout.share_path(unit, trustee)
             for path in (published, inbox_folder(directory, trustee) / share_name(unit)):
                 with suppress(*REFUSALS):
@@ -94,7 +159,7 @@ def logged_shares(
                         found.append(share)
                         break
             else:
-                spoilt = published if exists(published) else spoilt
+                damaged_path = published if exists(published) else damaged_path
     if len(found) < len(digests):
-        raise damaged_file_error(spoilt)
+        raise damaged_file_error(damaged_path)
     return found

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tally in an election folder: sums, shares from the inbox, openings, outcome, end.
+"""The count of an election folder, from the closed log to the ended one.
 
-Each stage (sums, shares, results, end) is logged in one append. An interrupted run resumes after the last logged stage
-and rewrites the files of any later one.
+`start_tally` publishes the encrypted sums, the trustees post their decryption shares, and `finish_tally` does the rest.
+Each opens the log's writer once, after the slow verifications, and can be run again after an interruption.
 
 Spec: SUM-3, SHR, RES, SEA, MIN, END
 """
@@ -12,40 +12,39 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Generic
 
-from evote.board import Entry, Kind, write_durably
-from evote.board.damage_check import restore_signed_file
-from evote.board.log_writer import open_log
-from evote.board.operations_journal import Journal, publish_events
+from evote.board.operations_journal import SERVICE
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.trustee_inbox import post, share_name
 from evote.board.witness.collector import cosign_published
 from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
 from evote.notices import notice
-from evote.office.count.decryption_shares import logged_shares, read_posted_shares
+from evote.office.ceremony.share_statements import read_destructions
+from evote.office.count.decryption_shares import (
+    PostedShares,
+    logged_shares,
+    read_posted_shares,
+    verify_quorum,
+)
+from evote.office.count.log_stages import CountLog, UnwritableLog, recovered_log
 from evote.office.count.minutes import adopt_minutes
-from evote.office.count.share_destruction import read_destructions
-from evote.office.count.share_usage import FileShareUsageLog
 from evote.office.count.ties import decide_contests
-from evote.phrases import Joined, Phrase
+from evote.phrases import Phrase
 from evote.protocol.counts import count_contests, opened_in_full, verify_counters
 from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
-from evote.protocol.sums import VerifiedClosing, needs_opening
+from evote.protocol.sums import VerifiedClosing
 from evote.record import layout
 from evote.record.acts import End
-from evote.record.events import Operation
-from evote.record.key_share import KeyShare
-from evote.record.quorum import describe_need
-from evote.record.tally import AnyOutcome, DecryptionShare, Machine, Result, outcome_kind
-from evote.storage.files import checkpoint_lock, remove_tree
+from evote.record.log_entry import Kind
+from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
+from evote.storage.files import checkpoint_lock, is_folder, write_durably
 from evote.storage.location import Location, LocationT_co
 from evote.storage.permissions import protect
 from evote.tally.combine import open_sum
-from evote.tally.decrypt import decrypt_sums
 from evote.verify.audit import verify_closing
 from evote.verify.log_audit import Progress
 from evote.verify.options import VerifyOptions
@@ -78,92 +77,12 @@ class Outcome(Generic[LocationT_co]):
         return self.ended
 
 
-class _Stages:
-    """The log after its closing, stage by stage."""
-
-    def __init__(self, directory: Location, closing: VerifiedClosing, clock: Clock) -> None:
-        self._clock = clock
-        self.record = ElectionFolder(directory).record
-        self._private = ElectionFolder(directory).private
-        self._directory = directory
-        self._start = closing.point.size
-
-    def done(self, kind: Kind) -> set[bytes]:
-        """Return the digests of the log's entries of a kind."""
-        with open_log(self._directory) as log:
-            return {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}
-
-    def publish(self, kind: Kind, documents: Mapping[str, Document]) -> None:
-        """Write a stage's files and log them in one append; if they are already logged, repair the files.
-
-        Spec: ANS-4
-        """
-        with open_log(self._directory) as log:
-            if logged := {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}:
-                for name, document in documents.items():
-                    if document.digest() in logged:
-                        restore_signed_file(self.record.path, name, document.to_bytes())
-                return
-            for folder in {name.split("/")[0] for name in documents if "/" in name}:
-                remove_tree(self.record.path / folder)
-            files = [self.record.write(name, document) for name, document in documents.items()]
-            log.append([(Entry.of(kind, data), b"") for data in files])
-
-    def note(self, operation: Operation, actor: str, detail: str) -> None:
-        """Record an operation, once, in the journal and in the log."""
-        journal = Journal(self._private)
-        journal.record(operation, actor=actor, now=self._clock(), detail=detail, once=True)
-        with open_log(self._directory) as log:
-            publish_events(self.record, journal, log)
-
-
-def _settle(directory: Location) -> EvoteError | None:
-    """Complete or discard a log write left by an interrupted run.
-
-    Returns:
-        Why the log is unwritable (its key or state is lost, damaged or restored from a backup), or None.
-
-    Raises:
-        StateError: Another process is writing the log (BRD-17), or the closing was interrupted (ACT-5).
-
-    Spec: RES-5
-    """
-    private, record = ElectionFolder(directory).private, ElectionFolder(directory).record
-    protect(private)
-    try:
-        with open_log(directory) as log:
-            publish_events(record, Journal(private), log)
-    except REFUSALS as error:
-        if error.check == "BRD-17":
-            raise
-        return error
-    if record.has(layout.CLOSE) and not record.has(layout.CLOSING_CHECKPOINT):
-        raise StateError(
-            "The closing was interrupted; run it again: evote close {folder}", folder=directory, check="ACT-5"
-        )
-    return None
-
-
-def _sum_files(closing: VerifiedClosing) -> dict[str, Document]:
-    return {layout.sum_path(unit): total for unit, total in closing.sums.items()}
-
-
-def _share_files(shares: Sequence[DecryptionShare]) -> dict[str, Document]:
-    return {layout.share_path(one.unit, one.trustee): one for one in shares}
-
-
-def _publish_sums(stages: _Stages, closing: VerifiedClosing, actor: str) -> None:
-    if not stages.done(Kind.SUM):
-        stages.note("tally-started", actor, f"Election {closing.election.id.hex()[:16]}.")
-    stages.publish(Kind.SUM, _sum_files(closing))
-
-
 def start_tally(
     directory: Location,
     progress: Progress,
     means: VerifyOptions | None = None,
     *,
-    actor: str = "service",
+    actor: str = SERVICE,
     clock: Clock = system_clock,
 ) -> VerifiedClosing:
     """Verify the record up to its closing and publish the sums that the sealed plan opens.
@@ -174,75 +93,19 @@ def start_tally(
 
     Spec: SUM-1 to SUM-3, RES-5
     """
-    unlogged = _settle(directory)
-    closing = _verify_closing(directory, progress, means)
-    if unlogged is not None:
+    folder = ElectionFolder(directory)
+    closing = _verify_closing(folder, progress, means)
+    try:
+        with recovered_log(folder) as writer:
+            _publish_sums(CountLog(folder, writer, closing.point.size, actor, clock), closing)
+    except UnwritableLog as unwritable:
         raise StateError(
             "The sums cannot be published: {reason} The count can do without: have trustees run 'evote "
             "tally decrypt', then run 'evote tally finish'.",
-            reason=unlogged,
-            check=unlogged.check,
-        )
-    _publish_sums(_Stages(directory, closing, clock), closing, actor)
+            reason=unwritable.reason,
+            check=unwritable.reason.check,
+        ) from None
     return closing
-
-
-def machine_in_use(directory: Location, mode: str, *, common: bool) -> Machine:
-    """Return the kind of machine to declare in a decryption share.
-
-    `common` means that the bureau lets several trustees decrypt here. Without it, the office's machine (the one with
-    `private/`) raises `StateError` in REAL mode.
-
-    Spec: SHR-7
-    """
-    at_office = ElectionFolder(directory).is_office
-    if at_office and mode == "REAL" and not common:
-        raise StateError(
-            "This is the office's machine. Each trustee decrypts on their own machine, with what evote export wrote; "
-            "if the bureau decides that everyone uses this one, add --common-machine: the minutes will record this.",
-            check="SHR-7",
-        )
-    return "common" if common or at_office else "own"
-
-
-def post_decryption_shares(
-    directory: Location,
-    closing: VerifiedClosing,
-    share: KeyShare,
-    memory: FileShareUsageLog,
-    now: float,
-    *,
-    common: bool = False,
-    out: Location | None = None,
-) -> tuple[DecryptionShare, ...]:
-    """Compute a trustee's decryption shares and post them; see `decrypt_sums` and `machine_in_use` for errors.
-
-    Args:
-        directory: The election folder, or a copy with `record/` only.
-        closing: Fresh from `verify_closing` on this machine.
-        share: Secret.
-        out: Where to post if the folder is read-only.
-
-    Spec: SHR-1, SHR-5, SHR-7
-    """
-    machine = machine_in_use(directory, closing.election.manifest.mode, common=common)
-    made = decrypt_sums(closing, share, memory, now, machine)
-    for one in made:
-        post(out or directory, share.trustee.id, share_name(one.unit), one)
-    return made
-
-
-def _verify_quorum(
-    closing: VerifiedClosing, shares: Sequence[DecryptionShare], refused: Sequence[Phrase]
-) -> None:
-    keys = closing.election.keys
-    for unit, total in closing.sums.items():
-        given = [share.trustee for share in shares if share.unit == unit]
-        if needs_opening(total) and (need := describe_need(keys, given)):
-            wrong = Phrase(" Refused: {sentences}.", sentences=Joined("; ", refused)) if refused else ""
-            raise StateError(
-                "Still needed: {need}.{wrong}", need=need, wrong=wrong, check="RES-3", subject=unit
-            )
 
 
 def finish_tally(
@@ -250,7 +113,7 @@ def finish_tally(
     progress: Progress,
     means: VerifyOptions | None = None,
     *,
-    actor: str = "service",
+    actor: str = SERVICE,
     signed: bool = False,
     remarks: str | None = None,
     clock: Clock = system_clock,
@@ -271,87 +134,141 @@ def finish_tally(
 
     Spec: SHR, RES, SEA, MIN, END
     """
-    unlogged = _settle(directory)
-    closing = _verify_closing(directory, progress, means)
-    if unlogged is not None:
-        return _open_without_log(directory, closing, unlogged)
-    stages = _Stages(directory, closing, clock)
-    if stages.done(Kind.END):
-        ActsFolder(directory).clear(MINUTES)
-        _mend_count(directory, stages, closing)
-        return _read_outcome(stages.record, closing)
-    _publish_sums(stages, closing, actor)
-    if logged := stages.done(Kind.SHARE):
-        shares = logged_shares(directory, closing, logged)
-        refused: list[Phrase] = []
-    else:
-        shares, refused = read_posted_shares(directory, closing)
-        _verify_quorum(closing, shares, refused)
-    outcome = Outcome(stages.record.path, ended=False, refused=refused)
-    documents = _derive(directory, closing, shares, outcome)
-    stages.publish(Kind.SHARE, _share_files(shares))
-    stages.publish(Kind.RESULT, {layout.result_path(unit): one for unit, one in outcome.results.items()})
-    for name, document in documents.items():
-        stages.record.write(name, document)
+    folder = ElectionFolder(directory)
+    record = folder.record
+
+    # 1. Verify the record and add up the ballots.
+    closing = _verify_closing(folder, progress, means)
+
+    # 2. Verify the posted decryption shares, unless an earlier run has begun to publish them.
+    posted = None if is_folder(record.path / "shares") else read_posted_shares(directory, closing)
+
     try:
-        act = adopt_minutes(directory, closing, clock(), signed=signed, remarks=remarks)
-    except StateError as error:
-        if error.subject != MINUTES:
-            raise
-        outcome.unsigned = error
-        return outcome
-    _end_log(directory, stages, closing, act, actor, outcome)
+        # 3. Open the log. Its lock is held for steps 4 to 8, which verify no ballots and wait for nobody.
+        with recovered_log(folder) as writer:
+            log = CountLog(folder, writer, closing.point.size, actor, clock)
+            if log.logged(Kind.END):
+                ActsFolder(directory).clear(MINUTES)
+                _repair_ended_count(log, closing)
+                return _read_outcome(record, closing)
+
+            # 4. Publish the sums, unless `start_tally` did.
+            _publish_sums(log, closing)
+
+            # 5. Take a quorum's shares. Once some are logged, later ones must not change the minutes.
+            outcome = Outcome(record.path, ended=False)
+            if digests := log.logged(Kind.SHARE):
+                shares = logged_shares(directory, closing, digests)
+            else:
+                shares, outcome.refused = posted or read_posted_shares(directory, closing)
+                verify_quorum(closing, shares, outcome.refused)
+
+            # 6. Open the sums and allocate the seats. An undecided tie stops here, before any result is public.
+            derived = _derive(directory, closing, shares, outcome)
+
+            # 7. Publish the shares, the results, and the seats and minutes that follow from them.
+            log.publish(Kind.SHARE, _share_files(shares))
+            log.publish(Kind.RESULT, _result_files(outcome.results))
+            for name, document in derived.items():
+                record.write(name, document)
+
+            # 8. End the log, unless the bureau has yet to sign the minutes.
+            try:
+                act = adopt_minutes(directory, closing, clock(), signed=signed, remarks=remarks)
+            except StateError as error:
+                if error.subject != MINUTES:
+                    raise
+                outcome.unsigned = error
+                return outcome
+            outcome.refused += _end_log(log, closing, act)
+    except UnwritableLog as unwritable:
+        return _count_outside_record(directory, closing, posted, unwritable.reason)
+
+    # 9. Ask the witnesses to cosign the last checkpoint, and remove the adopted proposal.
+    cosign_published(record, closing.election, folder.private)
+    ActsFolder(directory).clear(MINUTES)
+    outcome.ended = True
     return outcome
 
 
-def _end_log(
-    directory: Location,
-    stages: _Stages,
-    closing: VerifiedClosing,
-    act: Document,
-    actor: str,
-    outcome: Outcome[Location],
-) -> None:
-    """Publish the adopted minutes, the statements of destruction and the last entry."""
-    stages.record.write(layout.MINUTES, act)
-    destroyed, wrong = read_destructions(directory, closing.election)
-    outcome.refused += wrong
-    for statement in destroyed:
-        stages.record.write(layout.destruction_path(statement.trustee), statement)
-        stages.note("share-destroyed", actor, statement.trustee)
-    stages.note("tally-finished", actor, f"Election {closing.election.id.hex()[:16]}.")
-    with checkpoint_lock(
-        ElectionFolder(directory).private
-    ):  # from here on no cosignature is added to checkpoints/close
-        end = End.make(election=closing.election.id, files=committed_files(stages.record))
-        stages.record.write(layout.END, end)
-    stages.publish(Kind.END, {layout.END: end})
-    cosign_published(stages.record, closing.election, ElectionFolder(directory).private)
-    ActsFolder(directory).clear(MINUTES)
-    outcome.ended = True
+def _verify_closing(folder: ElectionFolder, progress: Progress, means: VerifyOptions | None) -> VerifiedClosing:
+    """Verify the office's record up to its closing, recovering from a crash if that is why it fails."""
+    protect(folder.private)
+    verify = partial(verify_closing, folder.record.path, progress=progress, means=means)
+    try:
+        try:
+            return verify()
+        except EvoteError:  # a half-written log fails too; only then is the writer needed this early
+            if not _recover(folder):
+                raise
+        return verify()
+    except VerificationError as error:
+        if error.subject.startswith(("tile/", "ballots/", "events/")):
+            notice(
+                "The office may be able to rewrite that file: evote integrity {folder}", folder=folder.path
+            )
+        raise
 
 
-def _mend_count(directory: Location, stages: _Stages, closing: VerifiedClosing) -> None:
+def _recover(folder: ElectionFolder) -> bool:
+    """Complete or discard an interrupted log write, and tell whether that changed the record."""
+    before = folder.record.head(), set(folder.record.files())
+    with suppress(UnwritableLog), recovered_log(folder):
+        pass
+    return before != (folder.record.head(), set(folder.record.files()))
+
+
+def _sum_files(closing: VerifiedClosing) -> dict[str, Document]:
+    return {layout.sum_path(unit): total for unit, total in closing.sums.items()}
+
+
+def _share_files(shares: Sequence[DecryptionShare]) -> dict[str, Document]:
+    return {layout.share_path(share.unit, share.trustee): share for share in shares}
+
+
+def _result_files(results: Mapping[str, Result]) -> dict[str, Document]:
+    return {layout.result_path(unit): result for unit, result in results.items()}
+
+
+def _publish_sums(log: CountLog, closing: VerifiedClosing) -> None:
+    """Log the start of the count and the encrypted sums; if they are logged, repair the sums' files."""
+    if not log.logged(Kind.SUM):
+        log.record_operation("tally-started", f"Election {closing.election.id.hex()[:16]}.")
+    log.publish(Kind.SUM, _sum_files(closing))
+
+
+def _end_log(log: CountLog, closing: VerifiedClosing, minutes: Document) -> list[Phrase]:
+    """Publish the adopted minutes, the trustees' statements of destruction and the log's last entry.
+
+    Return a message for each statement that was refused.
+    """
+    record = log.folder.record
+    record.write(layout.MINUTES, minutes)
+    statements, refused = read_destructions(log.folder.path, closing.election)
+    for statement in statements:
+        record.write(layout.destruction_path(statement.trustee), statement)
+        log.record_operation("share-destroyed", statement.trustee)
+    log.record_operation("tally-finished", f"Election {closing.election.id.hex()[:16]}.")
+    # `end.json` fixes the digest of checkpoints/close, so no cosignature may be added to it meanwhile.
+    with checkpoint_lock(log.folder.private):
+        end = End.make(election=closing.election.id, files=committed_files(record))
+        record.write(layout.END, end)
+    log.publish(Kind.END, {layout.END: end})
+    return refused
+
+
+def _repair_ended_count(log: CountLog, closing: VerifiedClosing) -> None:
     """Rewrite any damaged sums, shares and results of an ended record.
 
     Spec: ANS-4
     """
     with suppress(*REFUSALS):  # verification reports any remaining damage
-        stages.publish(Kind.SUM, _sum_files(closing))
-        shares = logged_shares(directory, closing, stages.done(Kind.SHARE))
-        stages.publish(Kind.SHARE, _share_files(shares))
+        log.publish(Kind.SUM, _sum_files(closing))
+        shares = logged_shares(log.folder.path, closing, log.logged(Kind.SHARE))
+        log.publish(Kind.SHARE, _share_files(shares))
         for unit, total in closing.sums.items():
-            result = open_sum(closing.election, total, [one for one in shares if one.unit == unit])
-            stages.publish(Kind.RESULT, {layout.result_path(unit): result})
-
-
-def _verify_closing(directory: Location, progress: Progress, means: VerifyOptions | None) -> VerifiedClosing:
-    try:
-        return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
-    except VerificationError as error:
-        if error.subject.startswith(("tile/", "ballots/", "events/")):
-            notice("The office may be able to rewrite that file: evote integrity {folder}", folder=directory)
-        raise
+            result = open_sum(closing.election, total, [share for share in shares if share.unit == unit])
+            log.publish(Kind.RESULT, _result_files({unit: result}))
 
 
 def _derive(
@@ -379,6 +296,7 @@ def _derive(
 
 
 def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome[Location]:
+    """Read the results and seats of an ended record."""
     return Outcome(
         record.path,
         ended=True,
@@ -390,22 +308,21 @@ def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome[Loc
     )
 
 
-def _open_without_log(
-    directory: Location, closing: VerifiedClosing, unlogged: EvoteError
+def _count_outside_record(
+    directory: Location, closing: VerifiedClosing, posted: PostedShares | None, unlogged: EvoteError
 ) -> Outcome[Location]:
-    """Open the box into `opened/`, unless the log has ended.
+    """Write the count to `opened/` because the log is unwritable; if the log has ended, read the record instead.
 
     Spec: RES-5
     """
     record = ElectionFolder(directory).record
     if any(entry.kind == Kind.END for _, entry in record.log(closing.election).entries()):
         return _read_outcome(record, closing)
-    shares, refused = read_posted_shares(directory, closing)
-    _verify_quorum(closing, shares, refused)
+    shares, refused = posted or read_posted_shares(directory, closing)
+    verify_quorum(closing, shares, refused)
     outcome = Outcome(directory / layout.OPENED, ended=False, refused=refused, unlogged=unlogged)
     derived = _derive(directory, closing, shares, outcome)
-    results = {layout.result_path(unit): one for unit, one in outcome.results.items()}
-    documents = {**_sum_files(closing), **_share_files(shares), **results, **derived}
+    documents = {**_sum_files(closing), **_share_files(shares), **_result_files(outcome.results), **derived}
     for name, document in documents.items():  # `fallback_count_folder` looks for the last one
         write_durably(outcome.folder / name, document.to_bytes())
     return outcome
