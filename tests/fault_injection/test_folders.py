@@ -246,14 +246,14 @@ def test_error_messages_name_damaged_file_or_remedy(before) -> None:
 
 
 def test_second_concurrent_key_generation_is_rejected(before, monkeypatch) -> None:
-    step, real, second = before("ceremony deal"), dealing.deal_sealed, []
+    step, real, second = before("ceremony deal"), dealing.deal_keys, []
 
     def meanwhile(*given):
-        monkeypatch.setattr(dealing, "deal_sealed", real)
+        monkeypatch.setattr(dealing, "deal_keys", real)
         second.append(command("ceremony deal e --out others --codes codes"))
         return real(*given)
 
-    monkeypatch.setattr(dealing, "deal_sealed", meanwhile)
+    monkeypatch.setattr(dealing, "deal_keys", meanwhile)
     assert (step.run().status, second[0].status, Path("others").exists()) == (0, 1, False)
 
 

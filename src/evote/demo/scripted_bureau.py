@@ -10,8 +10,7 @@ from evote.board.ceremony_folder import read_keys
 from evote.demo.synthetic_voters import FIRST_VOTER, Plan
 from evote.manifest import Contest, Draft, Question
 from evote.manifest.contests import AnyContest
-from evote.office.ceremony.dealing import deal_with_random_codes, dealing_lock
-from evote.office.ceremony.share_handover import hand_out_together, verify_no_share_files
+from evote.office.ceremony.dealing import RandomCodes
 from evote.office.count.pipeline import Outcome
 from evote.office.office import Office
 from evote.office.trustee import Trustee
@@ -32,10 +31,8 @@ def hold_ceremony(folder: Path) -> None:
 def deal(folder: Path) -> None:
     """Deal the key, and write the share files and their codes."""
     office, shares = Office.open(folder), folder / "shares"
-    with dealing_lock(folder, again=False):
-        verify_no_share_files(office.draft, shares)
-        dealt, codes = deal_with_random_codes(office.draft)
-        hand_out_together(folder, dealt, shares, office.actor)
+    codes = RandomCodes(office.draft)
+    office.deal_keys(codes, shares)
     lines = "".join(f"{trustee}\t{code}\n" for trustee, code in codes.items())
     write_durably(shares / "codes.tsv", lines.encode(), mode=0o600)
 

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
@@ -28,9 +29,17 @@ from evote.office.agenda import (
     Agenda,
     read_agenda,
 )
-from evote.office.ceremony.dealing import deal_sealed, dealing_lock, read_verified_keys, verify_trustee_code
+from evote.office.ceremony.dealing import (
+    dealing_lock,
+    generate_share_files,
+    read_verified_keys,
+    save_deal,
+)
 from evote.office.ceremony.drill import complete_drill
-from evote.office.ceremony.share_handover import hand_out_together, verify_no_share_files
+from evote.office.ceremony.share_handover import (
+    ShareWriter,
+    common_folder_writer,
+)
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks import Remarks
 from evote.office.file_exchange import Collected, Exported, collect_posts, export_election
@@ -242,31 +251,34 @@ class Office(Generic[LocationT_co]):
     ) -> dict[str, Path]: ...
     @overload
     def deal_keys(
-        self, codes: Codes | Callable[[], Codes], out: LocationLike, *, again: bool = False
+        self, codes: Codes | Callable[[], Codes], out: LocationLike | ShareWriter, *, again: bool = False
     ) -> Mapping[str, Location]: ...
     def deal_keys(
-        self, codes: Codes | Callable[[], Codes], out: LocationLike, *, again: bool = False
+        self, codes: Codes | Callable[[], Codes], out: LocationLike | ShareWriter, *, again: bool = False
     ) -> Mapping[str, Location]:
-        """Make the key, split it, and forget it. Return each trustee's share file, by trustee id.
+        """Generate the key, split it among the trustees, and forget it. Return each share file, by trustee id.
+
+        The key becomes the election's only once every share file is written.
 
         Args:
             codes: Trustee id -> activation code; or a function that asks for them once dealing is possible. Secret.
-            out: Folder for the share files, which their holders then take away.
-            again: Give up a key that was dealt before.
+            out: A folder for all share files, which the trustees then take away; or a function that stores one
+                trustee's file, for example on their USB drive. If that raises, the files stored so far are useless.
+            again: Replace a key that was dealt before.
+
+        Raises:
+            StateError: A key exists and `again` is not set, another deal is running, or the vote was opened (KEY-8).
+            ParameterError: A code is missing, weak or used twice (KEY-9, KEY-13).
         """
-        draft, out = self.draft, as_location(out)
-        with dealing_lock(self.folder, again=again):
-            verify_no_share_files(draft, out)
-            chosen = codes() if callable(codes) else codes
-            for _, member in draft.policy.members:
-                if member.id not in chosen:
-                    raise ParameterError(
-                        "There is no code for {trustee}.", trustee=member.id, subject=member.id, check="KEY-9"
-                    )
-                verify_trustee_code(member, chosen[member.id], chosen, draft, rehearsed=draft.mode == "TEST")
-            dealt = deal_sealed(draft, chosen)
-            hand_out_together(self.folder, dealt, out, self.actor, clock=self.clock)
-        return {trustee: out / f"{trustee}.share" for trustee in dealt.files}
+        draft = self.draft
+        writer = (
+            nullcontext(out) if callable(out) else common_folder_writer(self.folder, draft, as_location(out))
+        )
+        with dealing_lock(self.folder, again=again), writer as write:
+            keys, files = generate_share_files(draft, codes() if callable(codes) else codes)
+            paths = {file.header.trustee: write(file) for file in files}
+            save_deal(self.folder, keys, actor=self.actor, clock=self.clock)
+        return paths
 
     def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
         """Show that every required quorum can open the key; absent trustees have called `Trustee.drill`."""

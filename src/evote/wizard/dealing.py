@@ -4,7 +4,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from contextlib import suppress
+from contextlib import ExitStack, closing, suppress
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Final
@@ -13,10 +14,6 @@ from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.errors import EvoteError
 from evote.manifest import Draft, Member
 from evote.office.ceremony.dealing import (
-    SealedDeal,
-    deal_sealed,
-    dealing_lock,
-    save_deal,
     verify_trustee_code,
 )
 from evote.office.ceremony.share_files import read_share_file
@@ -27,6 +24,7 @@ from evote.office.ceremony.share_handover import (
     unclaimed_share_files,
     write_share,
 )
+from evote.office.office import Office
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, KeyShareFile
 from evote.storage.files import make_folder, remove_file
@@ -61,19 +59,18 @@ def deal_guided(
 
     Raises:
         StateError: The vote was opened (KEY-8).
-        Leave: The bureau quit; the message says which key, if any, remains valid.
+        QuitSession: The bureau quit; the message says which key, if any, remains valid.
     """
+    deal = _GuidedDeal(directory, draft, visitors, actor, before)
     try:
-        with dealing_lock(directory, again=True):
-            if current_keys(directory) != before:
-                tell("A key has been dealt in another window; the session continues with that one.")
-                return
-            _deal(directory, draft, visitors, actor)
+        with suppress(_NoDealerNeeded), closing(deal):
+            Office(directory, actor).deal_keys(deal.ask_codes, deal.write_share, again=True)
     except (KeyboardInterrupt, EOFError) as left:
         if isinstance(left, CircleLeft) or current_keys(directory) != before:
             raise
         raise QuitSession(_OLD_KEY if before else _NO_KEY) from None
-    show_key_fingerprint(read_keys(directory))
+    if not deal.dealt_elsewhere:
+        show_key_fingerprint(read_keys(directory))
 
 
 def current_keys(directory: Path) -> KeyRecord | None:
@@ -81,47 +78,85 @@ def current_keys(directory: Path) -> KeyRecord | None:
     return read_keys(directory) if is_key_dealt(directory) else None
 
 
-def _deal(directory: Path, draft: Draft, visitors: SharePrompt, actor: str) -> None:
-    """Ask for the codes, generate the key, and save the deal once every share is written."""
-    separate = Phrase("To each trustee's USB stick or folder in turn (recommended)")
-    together = Phrase("All into one folder, to be handed out afterwards")
-    common = None
-    in_a_circle = Phrase("Do without a dealer: the trustees make the key together, each on their own machine")
-    tell(
-        "As the dealer, this machine has the whole key for a moment, and you trust it to forget. In a circle no "
-        "machine ever has it, and you trust that fewer than half of the participants cheat."
-    )
-    chosen = choose("Where do the share files go?", (separate, together, in_a_circle))
-    if chosen == 2:
-        hold_circle(directory, draft, actor)
-        return
-    if chosen == 1:
-        common = ask_folder("Folder for all share files:", "exchange")
-        make_folder(common)  # before anybody types a code
-        record_common_folder(directory, common)
-    codes = _ask_codes(draft)
-    tell_in_terminal("This can take a minute or two.")
-    with waiting("Creating the key"):
-        dealt = deal_sealed(draft, codes)
-    try:
-        for _, member in draft.policy.members:
-            _hand_out(dealt, member, common, visitors)
-        save_deal(directory, dealt.record, actor=actor)
-    finally:
-        if current_keys(directory) != dealt.record:
-            _remove_shares(dealt, visitors)
-            tell(
-                "This deal is void. Its share files are useless and are removed from any stick still plugged in."
-            )
+class _NoDealerNeeded(Exception):
+    """Cancels `Office.deal_keys`: the trustees made the key together, or another window has dealt it."""
 
 
-def _remove_shares(void: SealedDeal, visitors: SharePrompt) -> None:
-    """Remove a void deal's reachable share files, and nothing else."""
-    for trustee, path in list(visitors.files.items()):
-        with suppress(EvoteError, OSError):  # its stick may be unplugged
-            if read_share_file(path) == void.files[trustee]:
-                remove_file(path)
-                del visitors.files[trustee]
+@dataclass
+class _GuidedDeal:
+    """The dialogues that `Office.deal_keys` calls while it holds the dealing lock."""
+
+    directory: Path
+    draft: Draft
+    visitors: SharePrompt
+    actor: str
+    before: KeyRecord | None
+    dealt_elsewhere: bool = False
+    _common_folder: Path | None = None
+    _files: dict[str, KeyShareFile] = field(default_factory=dict)
+    _spinner: ExitStack = field(default_factory=ExitStack)
+
+    def ask_codes(self) -> dict[str, str]:
+        """Ask how the key is made and where the share files go, then ask each trustee for a code."""
+        if current_keys(self.directory) != self.before:
+            tell("A key has been dealt in another window; the session continues with that one.")
+            self.dealt_elsewhere = True
+            raise _NoDealerNeeded
+        separate = Phrase("To each trustee's USB stick or folder in turn (recommended)")
+        together = Phrase("All into one folder, to be handed out afterwards")
+        in_a_circle = Phrase(
+            "Do without a dealer: the trustees make the key together, each on their own machine"
+        )
+        tell(
+            "As the dealer, this machine has the whole key for a moment, and you trust it to forget. In a circle no "
+            "machine ever has it, and you trust that fewer than half of the participants cheat."
+        )
+        chosen = choose("Where do the share files go?", (separate, together, in_a_circle))
+        if chosen == 2:
+            hold_circle(self.directory, self.draft, self.actor)
+            raise _NoDealerNeeded
+        if chosen == 1:
+            self._common_folder = ask_folder("Folder for all share files:", "exchange")
+            make_folder(self._common_folder)  # before anybody types a code
+            record_common_folder(self.directory, self._common_folder)
+        codes = _ask_codes(self.draft)
+        tell_in_terminal("This can take a minute or two.")
+        self._spinner.enter_context(waiting("Creating the key"))
+        return codes
+
+    def write_share(self, file: KeyShareFile) -> Path:
+        """Write one trustee's share file, offering to retry on failure."""
+        self._spinner.close()
+        _, member = self.draft.policy.find(file.header.trustee)
+        self._files[member.id] = file
+
+        def write() -> None:
+            folder = self._common_folder or _ask_folder_of(member)
+            path = write_share(file, folder)
+            self.visitors.folder, self.visitors.files[member.id] = folder, path
+            current_ui().deliver_share(describe_member(member), path)
+
+        run_with_retry(
+            write,
+            help_text=Phrase("Use another stick, or choose a writable folder."),
+            later=Phrase("Quit now and cancel this deal"),
+        )
+        return self.visitors.files[member.id]
+
+    def close(self) -> None:
+        """Stop the spinner, and remove the reachable share files if their key was not saved."""
+        self._spinner.close()
+        saved = current_keys(self.directory) if self._files else None
+        if all(saved and saved.digest() == file.header.keys for file in self._files.values()):
+            return
+        for trustee, file in self._files.items():
+            with suppress(KeyError, EvoteError, OSError):  # not written, or its USB drive is unplugged
+                if read_share_file(self.visitors.files[trustee]) == file:
+                    remove_file(self.visitors.files[trustee])
+                    del self.visitors.files[trustee]
+        tell(
+            "This deal is void. Its share files are useless and are removed from any stick still plugged in."
+        )
 
 
 def _ask_codes(draft: Draft) -> dict[str, str]:
@@ -137,22 +172,6 @@ def _ask_codes(draft: Draft) -> dict[str, str]:
             member.name, partial(verify_trustee_code, member, others=chosen, draft=draft)
         )
     return chosen
-
-
-def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: SharePrompt) -> None:
-    """Write one trustee's share file, offering to retry on failure."""
-
-    def write() -> None:
-        folder = common or _ask_folder_of(member)
-        path = write_share(dealt.files[member.id], folder)
-        visitors.folder, visitors.files[member.id] = folder, path
-        current_ui().deliver_share(describe_member(member), path)
-
-    run_with_retry(
-        write,
-        help_text=Phrase("Use another stick, or choose a writable folder."),
-        later=Phrase("Quit now and cancel this deal"),
-    )
 
 
 def _ask_folder_of(member: Member) -> Path:

@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ceremony in an election folder: dealing the key and holding the drill.
+"""Dealing a key in an election folder: checking codes, generating share files, saving and reading the key record.
 
-Spec: KEY, DRL
+Spec: KEY
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
 from typing import Final
 
 from evote.board.ceremony_folder import (
@@ -24,14 +23,14 @@ from evote.board.operations_journal import SERVICE, Journal
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import INBOX
 from evote.clock import Clock, system_clock
-from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost
+from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.errors import (
     ParameterError,
     StateError,
     VerificationError,
 )
 from evote.keys.activation_codes import random_code, verify_new_code
-from evote.keys.dealer import Deal, deal_keys
+from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft, Election, Member
 from evote.phrases import Phrase
@@ -66,12 +65,12 @@ def read_verified_keys(directory: Location, draft: Draft) -> KeyRecord:
 
 
 def describe_trustee_change(keys: KeyRecord, plan: Election) -> Phrase | None:
-    """Return why a key no longer fits this election, or None if it still does."""
-    before = {(one.id, one.name, one.role) for one in keys.trustees}
-    now = {(one.id, one.name, one.role) for _, one in plan.policy.members}
+    """Return why a dealt key no longer fits an election's trustees and policy, or None if it still does."""
+    before = {(trustee.id, trustee.name, trustee.role) for trustee in keys.trustees}
+    now = {(trustee.id, trustee.name, trustee.role) for _, trustee in plan.policy.members}
     if before != now:
         gone, new = (
-            ", ".join(sorted(name for _, name, _ in some)) or "–" for some in (before - now, now - before)
+            ", ".join(sorted(name for _, name, _ in people)) or "–" for people in (before - now, now - before)
         )
         return Phrase(
             "The trustees have changed since the key was dealt (before: {gone}; now: {new}).",
@@ -97,7 +96,7 @@ def verify_same_trustees(directory: Location, keys: KeyRecord, plan: Election) -
 
 
 def read_circle(directory: Location, keys: KeyRecord) -> CircleRecord | None:
-    """Read and verify who vouches for a key; a dealer's has nobody.
+    """Read and verify the participants' signatures of a distributed key; return None for a dealer's key.
 
     Spec: DKG-9
     """
@@ -139,6 +138,7 @@ def verify_trustee_code(
 
 
 def _names_of(draft: Draft) -> Iterator[str]:
+    """Yield the id and the name of every trustee."""
     for _, member in draft.policy.members:
         yield from (member.id, member.name)
 
@@ -156,11 +156,11 @@ def verify_dealable(directory: Location, *, again: bool) -> None:
 
 @contextmanager
 def dealing_lock(directory: Location, *, again: bool) -> Iterator[None]:
-    """Lock the folder for a deal; raise `StateError` if one is under way or none is allowed (KEY-8)."""
+    """Lock an election folder for dealing a key; raise `StateError` if that is under way or not allowed (KEY-8)."""
     verify_dealable(directory, again=again)  # before anything is written
     make_folder(ceremony_folder(directory))
-    with try_lock(ceremony_folder(directory) / "deal.lock") as alone:
-        if not alone:
+    with try_lock(ceremony_folder(directory) / "deal.lock") as acquired:
+        if not acquired:
             raise StateError(
                 "A key is being dealt for this election in another window; continue there.", check="KEY-8"
             )
@@ -168,46 +168,39 @@ def dealing_lock(directory: Location, *, again: bool) -> Iterator[None]:
         yield
 
 
-@dataclass(frozen=True, slots=True)
-class SealedDeal:
-    """A public key record and its share files by trustee id, each sealed under its trustee's code."""
+class RandomCodes(dict[str, str]):
+    """A random activation code for each trustee of a draft, by trustee id, for a bureau that a program plays."""
 
-    record: KeyRecord
-    files: dict[str, KeyShareFile]
+    def __init__(self, draft: Draft) -> None:
+        super().__init__((member.id, random_code()) for _, member in draft.policy.members)
 
 
-def deal_sealed(
-    draft: Draft, codes: Mapping[str, str], progress: Callable[[], None] | None = None
-) -> SealedDeal:
-    """Generate and split the key for a checked draft, and seal each share under its trustee's code.
+def generate_share_files(draft: Draft, codes: Mapping[str, str]) -> tuple[KeyRecord, list[KeyShareFile]]:
+    """Generate and split a key; return its public record, and each share encrypted under its trustee's code.
 
-    `codes` holds every member's secret activation code, by trustee id. See `deal_keys` for `progress` and errors.
+    Args:
+        codes: Trustee id -> activation code; secret.
+
+    Raises:
+        ParameterError: A code is missing, weak or used twice (KEY-9, KEY-13).
 
     Spec: KEY-1 to KEY-6, KEY-9
     """
-    return _sealed(deal_keys(draft, progress), codes, TOY_COST if draft.sizes.toy else STANDARD_COST)
-
-
-def deal_with_random_codes(draft: Draft) -> tuple[SealedDeal, dict[str, str]]:
-    """Deal a key for a bureau that the program plays, and return it with the secret codes by trustee id.
-
-    In mode TEST a guess at a code has the lowest cost. Nobody chooses these codes, and the key cannot serve a real
-    election (KEY-14).
-
-    Spec: KEY-9
-    """
-    codes = {member.id: random_code() for _, member in draft.policy.members}
-    if draft.mode != "TEST":
-        return deal_sealed(draft, codes), codes
-    return _sealed(deal_keys(draft), codes, TOY_COST), codes
-
-
-def _sealed(dealt: Deal, codes: Mapping[str, str], cost: SealingCost) -> SealedDeal:
-    files = {
-        trustee: seal_key_share(dealt.record, trustee, secret, codes[trustee], cost)
-        for trustee, secret in dealt.secrets.items()
-    }
-    return SealedDeal(dealt.record, files)
+    is_test, is_random = draft.mode == "TEST", isinstance(codes, RandomCodes)
+    members = [member for _, member in draft.policy.members]
+    for member in () if is_random else members:
+        if member.id not in codes:
+            raise ParameterError(
+                "There is no code for {trustee}.", trustee=member.id, subject=member.id, check="KEY-9"
+            )
+        verify_trustee_code(member, codes[member.id], codes, draft, rehearsed=is_test)
+    # A slow password hash protects codes that people chose; a key of mode TEST cannot serve a real election (KEY-14).
+    cost = TOY_COST if draft.sizes.toy or (is_test and is_random) else STANDARD_COST
+    dealt = deal_keys(draft)
+    return dealt.record, [
+        seal_key_share(dealt.record, member.id, dealt.secrets[member.id], codes[member.id], cost)
+        for member in members
+    ]
 
 
 def save_deal(
@@ -218,9 +211,10 @@ def save_deal(
     beside: Mapping[str, bytes] | None = None,
     clock: Clock = system_clock,
 ) -> None:
-    """Replace the previous deal once every trustee has their new share. Safe to repeat after a failed write.
+    """Make a key record the election's current one, once its trustees have their shares. Safe to repeat.
 
-    `beside` holds the files of the circle that made the key, if one did, by name.
+    `beside` holds the extra files of a distributed key generation, by name. The previous key's drill and inbox are
+    removed.
 
     Raises:
         StateError: The log of operations is damaged or full (EVT-1, EVT-2).
@@ -250,7 +244,7 @@ def superseded_keys(directory: Location) -> frozenset[str]:
 def record_key_operation(
     directory: Location, operation: Operation, keys: KeyRecord, actor: str, now: float
 ) -> None:
-    """Record a key operation once in the office's journal; do nothing in a copy of the folder.
+    """Record the dealing or the drill of a key in the office's journal, once; do nothing in a trustee's copy.
 
     Spec: EVT-2
     """

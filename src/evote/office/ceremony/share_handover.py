@@ -1,20 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tracking share files written to a common folder until each is handed to its trustee."""
+"""Delivering share files: to each trustee's USB drive, or to a common folder from which each takes their own."""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final, cast
 
 from evote.board.ceremony_folder import ceremony_folder, is_key_dealt, read_keys
-from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
 from evote.manifest import Draft
 from evote.notices import notice
-from evote.office.ceremony.dealing import SealedDeal, save_deal
 from evote.office.ceremony.share_files import create_share_file, destroy_share_file
 from evote.phrases import printable
 from evote.record.keys import KeyShareFile
@@ -32,22 +30,24 @@ from evote.storage.files import (
 )
 from evote.storage.location import Location, is_within
 
-_NOTE: Final = "shares-folders"
-_MOST_BYTES: Final = 1 << 20
+_FOLDER_LIST: Final = "shares-folders"
+_MAX_LIST_BYTES: Final = 1 << 20
+ShareWriter = Callable[[KeyShareFile], Location]
+"""Stores one trustee's encrypted share file, and returns where."""
 
 
 def record_common_folder(directory: Location, folder: Location) -> None:
-    """Remember a folder into which all share files are about to be written."""
+    """Remember a folder that is about to receive every trustee's share file, to warn while they stay together."""
     if not isinstance(folder, Path):  # only a path can be found again by a later process
         return
     folders = {*common_folders(directory), folder.absolute()}
-    write_durably(ceremony_folder(directory) / _NOTE, b"\0".join(sorted(map(os.fsencode, folders))))
+    write_durably(ceremony_folder(directory) / _FOLDER_LIST, b"\0".join(sorted(map(os.fsencode, folders))))
 
 
 def common_folders(directory: Location) -> list[Path]:
-    """Return the folders into which all share files of some deal were written."""
-    path = ceremony_folder(directory) / _NOTE
-    names = read_bounded(path, _MOST_BYTES).split(b"\0") if is_file(path) else []
+    """Return the folders that `record_common_folder` has recorded, for any key of this election."""
+    path = ceremony_folder(directory) / _FOLDER_LIST
+    names = read_bounded(path, _MAX_LIST_BYTES).split(b"\0") if is_file(path) else []
     return [Path(os.fsdecode(name)) for name in names if name]
 
 
@@ -71,7 +71,7 @@ def unclaimed_share_files(directory: Location) -> dict[Path, KeyShareFile]:
 
 
 def write_share(file: KeyShareFile, folder: AnyLocation) -> AnyLocation:
-    """Write a share file and read it back (KEY-9), without overwriting one from another deal."""
+    """Write a share file into a folder and read it back (KEY-9); another key's share file there is kept."""
     data, path = file.to_bytes(), folder / f"{file.header.trustee}.share"
     if exists(path) and not holds(path, data):
         path = folder / f"{file.header.trustee}-{file.header.keys.hex()[:8]}.share"
@@ -84,9 +84,14 @@ def write_share(file: KeyShareFile, folder: AnyLocation) -> AnyLocation:
 
 
 def hand_over(
-    source: Location, file: KeyShareFile, folder: AnyLocation, take: Callable[[AnyLocation], object] = str
+    source: Location,
+    file: KeyShareFile,
+    folder: AnyLocation,
+    on_written: Callable[[AnyLocation], object] = str,
 ) -> AnyLocation:
-    """Move a share file to its trustee's folder; once `take` has returned, overwrite the one that is left behind.
+    """Move a share file from the common folder to its trustee's folder, and return the new path.
+
+    The original is overwritten only after `on_written` has been called with that path and has returned.
 
     Raises:
         ParameterError: The destination is the source folder or is inside it (KEY-9).
@@ -96,34 +101,37 @@ def hand_over(
             "This is the common folder; choose one on the trustee's own stick.", check="KEY-9"
         )
     path = write_share(file, folder)
-    take(path)
+    on_written(path)
     destroy_share_file(source)
     return path
 
 
-def hand_out_together(
-    directory: Location, dealt: SealedDeal, shares: Location, actor: str, *, clock: Clock = system_clock
-) -> None:
-    """Write all share files, then save the deal. If it is not saved, the files are removed."""
-    make_folder(shares)
-    record_common_folder(directory, shares)
-    written = []
-    try:
-        for trustee, file in dealt.files.items():
-            create_share_file(shares / f"{trustee}.share", file)
-            written.append(shares / f"{trustee}.share")
-        save_deal(directory, dealt.record, actor=actor, clock=clock)
-    except BaseException:
-        if not is_key_dealt(directory) or read_keys(directory) != dealt.record:
-            for path in written:
-                remove_file(path)
-        raise
+@contextmanager
+def common_folder_writer(directory: Location, draft: Draft, folder: Location) -> Iterator[ShareWriter]:
+    """Yield a function that writes share files into one folder; they are removed again unless their key is saved.
 
-
-def verify_no_share_files(draft: Draft, shares: Location) -> None:
-    """Refuse a folder that holds share files: those of another key would be lost."""
+    Raises:
+        WrongFile: The folder already holds a trustee's share file, which may be needed for another key (KEY-9).
+    """
     for _, member in draft.policy.members:
-        if exists(path := shares / f"{member.id}.share"):
+        if exists(path := folder / f"{member.id}.share"):
             raise WrongFile(
                 "{path} exists and may be needed; choose an empty folder.", path=path, check="KEY-9"
             )
+    written: dict[Location, bytes] = {}  # file -> digest of its key
+
+    def write(file: KeyShareFile) -> Location:
+        if not written:
+            make_folder(folder)
+            record_common_folder(directory, folder)
+        create_share_file(path := folder / f"{file.header.trustee}.share", file)
+        written[path] = file.header.keys
+        return path
+
+    try:
+        yield write
+    except BaseException:
+        for path, key in written.items():
+            if not is_key_dealt(directory) or read_keys(directory).digest() != key:
+                remove_file(path)
+        raise

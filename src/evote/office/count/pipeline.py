@@ -191,7 +191,9 @@ def finish_tally(
     return outcome
 
 
-def _verify_closing(folder: ElectionFolder, progress: Progress, means: VerifyOptions | None) -> VerifiedClosing:
+def _verify_closing(
+    folder: ElectionFolder, progress: Progress, means: VerifyOptions | None
+) -> VerifiedClosing:
     """Verify the office's record up to its closing, recovering from a crash if that is why it fails."""
     protect(folder.private)
     verify = partial(verify_closing, folder.record.path, progress=progress, means=means)
