@@ -10,7 +10,7 @@ import hashlib
 from contextlib import suppress
 from typing import Final
 
-from evote.board import Entry, Kind
+from evote.ballot import sign_receipt
 from evote.box import locks
 from evote.box.alerts import AlertKind, make_alert
 from evote.box.context import BoxContext
@@ -19,13 +19,11 @@ from evote.box.proof_pool import verify_proof
 from evote.box.publication import publication_slot
 from evote.box.service_keys import REFERENCE_KEY
 from evote.box.stores.interfaces import Attendance, Entitlement
-from evote.crypto.merkle import leaf_hash
 from evote.errors import (
     REFUSALS,
     AlreadyVoted,
     CouldNotCheck,
     EncodingError,
-    EvoteError,
     InvalidBallot,
     NotOpen,
     ParameterError,
@@ -33,9 +31,10 @@ from evote.errors import (
     StorageError,
     VerificationError,
 )
+from evote.protocol.ballots import invalid_ballot
 from evote.record.ballot import Ballot, Slot
 from evote.record.incidents import suspensions
-from evote.record.reference import Receipt, short_code, sign_reference
+from evote.record.reference import Receipt
 
 _ATTEMPTS: Final = 3
 _MINUTE: Final = 60
@@ -56,7 +55,7 @@ def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
     try:
         ballot = Ballot.from_bytes(data)
     except REFUSALS as error:
-        raise _invalid(error) from None
+        raise invalid_ballot(error) from None
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
     right = _settled_right(context, voter, ballot.contest)
     verify_has_candidates(context, ballot.contest)
@@ -70,7 +69,7 @@ def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
     for _ in range(_ATTEMPTS):
         with suppress(_Unsettled):
             slot = _record(context, voter, ballot.contest, data, square)
-            return sign_receipt(context, ballot.contest, data, slot)
+            return sign_receipt(context.election, context.signer(REFERENCE_KEY), ballot, slot)
         if _settle(context, voter, ballot.contest).state == Attendance.VOTED:
             return _receipt_again(context, data)
     raise CouldNotCheck("The box is busy; cast the same ballot again.", check="BOX-6")
@@ -132,10 +131,6 @@ def _record(context: BoxContext, voter: str, contest: str, data: bytes, square: 
 def floor_to_minute(now: float) -> int:
     """Round a time down to the minute, as the register keeps it."""
     return int(now) // _MINUTE * _MINUTE
-
-
-def _invalid(error: EvoteError) -> InvalidBallot:
-    return InvalidBallot("The ballot is refused: {error}", error=error, check=error.check)
 
 
 def _verify_voting_hours(context: BoxContext) -> Phase:
@@ -206,7 +201,7 @@ def _verify_ballot(context: BoxContext, ballot: Ballot, data: bytes, slot: Slot)
     try:
         return verify_proof(context.record, context.election, data, context.proofs)
     except (EncodingError, ParameterError, VerificationError) as error:
-        raise _invalid(error) from None
+        raise invalid_ballot(error) from None
 
 
 def _receipt_again(context: BoxContext, data: bytes) -> Receipt:
@@ -236,16 +231,4 @@ def find_receipt(context: BoxContext, data: bytes) -> Receipt:
         raise StateError("This ballot is not in the box.", check="BOX-6")
     if stored.slot == 0:
         raise StateError("The vote is closed; look the ballot up in the published record.", check="BOX-6")
-    return sign_receipt(context, Ballot.from_bytes(data).contest, data, stored.slot)
-
-
-def sign_receipt(context: BoxContext, contest: str, data: bytes, slot: int) -> Receipt:
-    """Sign the receipt of a stored ballot; it depends only on the ballot and its publication slot.
-
-    Spec: REF-1
-    """
-    election = context.election
-    leaf = leaf_hash(Entry.of(Kind.BALLOT, data).to_bytes())
-    publish_by = slot + election.manifest.publication.delay
-    reference = sign_reference(election, context.signer(REFERENCE_KEY), contest, leaf, publish_by)
-    return Receipt(reference, short_code(election.id, leaf))
+    return sign_receipt(context.election, context.signer(REFERENCE_KEY), Ballot.from_bytes(data), stored.slot)

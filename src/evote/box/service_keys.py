@@ -6,12 +6,12 @@ Spec: BOX-5
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import Final
 
 from evote.board.log_state import LOG_KEY
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
+from evote.protocol.sealing import ServiceKeys
 from evote.storage.files import exists, make_folder, move, remove_file, storing
 from evote.storage.key_files import load_key, save_key
 from evote.storage.location import Location
@@ -19,21 +19,6 @@ from evote.storage.location import Location
 REFERENCE_KEY: Final = "reference.key"
 REGISTER_KEY: Final = "register.key"
 KEY_FILES: Final = {LOG_KEY: "", REFERENCE_KEY: "/reference", REGISTER_KEY: "/register"}
-
-
-@dataclass(frozen=True, slots=True)
-class ServiceKeys:
-    """The three signing keys of the service; secret.
-
-    Attributes:
-        log: Signs checkpoints; its name is the origin.
-        reference: Signs ballot references.
-        register: Signs opening, closing and proofs of attendance.
-    """
-
-    log: NoteSigner
-    reference: NoteSigner
-    register: NoteSigner
 
 
 def create_service_keys(private: Location, origin: str) -> ServiceKeys:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
 from evote.crypto.integers import encode_number, inverse, mpz, random_below, random_bits, secret_power
@@ -15,24 +16,32 @@ from evote.crypto.paillier import decrypt_integer
 from evote.crypto.primes import safe_prime_pair
 from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
-from evote.errors import StateError
+from evote.errors import StateError, verify_type
 from evote.manifest import Election, Group
 from evote.proofs.modulus import prove_modulus
 from evote.protocol.keys import verify_key_record
+from evote.record.key_share import KeyShare
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, KeyShareSecret, TrusteeRecord
 
 
 @dataclass(frozen=True)
 class Deal:
-    """What the dealer hands out before it forgets everything.
+    """A new election key: its public record and every trustee's share. The private key itself is gone.
 
     Attributes:
-        record: The public key record.
+        record: The public key, and the commitments against which shares are checked.
         secrets: Trustee id -> the content of their share file; secret.
     """
 
     record: KeyRecord
     secrets: dict[str, KeyShareSecret] = field(repr=False)
+
+    @cached_property
+    def shares(self) -> dict[str, KeyShare]:
+        """Trustee id -> key share; secret."""
+        return {
+            trustee: KeyShare.of(self.record, trustee, secret) for trustee, secret in self.secrets.items()
+        }
 
 
 def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Deal:
@@ -52,6 +61,7 @@ def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Dea
 
     Spec: KEY-1 to KEY-4, KEY-6
     """
+    verify_type("plan", plan, Election)
     parameters, policy = plan.sizes, plan.policy
     p, q = safe_prime_pair(parameters.modulus_bits // 2, progress)
     key = PublicKey(parameters, p * q)
@@ -60,11 +70,15 @@ def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Dea
     clearing = delta(max(group.size for group in policy.groups))
     secrets: dict[str, KeyShareSecret] = {}
     groups = []
+    # The secret is d = 1/n mod m', the exponent that takes n-th roots. Each group gets one summand of it, so that
+    # a quorum of every group is needed, and shares its summand with Shamir's scheme.
     parts = _split(inverse(key.n, order), len(policy.groups), order)
     for group, part in zip(policy.groups, parts, strict=True):
         polynomial = random_polynomial(part, group.threshold - 1, order)
         v = verification_base(key, clearing)
-        commitments = tuple(key.number_bytes(secret_power(v, one, key.n)) for one in polynomial)
+        commitments = tuple(
+            key.number_bytes(secret_power(v, coefficient, key.n)) for coefficient in polynomial
+        )
         shares = _secrets(key, group, polynomial, order)
         secrets |= shares
         groups.append(_public_group(group, commitments, shares))

@@ -7,11 +7,10 @@ Spec: KEY-5, KEY-9
 from __future__ import annotations
 
 from evote.crypto.ciphertext_group import verification_base
-from evote.crypto.integers import decode_number, secret_power
-from evote.crypto.password_encryption import SealingCost, seal, unseal
-from evote.crypto.signing import SigningKey
+from evote.crypto.integers import encode_number, secret_power
+from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost, seal, unseal
 from evote.errors import EncodingError, FaultyTrustee, ParameterError
-from evote.record.key_share import KeyShare
+from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import (
     KeyRecord,
     KeyShareFile,
@@ -19,6 +18,34 @@ from evote.record.keys import (
     KeyShareSecret,
     SealedSecret,
 )
+
+
+def encrypt_share(keys: KeyRecord, share: KeyShare, code: str) -> bytes:
+    """Return the contents of a trustee's share file: their key share, encrypted under their secret activation code.
+
+    Raises:
+        ParameterError: The code has fewer than 8 characters (KEY-9).
+        StateError: The share belongs to another key (KEY-8).
+    """
+    verify_own_share(keys, share)
+    secret = KeyShareSecret.make(
+        key_share=encode_number(share.secret, (keys.share_bits + 7) // 8),
+        signing_seed=share.signing_key.seed_bytes(),
+    )
+    cost = TOY_COST if keys.public_key.parameters.toy else STANDARD_COST
+    return seal_key_share(keys, share.trustee.id, secret, code, cost).to_bytes()
+
+
+def decrypt_share(keys: KeyRecord, data: bytes, code: str) -> KeyShare:
+    """Decrypt the untrusted contents of a share file, and check the share against the key's commitments.
+
+    Raises:
+        EncodingError: The bytes are no share file (ENC).
+        ParameterError: The file belongs to another key (KEY-8).
+        StateError: The code is wrong, or the file was altered (KEY-9).
+        FaultyTrustee: The share does not match its commitment (KEY-5).
+    """
+    return open_key_share(keys, KeyShareFile.from_bytes(data), code)
 
 
 def seal_key_share(
@@ -66,12 +93,9 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
         )
     data = unseal(sealed.box, code, header.to_bytes())
     try:
-        secret = KeyShareSecret.from_bytes(data)
-        value = decode_number(secret.key_share, (keys.share_bits + 7) // 8)
+        share = KeyShare.of(keys, trustee.id, KeyShareSecret.from_bytes(data))
     except EncodingError:
         raise FaultyTrustee("The share file holds no key share.", check="KEY-5", subject=trustee.id) from None
-    signing_key = SigningKey.from_seed(secret.signing_seed)
-    share = KeyShare(position, trustee, value, signing_key)
     verify_key_share(keys, share)
     return share
 

@@ -49,6 +49,7 @@ from evote.manifest.roll_commitment import (
     count_weights,
     roll_digest,
 )
+from evote.manifest.templates import toy_draft
 from evote.manifest.validation import (
     MAX_GRACE,
     check_capacity,
@@ -105,6 +106,7 @@ __all__ = [
     "drawn_by_hand",
     "merge_small_units",
     "roll_digest",
+    "toy_draft",
     "verify_drawing",
     "verify_drawn",
     "verify_election",

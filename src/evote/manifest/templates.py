@@ -19,6 +19,7 @@ from evote.manifest.model import Draft, Publication, Timetable
 from evote.params import DEFAULT_PARAMETERS
 
 _DAY: Final = 86400
+_TOY_OPENS, _TOY_CLOSES = 1_704_067_200, 4_102_444_800  # 2024 to 2100, since the core reads no clock
 _HOUR: Final = 3600
 _LISTS_OF_2024: Final = (
     ("aph-amuf-cfdt", "APH – Amuf – Syncass-CFDT"),
@@ -241,3 +242,18 @@ def demonstration(opens: int, parameters: str, lists: int) -> Draft:
         for outline in outlines
     )
     return template_draft("Démonstration", parameters, opens, 1, contests, bureau_policy())
+
+
+def toy_draft(*contests: AnyContest) -> Draft:
+    """Return a test election for experiments, with an insecure 512-bit key that is made at once.
+
+    Any two of the trustees `chair`, `clerk` and `observer` can decrypt. A count is opened however few its ballots.
+    """
+    return Draft.make(
+        title="Toy election",
+        origin="vote.example.org/toy",
+        parameters="toy-512",
+        timetable=Timetable.make(opens=_TOY_OPENS, closes=_TOY_CLOSES),
+        contests=[contest.replace(accept_small=True) for contest in contests],
+        policy=KeyPolicy.of({name: name.title() for name in ("chair", "clerk", "observer")}, threshold=2),
+    )

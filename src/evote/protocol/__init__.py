@@ -1,2 +1,56 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The equations that provers and verifiers share. No I/O."""
+"""What provers and verifiers share: the checks of keys, ballots and tallies, and the log's arithmetic. No I/O."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from evote.lazy_imports import lazy_names
+
+if TYPE_CHECKING:
+    from evote.crypto.signed_notes import NoteKey, NoteSigner
+    from evote.manifest.ballot_plan import QuestionCount
+    from evote.protocol.ballots import verify_ballot
+    from evote.protocol.counts import ContestCount
+    from evote.protocol.drill import verify_drill
+    from evote.protocol.keys import verify_key_record
+    from evote.protocol.merkle_log import MerkleLog, verify_consistency, verify_inclusion
+    from evote.protocol.outcome import derive_outcomes
+    from evote.protocol.sealing import ServiceKeys
+    from evote.protocol.tally import verify_tally
+    from evote.record.checkpoint import Checkpoint
+    from evote.record.log_entry import Entry, Kind
+
+__all__ = [
+    "Checkpoint",
+    "ContestCount",
+    "Entry",
+    "Kind",
+    "MerkleLog",
+    "NoteKey",
+    "NoteSigner",
+    "QuestionCount",
+    "ServiceKeys",
+    "derive_outcomes",
+    "verify_ballot",
+    "verify_consistency",
+    "verify_drill",
+    "verify_inclusion",
+    "verify_key_record",
+    "verify_tally",
+]
+__getattr__ = lazy_names(
+    __all__,
+    "evote.crypto.signed_notes",
+    "evote.manifest.ballot_plan",
+    "evote.protocol.counts",
+    "evote.protocol.drill",
+    "evote.protocol.keys",
+    "evote.protocol.merkle_log",
+    "evote.protocol.outcome",
+    "evote.protocol.sealing",
+    "evote.protocol.tally",
+    "evote.protocol.ballots",
+    "evote.record.checkpoint",
+    "evote.record.log_entry",
+)

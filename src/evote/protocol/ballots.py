@@ -14,7 +14,7 @@ from typing import Final
 
 from evote.crypto.fixed_base import PowerOfBase
 from evote.crypto.integers import mpz, power
-from evote.errors import REFUSALS, EvoteError
+from evote.errors import REFUSALS, EvoteError, InvalidBallot, verify_type
 from evote.phrases import Phrase
 from evote.proofs.selection import (
     SelectionItem,
@@ -39,6 +39,28 @@ def square_digest(election: PublicElection, ciphertext: mpz) -> bytes:
     """
     key = election.key
     return hashlib.sha256(key.ciphertext_bytes(ciphertext * ciphertext % key.square)).digest()
+
+
+def verify_ballot(election: PublicElection, data: bytes) -> Ballot:
+    """Check that untrusted bytes are a ballot of this election with a valid proof, and return it.
+
+    A ballot names no voter. The service must still check that the voter has not voted, that the ballot's contest,
+    unit and weight are theirs, and that it is no copy of another.
+
+    Raises:
+        InvalidBallot: It is not; `check` names the rule (ENC, BAL, SEL, PAR-3).
+    """
+    verify_type("data", data, bytes)
+    try:
+        verify_ballot_proof(election, ballot := Ballot.from_bytes(data))
+    except REFUSALS as error:
+        raise invalid_ballot(error) from None
+    return ballot
+
+
+def invalid_ballot(cause: EvoteError | BallotFinding) -> InvalidBallot:
+    """Return the error that refuses a ballot for this cause."""
+    return InvalidBallot("The ballot is refused: {error}", error=cause.phrase, check=cause.check)
 
 
 def verify_ballot_proof(election: PublicElection, ballot: Ballot, powers: PowerOfBase | None = None) -> bytes:

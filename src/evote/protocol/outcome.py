@@ -74,6 +74,16 @@ def counting_order(
             yield one
 
 
+def derive_outcomes(
+    election: PublicElection, counts: Iterable[ContestCount], drawings: Mapping[str, Drawing] | None = None
+) -> dict[str, AnyOutcome]:
+    """Return the seats or winners of every contest, by id; `drawings` and the errors are those of `derive_outcome`."""
+    outcomes: dict[str, AnyOutcome] = {}
+    for counted in counting_order(counts, outcomes):
+        outcomes[counted.contest.id] = derive_outcome(election, counted, drawings or {}, outcomes)
+    return outcomes
+
+
 def find_ties(
     election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None = None
 ) -> dict[str, DrawingSubject]:

@@ -175,6 +175,13 @@ def find_invalid_shares(
     return invalid
 
 
+def verify_quorum(election: PublicElection, total: Sum, shares: Iterable[DecryptionShare]) -> None:
+    """Raise `VerificationError` unless the valid shares include a lawful quorum's for a sum with ballots (RES-3)."""
+    trustees = [share.trustee for share in shares if share.unit == total.unit]
+    if needs_opening(total) and election.keys.still_needed(trustees):
+        raise VerificationError("The sum was opened without a lawful quorum.", check="RES-3")
+
+
 def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
     """Return what an opening of a sum must prove."""
     plan = election.plan(total.contest)

@@ -7,8 +7,9 @@ Spec: KEY-5, DEC
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from typing import Self
 
-from evote.crypto.integers import RandomBits, mpz, random_bits
+from evote.crypto.integers import RandomBits, decode_number, mpz, random_bits
 from evote.crypto.signing import SigningKey
 from evote.errors import StateError
 from evote.proofs.decryption import (
@@ -18,14 +19,16 @@ from evote.proofs.decryption import (
     compute_decryption_share,
     prove_decryption,
 )
-from evote.record.keys import KeyRecord, ProvenShare, TrusteeRecord
+from evote.record.keys import KeyRecord, KeyShareSecret, ProvenShare, TrusteeRecord
 
 
 @dataclass(frozen=True)
 class KeyShare:
-    """An unsealed key share, checked against the commitments.
+    """A trustee's part of the election's private key, in clear. Keep it at rest only with `encrypt_share`.
 
     Attributes:
+        position: The group and index of the share, and its public verification key.
+        trustee: Who holds it.
         secret: s in [0, 2^B); secret.
         signing_key: Signs the trustee's acts; secret.
     """
@@ -34,6 +37,12 @@ class KeyShare:
     trustee: TrusteeRecord
     secret: mpz = field(repr=False)
     signing_key: SigningKey = field(repr=False)
+
+    @classmethod
+    def of(cls, keys: KeyRecord, trustee_id: str, secret: KeyShareSecret) -> Self:
+        """Decode a trustee's secret without checking it against the commitments; raises `EncodingError` (PAR-3)."""
+        value = decode_number(secret.key_share, (keys.share_bits + 7) // 8)
+        return cls(*keys.trustee(trustee_id), value, SigningKey.from_seed(secret.signing_seed))
 
 
 def prove_share(

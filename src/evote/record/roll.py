@@ -7,19 +7,21 @@ Spec: BOX-1, ATT-1, ATT-2
 from __future__ import annotations
 
 import hmac
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from types import MappingProxyType
+from typing import Self
 
 from evote.crypto.transcript import framed_digest
+from evote.errors import ParameterError
 from evote.manifest import Election, RollCommitment
-from evote.record.attendance import AttendanceLine, unit_trees
+from evote.record.attendance import MAX_VOTER, AttendanceLine, unit_trees
 from evote.record.ballot import Slot
 
 
 @dataclass(frozen=True, slots=True)
 class RegisteredVoter:
-    """A voter and their place in each contest.
+    """A voter, with their section, counting unit and weight in each contest.
 
     Attributes:
         id: Opaque, at most 100 characters.
@@ -41,6 +43,34 @@ class Roll:
     """
 
     entries: tuple[RegisteredVoter, ...]
+
+    @classmethod
+    def of(cls, election: Election, voters: Iterable[str] | Mapping[str, int]) -> Self:
+        """Register voter ids, or id -> weight, in the first section of every contest.
+
+        Raises:
+            ParameterError: An id is repeated or no text of 1 to 100 characters, or a weight is below 1 (BOX-1).
+        """
+        pairs = list(voters.items()) if isinstance(voters, Mapping) else [(voter, 1) for voter in voters]
+        is_valid = not isinstance(voters, str) and all(
+            isinstance(voter, str) and 0 < len(voter) <= MAX_VOTER and type(weight) is int and weight > 0
+            for voter, weight in pairs
+        )
+        if not is_valid or len(dict(pairs)) < len(pairs):
+            raise ParameterError(
+                "Give each voter's id once, as a text of at most 100 characters; a weight is a whole number from 1.",
+                check="BOX-1",
+            )
+        firsts = {contest.id: contest.sections[0].id for contest in election.contests}
+        units = [
+            (contest, section, election.unit_of(contest, section).id) for contest, section in firsts.items()
+        ]
+        return cls(
+            tuple(
+                RegisteredVoter(voter, "", tuple(Slot(*unit, weight) for unit in units))
+                for voter, weight in pairs
+            )
+        )
 
     @property
     def voters(self) -> int:

@@ -1,5 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tally: sums, decryption shares, openings, counts.
+"""The homomorphic tally: adding up ballots, each trustee's decryption, and combining a quorum's. No I/O.
 
 Spec: SUM, SHR, RES
 """
+
+from __future__ import annotations
+
+from evote.protocol.tally import TallyResult, VerifiedSums
+from evote.tally.add import add_ballots
+from evote.tally.combine import open_sums
+from evote.tally.decrypt import decrypt_sums
+from evote.tally.usage_log import MemoryUsageLog, ShareUsageLog
+
+__all__ = [
+    "MemoryUsageLog",
+    "ShareUsageLog",
+    "TallyResult",
+    "VerifiedSums",
+    "add_ballots",
+    "decrypt_sums",
+    "open_sums",
+]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opening sums from the shares of a quorum.
+"""Combining a quorum's decryption shares into the plaintexts of the sums.
 
 Spec: RES
 """
@@ -10,13 +10,47 @@ from collections.abc import Iterable, Sequence
 
 from evote.crypto.integers import encode_number, mpz
 from evote.crypto.threshold_roots import Quorum, combine_shares, root_from_combination
-from evote.errors import InvalidProof, ProtocolError, StateError
+from evote.errors import InvalidProof, ProtocolError, StateError, verify_type
 from evote.proofs.opening import decode_counts, open_with_root
-from evote.protocol.sums import needs_opening, opening_statement
+from evote.protocol.sums import VerifiedClosing, needs_opening, opening_statement
+from evote.protocol.tally import TallyResult, VerifiedSums, verify_shares
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.quorum import describe_need
 from evote.record.tally import DecryptionShare, Result, Sum
+
+
+def open_sums(
+    sums: VerifiedSums | VerifiedClosing, shares: Iterable[Iterable[DecryptionShare]]
+) -> TallyResult:
+    """Verify the trustees' decryption shares, and combine them into the counts.
+
+    Args:
+        sums: From `add_ballots` or `verify_closing`.
+        shares: For each trustee of a quorum, what `decrypt_sums` returned; untrusted.
+
+    Raises:
+        VerificationError: A share is invalid; `subject` is "sum/trustee" (SHR, DEC). Try again without that trustee.
+        StateError: The trustees are no lawful quorum (RES-3).
+        ProtocolError: The shares are valid but a sum does not open, so the key is faulty (OPN-2).
+    """
+    verify_type("sums", sums, VerifiedSums, VerifiedClosing)
+    posted = [share for of_trustee in shares for share in of_trustee]
+    for share in posted:
+        verify_type("shares", share, DecryptionShare)
+    verify_shares(sums.election, sums.sums, posted)
+    return open_with_verified_shares(sums, posted)
+
+
+def open_with_verified_shares(
+    sums: VerifiedSums | VerifiedClosing, shares: Sequence[DecryptionShare]
+) -> TallyResult:
+    """Do the second half of `open_sums`, for a caller that has left out the invalid shares itself."""
+    openings = {
+        name: open_sum(sums.election, total, [share for share in shares if share.unit == name])
+        for name, total in sums.sums.items()
+    }
+    return TallyResult.of(sums.election, sums.sums, openings, shares)
 
 
 def _quorum(keys: KeyRecord, shares: Iterable[DecryptionShare]) -> Quorum:
@@ -47,6 +81,8 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
         raise StateError("Still needed: {need}.", need=need, check="RES-3", subject=total.unit)
     n = election.key.n
     statement = opening_statement(election, total)
+    # c = (1 + n)^m R^n, so c mod n is R^n. The shares give its n-th root R, which reveals m and proves it: no
+    # other (m, R) encrypts to c.
     value = statement.ciphertext % n
     combined = combine_shares(_quorum(keys, shares), keys.clearing, n)
     root = root_from_combination(value, combined, keys.clearing, n)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A trustee's part of the tally: decrypting only the sums that the trustee has recomputed.
 
-No function here accepts an outside ciphertext: the sums come from a freshly verified record.
+No function here accepts an outside ciphertext: the sums come from ballots that this process has verified.
 
 Spec: SHR
 """
@@ -11,60 +11,72 @@ from __future__ import annotations
 from functools import partial
 
 from evote.crypto.thread_pool import parallel_map
-from evote.errors import StateError
+from evote.errors import ParameterError, StateError, verify_type
 from evote.phrases import utc
 from evote.protocol.sums import VerifiedClosing, needs_opening, sum_context
+from evote.protocol.tally import VerifiedSums
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.tally import DecryptionShare, Machine
 from evote.tally.usage_log import ShareUsageLog
 
 
 def decrypt_sums(
-    closing: VerifiedClosing,
+    sums: VerifiedSums | VerifiedClosing,
     share: KeyShare,
-    memory: ShareUsageLog,
-    now: float,
+    usage: ShareUsageLog,
+    now: float | None = None,
     machine: Machine = "own",
 ) -> tuple[DecryptionShare, ...]:
-    """Return a trustee's signed decryption share of every non-empty sum that the sealed plan opens.
+    """Return a trustee's signed and proved decryption share of every sum that holds a ballot. They are public.
 
     Args:
-        closing: Recomputed from the record by `verify_closing`.
+        sums: From `add_ballots` or `verify_closing`, on the trustee's own machine.
         share: Secret.
-        memory: The share's usage history, updated before anything is computed.
-        now: This machine's clock; in REAL mode nothing is opened before the closing time in force.
+        usage: What the share has decrypted before; updated before anything is computed.
+        now: The time in POSIX seconds. Mode REAL needs it, and decrypts nothing before the closing time.
+        machine: "common" declares that several trustees decrypt on this machine (SHR-7).
 
     Raises:
-        StateError: The share was used for another election or closing, or it is too early (SHR-5).
-        StorageError: The history cannot be saved (SHR-5).
+        StateError: The share is of another key (KEY-8), was used for other ballots, or it is too early (SHR-5).
+        StorageError: `usage` cannot be saved (SHR-5).
 
     Spec: SHR-1, SHR-5, SHR-7
     """
-    election = closing.election
+    verify_type("sums", sums, VerifiedSums, VerifiedClosing)
+    verify_type("share", share, KeyShare)
+    election = sums.election
     verify_own_share(election.keys, share)
-    if election.manifest.mode == "REAL" and now < election.timetable.closes:
-        raise StateError(
-            "By this machine's clock it is {now}, and the vote closes {closes}; nothing can be opened "
-            "before then. If the clock is wrong, correct it and run the command again.",
-            now=utc(now),
-            closes=utc(election.timetable.closes),
-            check="SHR-5",
-        )
-    memory.bind(election.keys.digest(), election.id, closing.point.root)
-    made, totals = [], list(filter(needs_opening, closing.sums.values()))
+    if election.manifest.mode == "REAL":
+        _verify_closed(election.timetable.closes, now)
+    usage.bind(election.keys.digest(), election.id, sums.point.root)
+    totals = list(filter(needs_opening, sums.sums.values()))
     contexts = [sum_context(election, total) for total in totals]
     proofs = parallel_map(partial(prove_share, election.keys, share), contexts, election.key.n.bit_length())
+    signed = []
     for total, proven in zip(totals, proofs, strict=True):
-        bare = DecryptionShare.make(
+        unsigned = DecryptionShare.make(
             version=total.version,
             election=election.id,
-            closing_size=closing.point.size,
-            closing_root=closing.point.root,
+            closing_size=sums.point.size,
+            closing_root=sums.point.root,
             unit=total.unit,
             trustee=share.trustee.id,
             machine=machine,
             proven=proven,
             signature=b"",
         )
-        made.append(bare.replace(signature=share.signing_key.sign(bare.signed_bytes())))
-    return tuple(made)
+        signed.append(unsigned.replace(signature=share.signing_key.sign(unsigned.signed_bytes())))
+    return tuple(signed)
+
+
+def _verify_closed(closes: int, now: float | None) -> None:
+    if now is None:
+        raise ParameterError("To decrypt a real election, pass the current time as now.", check="SHR-5")
+    if now < closes:
+        raise StateError(
+            "By this machine's clock it is {now}, and the vote closes {closes}; nothing can be opened "
+            "before then. If the clock is wrong, correct it and run the command again.",
+            now=utc(now),
+            closes=utc(closes),
+            check="SHR-5",
+        )

@@ -6,7 +6,16 @@ Spec: the catalogue of checks in record.md
 
 from __future__ import annotations
 
+from evote.protocol import (
+    verify_ballot,
+    verify_consistency,
+    verify_drill,
+    verify_inclusion,
+    verify_key_record,
+    verify_tally,
+)
 from evote.protocol.sums import ClosingPoint, VerifiedClosing
+from evote.record.reference import verify_reference
 from evote.verify.audit import audit_record, verify_closing, verify_record
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
@@ -36,12 +45,19 @@ __all__ = [
     "VerifyOptions",
     "audit_record",
     "audit_since",
+    "verify_ballot",
     "verify_closing",
+    "verify_consistency",
+    "verify_drill",
+    "verify_inclusion",
+    "verify_key_record",
     "verify_proposed_closing",
     "verify_proposed_minutes",
     "verify_proposed_opening",
     "verify_proposed_seal",
     "verify_record",
+    "verify_reference",
+    "verify_tally",
 ]
 
 Means = VerifyOptions

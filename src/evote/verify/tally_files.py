@@ -15,7 +15,7 @@ from evote.manifest.contests import AnyContest
 from evote.protocol.counts import ContestCount, count_contests, opened_in_full, verify_counters
 from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
-from evote.protocol.sums import find_invalid_shares, needs_opening, verify_result
+from evote.protocol.sums import find_invalid_shares, verify_quorum, verify_result
 from evote.record import layout
 from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
 from evote.record.election import PublicElection
@@ -60,10 +60,8 @@ def audit_shares(
         step.fail(error)
     right = [share for share in shares if (share.unit, share.trustee) not in invalid]
     for unit, total in sums.items():
-        holders = [share.trustee for share in right if share.unit == unit]
         with step.finding(layout.sum_path(unit)):
-            if needs_opening(total) and election.keys.still_needed(holders):
-                raise VerificationError("The sum was opened without a lawful quorum.", check="RES-3")
+            verify_quorum(election, total, right)
     return key_holders(election, right)
 
 

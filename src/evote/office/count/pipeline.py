@@ -34,7 +34,6 @@ from evote.office.count.log_stages import CountLog, UnwritableLog, recovered_log
 from evote.office.count.minutes import adopt_minutes
 from evote.office.count.ties import decide_contests
 from evote.phrases import Phrase
-from evote.protocol.counts import count_contests, opened_in_full, verify_counters
 from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.sums import VerifiedClosing
 from evote.record import layout
@@ -44,7 +43,7 @@ from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
 from evote.storage.files import checkpoint_lock, is_folder, write_durably
 from evote.storage.location import Location, LocationT_co
 from evote.storage.permissions import protect
-from evote.tally.combine import open_sum
+from evote.tally.combine import open_sum, open_with_verified_shares
 from evote.verify.audit import verify_closing
 from evote.verify.log_audit import Progress
 from evote.verify.options import VerifyOptions
@@ -281,14 +280,11 @@ def _derive(
 ) -> dict[str, Document]:
     """Open every sum, fill the outcome, and return drawings of lots, seats and minutes by file name."""
     election = closing.election
-    for unit, total in closing.sums.items():
-        outcome.results[unit] = open_sum(election, total, [share for share in shares if share.unit == unit])
+    tally = open_with_verified_shares(closing, shares)
+    outcome.results = dict(tally.openings)
     holders = key_holders(election, shares)
     course = MinutesContext(closing.opening, closing.closing, closing.point, holders)
-    for group in opened_in_full(election, closing.sums, outcome.results):
-        verify_counters(election, group, outcome.results)
-    counts = count_contests(election, closing.sums, outcome.results)
-    outcome.seats, drawings = decide_contests(directory, election, counts)
+    outcome.seats, drawings = decide_contests(directory, election, tally.counts)
     documents: dict[str, Document] = {layout.lots_path(name): one for name, one in drawings.items()}
     for contest in election.manifest.contests:
         seats = outcome.seats[contest.id]

@@ -44,6 +44,7 @@ from evote.office.setup.validation import (
 )
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
+from evote.protocol.sealing import make_seal
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
@@ -155,7 +156,8 @@ def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> Publ
         resealing = _resealing(present, folder, reason)
         home = private / PROPOSED_KEYS  # a key never signs two histories
     signers = create_service_keys(home, prepared.manifest.origin)
-    seal = _make_seal(signers, prepared, resealing)
+    replaced, why = (resealing.election, resealing.reason) if resealing else (b"", "")
+    seal = make_seal(prepared.digests, signers, supersedes=replaced, reason=why)
     if prepared.manifest.mode == "REAL" or signed or folder.has(SEAL):
         seal = _signed_by_bureau(context, folder, seal, prepared)
     if resealing is not None and home != private:
@@ -228,19 +230,6 @@ def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> N
         for name in record.names_in("professions"):
             if name not in professions:
                 remove_file(record.path / name)
-
-
-def _make_seal(signers: ServiceKeys, prepared: Prepared, resealing: Resealing | None) -> Seal:
-    return Seal.make(
-        version=3 if prepared.circle else 1,
-        **prepared.digests,
-        log_key=signers.log.note_key.to_text(),
-        reference_key=signers.reference.note_key.to_text(),
-        register_key=signers.register.note_key.to_text(),
-        supersedes=() if resealing is None else (resealing.election,),
-        reason="" if resealing is None else resealing.reason,
-        signatures=(),
-    )
 
 
 def _same_seal(seal: Seal, prepared: Prepared) -> bool:

@@ -7,7 +7,6 @@ Spec: BOX-12, ACT-1
 from __future__ import annotations
 
 import hashlib
-from collections import Counter
 
 from evote.board import read_bounded
 from evote.board.ceremony_folder import ceremony_folder
@@ -16,12 +15,12 @@ from evote.board.record_folder import ElectionFolder
 from evote.box.context import BoxContext
 from evote.encoding import encode_base64url
 from evote.errors import StateError
-from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_manifest
+from evote.manifest import Draft, Election, Manifest, RollCommitment
 from evote.manifest.candidate_checks import verify_candidates
-from evote.manifest.counting_plan import join_small_rolls
-from evote.manifest.draft_completion import complete_draft, format_version
+from evote.manifest.draft_completion import complete_draft
 from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
 from evote.office.setup.first_round_winners import verify_none_barred
+from evote.protocol.sealing import commit_to_roll, make_manifest
 from evote.record import layout
 from evote.software import software
 from evote.storage.files import AnyDocument, is_file, read_document
@@ -35,13 +34,7 @@ def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Man
     if check_candidates:
         verify_candidates(draft)
         verify_none_barred(context.directory, draft)
-    fields = {
-        name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
-    }
-    made = Manifest.make(**fields, version=format_version(draft), roll=roll, software=software())
-    manifest = Manifest.from_bytes(made.to_bytes())
-    verify_manifest(manifest)
-    return manifest
+    return make_manifest(draft, roll, software())
 
 
 def plan_with_roll(context: BoxContext) -> tuple[Draft, tuple[RollCommitment, ...]]:
@@ -52,10 +45,7 @@ def plan_with_roll(context: BoxContext) -> tuple[Draft, tuple[RollCommitment, ..
     draft, salt = read_draft(context.directory), context.register.roll_salt()
     if not salt:
         raise StateError("There is no roll yet; import it first.", check="BOX-1", subject="roll")
-    roll = context.roll(draft)
-    voters = Counter(slot.unit for voter in roll.entries for slot in voter.slots)
-    planned = draft.replace(counting=join_small_rolls(draft, voters))
-    return planned, roll.commitments(planned, salt)
+    return commit_to_roll(draft, context.roll(draft), salt)
 
 
 def read_ceremony(directory: Location, name: str, kind: type[AnyDocument]) -> AnyDocument:

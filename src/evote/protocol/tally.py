@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A tally from ballots alone: their sums, the decrypted result, and its verification.
+
+Spec: SUM, SHR, RES
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from types import MappingProxyType
+
+from evote.crypto.merkle import leaf_hash, root_of
+from evote.errors import TallyMismatch, verify_type
+from evote.protocol.ballots import BallotAuditor, find_duplicates, invalid_ballot
+from evote.protocol.counts import ContestCount, count_contests, opened_in_full, verify_counters
+from evote.protocol.sums import (
+    ClosingPoint,
+    expected_sums,
+    find_invalid_shares,
+    verify_quorum,
+    verify_result,
+)
+from evote.protocol.voter_totals import verify_ballots_so_far
+from evote.record.election import PublicElection
+from evote.record.log_entry import Entry, Kind
+from evote.record.tally import DecryptionShare, Result, Sum
+
+
+@dataclass(frozen=True, init=False, repr=False, eq=False)
+class VerifiedSums:
+    """The encrypted sums of verified ballots, as `add_ballots` returns them.
+
+    There is no way to make one from a ciphertext, so a key share never decrypts a value of somebody's choice.
+
+    Attributes:
+        election: The ballots' election.
+        point: The number of ballots, and the root that identifies them.
+        sums: Every sum that the sealed plan opens, by name; read-only.
+    """
+
+    election: PublicElection
+    point: ClosingPoint
+    sums: Mapping[str, Sum]
+
+    def __init__(self, election: PublicElection, ballots: Iterable[bytes]) -> None:
+        """Verify and add up the ballots; see `add_ballots`."""
+        auditor, leaves = BallotAuditor(election), []
+        for index, data in enumerate(ballots):
+            verify_type("ballots", data, bytes)
+            auditor.add(index, data)
+            leaves.append(leaf_hash(Entry.of(Kind.BALLOT, data).to_bytes()))
+        auditor.finish()
+        if findings := [*auditor.findings, *find_duplicates(lambda: [bytes(auditor.squares)])]:
+            first = min(findings, key=lambda finding: finding.index)
+            error = invalid_ballot(first)
+            error.subject = str(first.index)
+            raise error
+        verify_ballots_so_far(election.manifest, auditor.tallies)
+        # The root is computed here, never given: with a false one, other ballots would pass the usage log. It cannot
+        # be the root of an election's log, which starts with the seal. Sorting makes the order irrelevant.
+        point = ClosingPoint(len(leaves), root_of(sorted(leaves)), len(election.amendments))
+        sums = MappingProxyType(expected_sums(election, point, auditor.tallies))
+        vars(self).update(election=election, point=point, sums=sums)
+
+    @property
+    def root(self) -> bytes:
+        """The digest of the ballots, which all trustees compare with the published ones before they decrypt."""
+        return self.point.root
+
+
+@dataclass(frozen=True, slots=True)
+class TallyResult:
+    """The decrypted counts, and the evidence from which `verify_tally` recomputes them.
+
+    Attributes:
+        counts: The votes of each contest, in the manifest's order.
+        openings: For each sum, by name, its plaintext and the nonce that proves it.
+        shares: The trustees' proved decryption shares.
+    """
+
+    counts: tuple[ContestCount, ...]
+    openings: Mapping[str, Result] = field(repr=False)
+    shares: tuple[DecryptionShare, ...] = field(repr=False)
+
+    @classmethod
+    def of(
+        cls,
+        election: PublicElection,
+        sums: Mapping[str, Sum],
+        openings: Mapping[str, Result],
+        shares: Sequence[DecryptionShare],
+    ) -> TallyResult:
+        """Add up the verified openings of all sums; raise `InvalidProof` if no valid ballots give them (OPN-4)."""
+        for group in opened_in_full(election, sums, openings):
+            verify_counters(election, group, openings)
+        return cls(tuple(count_contests(election, sums, openings)), openings, tuple(shares))
+
+    @property
+    def votes(self) -> dict[str, dict[str, int]]:
+        """Question name -> option id -> votes. A contest with too few ballots to be opened is left out (SUM-2)."""
+        return {
+            name: dict(zip(question.ids, count.votes, strict=True))
+            for counted in self.counts
+            if not counted.withheld
+            for (name, question), count in zip(
+                counted.contest.by_name.items(), counted.questions, strict=True
+            )
+        }
+
+
+def verify_shares(
+    election: PublicElection, sums: Mapping[str, Sum], shares: Sequence[DecryptionShare]
+) -> None:
+    """Raise the `VerificationError` of the first invalid decryption share; its `subject` is "sum/trustee"."""
+    for error in find_invalid_shares(election, sums, shares).values():
+        raise error
+
+
+def verify_tally(election: PublicElection, ballots: Iterable[bytes], result: TallyResult) -> None:
+    """Check that an untrusted result is the tally of exactly these ballots, decrypted by a lawful quorum.
+
+    It says nothing of who cast them, or of the key; `verify_record` checks a whole election.
+
+    Raises:
+        InvalidBallot: As in `add_ballots`.
+        VerificationError: A decryption share (SHR, DEC), the quorum (RES-3), an opening (RES-1, OPN) or a count
+            (RES-2) is wrong.
+    """
+    verify_type("result", result, TallyResult)
+    sums = VerifiedSums(election, ballots).sums
+    verify_shares(election, sums, result.shares)
+    if result.openings.keys() != sums.keys():
+        raise TallyMismatch("The result is for another sum.", check="RES-1")
+    for name, total in sums.items():
+        verify_quorum(election, total, result.shares)
+        verify_result(election, total, result.openings[name])
+    if result.counts != TallyResult.of(election, sums, result.openings, result.shares).counts:
+        raise TallyMismatch("The counts do not match the opening.", check="RES-2")

@@ -1,0 +1,285 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The core through its public names: values in, values out (SHR-5, BAL-4, RES-3, BRD-2, BRD-3)."""
+
+from __future__ import annotations
+
+import os
+import runpy
+import socket
+import subprocess
+import sys
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from evote import Choice, Draft, KeyPolicy, ballot, errors, keys, protocol, tally, verify
+from evote.crypto.merkle import leaf_hash, root_of
+from evote.manifest import Contest, Question, QuestionContest, toy_draft
+from evote.protocol import Checkpoint, Entry, Kind, MerkleLog, NoteSigner
+from support.no_io import without_io
+
+EXAMPLE = Path(__file__).parents[3] / "examples" / "core.py"
+LISTS = Contest.of_lists("Council", {"A": ["First"], "B": ["Second"]}, seats=1)
+DRAFT = toy_draft(LISTS, QuestionContest.of_questions("Meeting", [Question.of_motion("Budget")]))
+WEIGHTS = {"x": 5, "y": 5, "z": 2}
+
+
+@cache
+def dealt():
+    return keys.deal_keys(DRAFT)
+
+
+@cache
+def sealed():
+    return keys.seal_draft(DRAFT, dealt(), WEIGHTS)
+
+
+def encrypt(voter: str, contest: str, option: str, of=None) -> bytes:
+    of = of or sealed()
+    return ballot.encrypt_ballot(of.election, of.slot(voter, contest), Choice.list(option)).to_bytes()
+
+
+@cache
+def ballots() -> tuple[bytes, ...]:
+    motion = DRAFT.contest("meeting").questions[0].ids[0]
+    council = [encrypt(voter, "council", option) for voter, option in zip(WEIGHTS, "abb", strict=True)]
+    return (*council, encrypt("z", "meeting", motion))
+
+
+def decrypt(sums, *trustees: str, usage=None) -> list:
+    usage = usage or tally.MemoryUsageLog()
+    return [tally.decrypt_sums(sums, dealt().shares[trustee], usage) for trustee in trustees]
+
+
+@cache
+def counted():
+    sums = tally.add_ballots(sealed().election, iter(ballots()))
+    return sums, tally.open_sums(sums, decrypt(sums, "chair", "observer"))
+
+
+def raised(kind, call, *arguments):
+    with pytest.raises(kind) as caught:
+        call(*arguments)
+    return caught.value
+
+
+def test_core_example_counts_without_io_in_30_lines(capsys) -> None:
+    assert len(EXAMPLE.read_text(encoding="utf-8").splitlines()) <= 30
+    with without_io():
+        runpy.run_path(str(EXAMPLE))
+    assert capsys.readouterr().out == "{'council': {'together': 2, 'renewal': 1}}\n"
+
+
+@pytest.mark.smoke
+@pytest.mark.parametrize(
+    "attempt",
+    [
+        lambda path: path.write_bytes(b""),
+        os.mkdir,
+        lambda _: socket.socket(),
+        lambda _: subprocess.Popen(["/bin/true"]),
+    ],
+)
+def test_audit_hook_fails_even_if_refusal_is_caught(attempt, tmp_path) -> None:
+    with pytest.raises(AssertionError), without_io(), suppress(OSError):
+        attempt(tmp_path / "new")
+    assert not (tmp_path / "new").exists()
+
+
+@pytest.mark.smoke
+def test_importing_encrypt_ballot_loads_at_most_60_modules_and_no_storage() -> None:
+    script = "import sys; from evote.ballot import encrypt_ballot; print(*sys.modules)"
+    run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
+    loaded = [name for name in run.stdout.split() if name.split(".")[0] == "evote"]
+    assert len(loaded) <= 60
+    assert not [name for name in loaded if name.startswith(("evote.storage", "evote.board", "evote.verify"))]
+
+
+def test_tally_counts_weights_and_gives_seats() -> None:
+    election, (_, result) = sealed().election, counted()
+    assert result.votes["council"] == {"a": 5, "b": 7}
+    assert list(result.votes["meeting.budget"].values())[:2] == [2, 0]
+    verify.verify_tally(election, reversed(ballots()), result)
+    lists = protocol.derive_outcomes(election, result.counts)["council"].lists
+    assert [(won.list, won.elected) for won in lists] == [("a", ()), ("b", ("Second",))]
+
+
+def test_sealed_draft_has_valid_key_and_drill() -> None:
+    election = sealed().election
+    verify.verify_key_record(election.keys, election.manifest)
+    verify.verify_drill(election.keys, sealed().drill)
+    assert election.seal.drill == sealed().drill.digest()
+    assert "x" not in repr(sealed())
+
+
+def test_seal_draft_refuses_real_mode_and_key_of_other_policy() -> None:
+    assert (
+        raised(errors.ParameterError, keys.seal_draft, DRAFT.replace(mode="REAL"), dealt(), "x").check
+        == "ACT-8"
+    )
+    other = DRAFT.replace(policy=KeyPolicy.of({"a": "A", "b": "B", "c": "C"}, threshold=2))
+    assert raised(errors.VerificationError, keys.seal_draft, other, dealt(), WEIGHTS).check.startswith("KEY")
+
+
+@pytest.mark.parametrize(
+    "voters", ["xyz", ["x", "x"], [1, 2], [""], ["x" * 101], {"x": 0}, {"x": "a"}, {"x": True}]
+)
+def test_malformed_roll_raises_parameter_error(voters) -> None:
+    assert raised(errors.ParameterError, keys.seal_draft, DRAFT, dealt(), voters).check == "BOX-1"
+
+
+def test_slot_of_unknown_voter_raises_not_eligible() -> None:
+    assert raised(errors.NotEligible, sealed().slot, "nobody", "council").check == "BOX-7"
+
+
+def test_encrypted_share_opens_only_with_its_code() -> None:
+    record, share = dealt().record, dealt().shares["clerk"]
+    data = keys.encrypt_share(record, share, "a long code")
+    opened = keys.decrypt_share(record, data, "a long code")
+    assert (opened.secret, opened.signing_key.public) == (share.secret, share.signing_key.public)
+    assert raised(errors.StateError, keys.decrypt_share, record, data, "another code").check == "KEY-9"
+    raised(errors.EncodingError, keys.decrypt_share, record, data[:-2], "a long code")
+
+
+def forged() -> bytes:
+    """Return one voter's ciphertext with another's proof."""
+    first, second = (ballot.verify_ballot(sealed().election, data) for data in ballots()[:2])
+    return first.replace(proof=second.proof).to_bytes()
+
+
+def test_invalid_ballot_is_refused_alone_and_in_a_batch_with_its_index() -> None:
+    election = sealed().election
+    for data, rule in ((forged(), "SEL"), (b"{}", "ENC")):
+        assert raised(errors.InvalidBallot, ballot.verify_ballot, election, data).check.startswith(rule)
+        error = raised(errors.InvalidBallot, tally.add_ballots, election, [ballots()[2], data])
+        assert (error.check[:3], error.subject) == (rule, "1")
+
+
+def test_add_ballots_refuses_duplicate_and_more_ballots_than_voters() -> None:
+    election = sealed().election
+    error = raised(errors.InvalidBallot, tally.add_ballots, election, [*ballots(), ballots()[1]])
+    assert (error.check, error.subject) == ("BAL-4", "4")
+    stuffed = [*ballots(), encrypt("z", "council", "a")]
+    assert raised(errors.TallyMismatch, tally.add_ballots, election, stuffed).check == "ACT-4"
+
+
+def test_receipt_names_its_ballot_and_needs_the_reference_key() -> None:
+    election, signers = sealed().election, sealed().service_keys
+    accepted = ballot.verify_ballot(election, ballots()[3])
+    reference = ballot.sign_receipt(election, signers.reference, accepted).reference
+    assert ballot.verify_reference(election, reference).contest == "meeting"
+    assert reference.leaf_hash == leaf_hash(Entry.of(Kind.BALLOT, ballots()[3]).to_bytes())
+    other = ballot.sign_receipt(election, signers.log, accepted).reference
+    assert raised(errors.VerificationError, ballot.verify_reference, election, other).check == "REF-2"
+
+
+def test_share_decrypts_one_set_of_ballots_only() -> None:
+    election, usage = sealed().election, tally.MemoryUsageLog()
+    decrypt(counted()[0], "chair", usage=usage)
+    decrypt(tally.add_ballots(election, ballots()[::-1]), "chair", usage=usage)
+    with pytest.raises(errors.StateError) as caught:
+        decrypt(tally.add_ballots(election, ballots()[1:]), "chair", usage=usage)
+    assert caught.value.check == "SHR-5"
+
+
+def test_decrypt_sums_refuses_bare_sums_and_they_cannot_be_changed() -> None:
+    sums = counted()[0]
+    raised(errors.ParameterError, decrypt, dict(sums.sums), "chair")
+    with pytest.raises(TypeError):
+        sums.sums["council"] = sums.sums["meeting"]
+    with pytest.raises(AttributeError):
+        sums.sums = {}
+
+
+def test_real_election_is_not_decrypted_without_the_time() -> None:
+    election = sealed().election
+    manifest = election.manifest.replace(mode="REAL")
+    real = replace(election, manifest=manifest, seal=election.seal.replace(manifest=manifest.digest()))
+    assert raised(errors.ParameterError, decrypt, tally.add_ballots(real, []), "chair").check == "SHR-5"
+
+
+def test_contest_below_minimum_is_withheld_from_votes() -> None:
+    draft = Draft.make(**{name: getattr(DRAFT, name) for name in ("title", "origin", "parameters", "timetable", "policy")}, contests=[LISTS])  # fmt: skip
+    strict = keys.seal_draft(draft, dealt(), [f"voter-{number}" for number in range(12)])
+    cast = [encrypt("voter-0", "council", "a", strict)]
+    sums = tally.add_ballots(strict.election, cast)
+    result = tally.open_sums(sums, decrypt(sums, "chair", "clerk"))
+    assert (dict(sums.sums), result.votes, result.counts[0].withheld) == ({}, {}, True)
+    verify.verify_tally(strict.election, cast, result)
+
+
+def test_open_sums_needs_a_quorum_and_names_trustee_of_invalid_share() -> None:
+    sums = counted()[0]
+    chair, clerk = decrypt(sums, "chair", "clerk")
+    assert raised(errors.StateError, tally.open_sums, sums, [chair]).check == "RES-3"
+    wrong = clerk[0].replace(proven=chair[0].proven)
+    wrong = wrong.replace(signature=dealt().shares["clerk"].signing_key.sign(wrong.signed_bytes()))
+    error = raised(errors.InvalidProof, tally.open_sums, sums, [chair, [wrong, *clerk[1:]]])
+    assert error.subject == "council/clerk"
+
+
+def test_verify_tally_rejects_every_altered_part() -> None:
+    election, result = sealed().election, counted()[1]
+    council, opening = result.counts[0], result.openings["council"]
+    swapped = replace(council, questions=(replace(council.questions[0], votes=(7, 5)),))
+    altered = [
+        ("RES-2", replace(result, counts=(swapped, result.counts[1]))),
+        (
+            "RES-2",
+            replace(result, openings={**result.openings, "council": opening.replace(counts=(0, 7, 5))}),
+        ),
+        (
+            "OPN",
+            replace(result, openings={**result.openings, "council": opening.replace(nonce=opening.value)}),
+        ),
+        ("RES-1", replace(result, openings={"council": opening})),
+        ("RES-3", replace(result, shares=result.shares[1:])),
+    ]
+    for rule, wrong in altered:
+        assert raised(
+            errors.VerificationError, verify.verify_tally, election, ballots(), wrong
+        ).check.startswith(rule)
+    assert (
+        raised(errors.VerificationError, verify.verify_tally, election, ballots()[1:], result).check
+        == "SHR-1"
+    )
+
+
+def filled_log(size: int) -> tuple[MerkleLog, list[Entry], list[Checkpoint]]:
+    log, entries = MerkleLog("example.org/log"), [Entry.of(Kind.BALLOT, bytes([n])) for n in range(size)]
+    checkpoints = [log.checkpoint()]
+    for index, entry in enumerate(entries):
+        assert log.append(entry) == index
+        checkpoints.append(log.checkpoint())
+    return log, entries, checkpoints
+
+
+def test_merkle_log_proves_inclusion_and_consistency_at_every_size() -> None:
+    log, entries, checkpoints = filled_log(18)
+    for size, checkpoint in enumerate(checkpoints):
+        assert checkpoint.root == root_of([leaf_hash(entry.to_bytes()) for entry in entries[:size]])
+        for index, older in enumerate(checkpoints[:size]):
+            verify.verify_inclusion(checkpoint, index, entries[index], log.prove_inclusion(index, checkpoint))
+            verify.verify_consistency(older, checkpoint, log.prove_consistency(older, checkpoint))
+    signer = NoteSigner.generate(log.origin)
+    assert Checkpoint.from_note(log.checkpoint().sign(signer), signer.note_key) == checkpoints[-1]
+
+
+def test_log_proofs_fail_for_other_entry_history_or_origin() -> None:
+    log, entries, checkpoints = filled_log(6)
+    old, new = checkpoints[3], checkpoints[6]
+    inclusion, consistency = log.prove_inclusion(2, new), log.prove_consistency(old, new)
+    assert (
+        raised(errors.BoardInconsistency, verify.verify_inclusion, new, 2, entries[1], inclusion).check
+        == "BRD-2"
+    )
+    for rule, other in (("BRD-3", replace(old, root=new.root)), ("BRD-7", replace(old, origin="other"))):
+        assert (
+            raised(errors.BoardInconsistency, verify.verify_consistency, other, new, consistency).check
+            == rule
+        )
+    for foreign in (replace(old, root=new.root), replace(new, size=7)):
+        assert raised(errors.ParameterError, log.prove_inclusion, 0, foreign).check == "BRD-7"
