@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The program `evote`, and `python -m evote`."""
+"""The entry point of the `evote` script and of `python -m evote`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from evote.interrupts import interrupts
 
 def main() -> None:
     """Run the command line as a standalone process."""
-    interrupts.hold()
+    interrupts.install()
     try:
         from evote import cli
         from evote.cli.terminal.exit_status import standalone_process

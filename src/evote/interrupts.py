@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ctrl-C handling: deferred while the program loads, fatal during a command, ignored after its verdict.
+"""Ctrl-C handling: deferred during imports, fatal during a command, ignored once the exit status is decided.
 
 This module is loaded first, so it imports almost nothing.
 
@@ -15,40 +15,41 @@ import sys
 class Interrupts:
     """A context in which Ctrl-C raises `KeyboardInterrupt`.
 
-    `came` records that an interrupt arrived, because libraries turn it into all kinds of other errors.
+    `received` records that an interrupt arrived, because libraries turn it into all kinds of other errors.
     """
 
-    came = False
-    _heard = False
+    received = False
+    _raising = False
 
-    def hold(self) -> None:
-        """Install the handler, unless interrupts are ignored, as in a background job."""
+    def install(self) -> None:
+        """Install the SIGINT handler, unless interrupts are ignored, as in a background job."""
         if _signal.getsignal(_signal.SIGINT) is _signal.default_int_handler:
-            _signal.signal(_signal.SIGINT, self._take)
-            sys.unraisablehook = self._lost
+            _signal.signal(_signal.SIGINT, self._on_interrupt)
+            sys.unraisablehook = self._on_unraisable
 
     def ignore(self) -> None:
         """Ignore further interrupts, so that they cannot change the exit status."""
         _signal.signal(_signal.SIGINT, _signal.SIG_IGN)
 
     def __enter__(self) -> None:
-        if self.came:
+        if self.received:
             raise KeyboardInterrupt
-        self._heard = True
+        self._raising = True
 
     def __exit__(self, *_: object) -> None:
-        self._heard = False
+        self._raising = False
 
-    def _take(self, *_: object) -> None:
-        self.came = True
-        if self._heard:
+    def _on_interrupt(self, *_: object) -> None:
+        """Record a Ctrl-C, and raise `KeyboardInterrupt` if a command is running."""
+        self.received = True
+        if self._raising:
             sys.modules["logging"].disable()  # libraries would log a traceback on the way out
             raise KeyboardInterrupt
 
-    def _lost(self, lost: sys.UnraisableHookArgs) -> None:
+    def _on_unraisable(self, unraisable: sys.UnraisableHookArgs) -> None:
         """Hide the traceback of an interrupt raised in a finaliser; Python drops it and the command continues."""
-        if not self.came:
-            sys.__unraisablehook__(lost)
+        if not self.received:
+            sys.__unraisablehook__(unraisable)
 
 
 interrupts = Interrupts()

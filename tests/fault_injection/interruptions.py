@@ -31,7 +31,7 @@ from fault_injection.scenario import command, working_in
 from fault_injection.sweep import computing_once
 from support.waiting import DEADLINE
 
-PROGRAM = "from evote.__main__ import interrupts, main; interrupts.hold(); print(flush=True); main()"
+PROGRAM = "from evote.__main__ import interrupts, main; interrupts.install(); print(flush=True); main()"
 SENTENCE = "evote: Could not be checked or finished: Interrupted; run the command again to resume.\n"
 DECRYPT = "tally decrypt e --share e/shares/{0}.share --code-file e/shares/{0}.code"
 LINES = ("publish e --now", "integrity e", "close e", "tally start e", DECRYPT.format("garnier"), "tally finish e", "verify e/record")  # fmt: skip

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command line. Commands build on the `wizard`, and both use `terminal` for input and output.
+"""The `evote` command line. Commands call `office` and `wizard`, and use `terminal` for input and output.
 
 A command's module is imported only when the command runs.
 """
@@ -74,14 +74,14 @@ _MODULES: Final = {name: home for section in _SECTIONS.values() for name, (home,
 
 
 class LazyCommands(click.Group):
-    """Lazily loaded commands, listed in the order an election uses them."""
+    """The top-level click group, which imports each command on first use and lists them in election order."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
         """Return the names of all commands."""
         return list(_MODULES)
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:  # noqa: ARG002
-        """Load a command."""
+        """Import a command and return its translated copy, or None if there is no such command."""
         home = _MODULES.get(cmd_name)
         if home is None:
             return None
@@ -90,13 +90,13 @@ class LazyCommands(click.Group):
         return localised(command) if isinstance(command, click.Command) else None
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002
-        """List the commands without loading any."""
+        """Write the help's list of commands without importing any of them."""
         for heading, section in _SECTIONS.items():
             with formatter.section(translated(heading)):
                 formatter.write_dl([(f"{name:10}", translated(text)) for name, (_, text) in section.items()])
 
     def invoke(self, ctx: click.Context) -> Any:
-        """Run a command."""
+        """Run a command, converting its errors into a message and an exit status."""
         with running_command(ctx):
             return super().invoke(ctx)
 
@@ -106,7 +106,7 @@ class LazyCommands(click.Group):
             return super().parse_args(ctx, args)
 
     def main(self, args: Sequence[str] | None = None, *rest: Any, **options: Any) -> Any:
-        """Run the command line in the reader's language."""
+        """Run the command line in the user's language."""
         arguments = sys.argv[1:] if args is None else list(args)
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):  # replace characters that the terminal cannot show
@@ -116,6 +116,7 @@ class LazyCommands(click.Group):
 
 
 def _say_version(ctx: click.Context, _option: click.Parameter, asked: bool) -> None:
+    """Handle `--version`: print the release and the digest of the sources, then exit."""
     if asked:
         from evote.cli.terminal.console import format_digest, say
         from evote.software import software

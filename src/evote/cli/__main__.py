@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m evote.cli`."""
+"""The entry point of `python -m evote.cli`."""
 
 from __future__ import annotations
 

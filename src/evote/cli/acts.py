@@ -66,24 +66,24 @@ def sign(
         raise StateError("No act is waiting for signatures here.", check="ACT-8")
     target = ActsFolder(out or directory)
     _verify_writable(target.signature_path(names[0], file.header.trustee).parent)
-    holder = None
+    unlocked = None
     for name in names:
         Remarks(directory).verify_no_draft()
         proposal = show_pending_act(
             directory, name, workers, Phrase("The following was verified against this copy of the record.")
         )
-        holder = holder or unlock_share(directory, share_file, code_file, proposal.election.keys, out)
-        _sign(holder, proposal)
+        unlocked = unlocked or unlock_share(directory, share_file, code_file, proposal.election.keys, out)
+        _sign(unlocked, proposal)
 
 
-def _sign(holder: Trustee, proposal: Proposal) -> None:
+def _sign(unlocked: Trustee, proposal: Proposal) -> None:
     """Sign an act and report the signatures still needed."""
-    path, trustee, keys = holder.sign(proposal), holder.person, proposal.election.keys
+    path, trustee, keys = unlocked.sign(proposal), unlocked.person, proposal.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     need = describe_need(
-        keys, {*ActsFolder(holder.folder).signatures_received(proposal.name, keys).act.signers, trustee.id}
+        keys, {*ActsFolder(unlocked.folder).signatures_received(proposal.name, keys).act.signers, trustee.id}
     )
-    if not ElectionFolder(holder.out or holder.folder).is_office:
+    if not ElectionFolder(unlocked.out or unlocked.folder).is_office:
         say("Give {inbox} to the bureau.", inbox=path.parents[1])
     if need:
         say("Still needed: {need}.", need=need)
@@ -95,7 +95,7 @@ def _sign(holder: Trustee, proposal: Proposal) -> None:
 
 
 def _verify_writable(folder: Path) -> None:
-    """Refuse before a code is typed if the signature could not be written."""
+    """Raise `CouldNotCheck` if the signature's folder cannot be written, before anybody types a code."""
     reason: object = Phrase("read-only")
     try:
         make_folder(folder)

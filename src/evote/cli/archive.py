@@ -53,9 +53,9 @@ bundle_argument = click.argument("bundle", metavar="BUNDLE", type=click.Path(pat
 
 
 class ArchiveGroup(DefaultCommandGroup):
-    """A group that treats an unknown command name as the folder to archive."""
+    """The click group of `evote archive`, where a folder in place of a command name means `make`."""
 
-    SESSION = "make"
+    DEFAULT = "make"
 
 
 @click.group(cls=ArchiveGroup)
@@ -111,7 +111,7 @@ def make(
 
 
 def _ask_custodians() -> dict[str, str]:
-    """Ask two people for their names, and each for a code."""
+    """Ask for the names and new codes of the two people who may open the archived roll."""
     say("Two people can open the sealed roll later, each with their own code.")
     names: list[str] = []
     while len(names) < _MIN_CUSTODIANS:
@@ -246,6 +246,7 @@ def purge(
 
 
 def _say_purge_status(folder: Path, found: Purge) -> None:
+    """Print the date of the purge, the items already destroyed, and those that remain."""
     say(
         "Closed {closed}; to be destroyed on or after {due}.",
         closed=format_time(found.closed),
@@ -282,7 +283,7 @@ def _say_purge_status(folder: Path, found: Purge) -> None:
 
 
 def _say_search_results(places: tuple[Path, ...], seen: list[tuple[Path, bool]]) -> None:
-    """Report the search results, never declaring an unread file free of ballots."""
+    """Print where `--look` found ballots, and the unreadable files that may hold some."""
     for path, has_ballots in seen:
         if has_ballots:
             say("  Ballots of this election are in {path}", path=printable(path))
@@ -293,4 +294,5 @@ def _say_search_results(places: tuple[Path, ...], seen: list[tuple[Path, bool]])
 
 
 def _iso_date(seconds: int) -> str:
+    """Format POSIX seconds as a UTC date, YYYY-MM-DD."""
     return datetime.fromtimestamp(seconds, UTC).date().isoformat()

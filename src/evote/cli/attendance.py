@@ -101,6 +101,7 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
 def _print_attendance(
     election: PublicElection, contest_id: str, voter: str, *, present: bool, as_json: bool, minute: int = 0
 ) -> None:
+    """Print whether a checked proof marks a voter as having voted; `minute` is the time of the vote, or 0."""
     if as_json:
         answer = {"election": election.id.hex(), "contest": contest_id, "voter": voter, "present": present}
         answer |= {"minute": minute} if minute else {}
@@ -192,7 +193,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
 
 
 def _compare_with_file(lines: Sequence[AttendanceLine], data: bytes, manifest: Manifest) -> None:
-    """Check that the list matches a roll file, either verbatim or as tidied on import."""
+    """Check that an attendance list matches a roll file, either verbatim or as normalised on import."""
     try:
         verify_roll_file(lines, parse_roll(data, manifest, verbatim=True))
     except REFUSALS:

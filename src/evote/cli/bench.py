@@ -89,7 +89,7 @@ def bench(parameters: str, lists: int, batches: tuple[int, ...], rounds: int, *,
 
 
 def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progress) -> _Results:
-    """Build the table, make the ballots, measure."""
+    """Time each cryptographic operation and its naive counterpart, keeping the fastest of `rounds` runs."""
     start = time.perf_counter()
     powers = base_table(bench.key)
     table_seconds = time.perf_counter() - start
@@ -127,10 +127,12 @@ def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progre
 
 
 def _batch_names(sizes: tuple[int, ...]) -> dict[str, int]:
+    """Map the name of each batch measurement to its batch size."""
     return {f"verify_batch_{size}": size for size in sizes}
 
 
 def _print_results(results: _Results, parameters: str, lists: int) -> None:
+    """Print the benchmark's measurements as a table, followed by a description of the machine."""
     table = Table(
         title=translated(
             "{parameters}, {number} list and blank, one core",
@@ -171,6 +173,7 @@ def _format_number(value: float) -> str:
 
 
 def _as_dict(results: _Results, parameters: str, lists: int, rounds: int) -> dict[str, object]:
+    """Return the benchmark's measurements as the object that `--json` prints."""
     return {
         "parameters": parameters,
         "lists": lists,

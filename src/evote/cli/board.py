@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands on a published log: cosign, monitor."""
+"""`evote board`: adding witnesses' cosignatures to the public log, and monitoring the log."""
 
 from __future__ import annotations
 

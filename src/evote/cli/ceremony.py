@@ -59,7 +59,7 @@ def ceremony() -> None:
     """
 
 
-@ceremony.command(name=DefaultCommandGroup.SESSION, hidden=True)
+@ceremony.command(name=DefaultCommandGroup.DEFAULT, hidden=True)
 @folder_argument
 @actor_option
 def session(directory: Path, actor: str) -> None:
@@ -105,7 +105,7 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
 
 
 def _choose_codes(draft: Draft) -> dict[str, str]:
-    """Return an activation code for every trustee before anything is generated."""
+    """Ask every trustee for a new activation code, and return the codes by trustee id."""
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
         verify = partial(verify_trustee_code, member, others=chosen, draft=draft)
@@ -229,6 +229,7 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
 
 
 def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:
+    """Return a trustee's new activation code, read from `code_file` or a prompt, once its strength is checked."""
     member = draft.policy.find(trustee)[1]
     verify = partial(verify_trustee_code, member, others={}, draft=draft)
     if code_file is None:
@@ -332,10 +333,10 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
         check_share(sealed)
         return
     keys = read_verified_keys(directory, read_draft(directory))
-    holder = unlock_share(directory, share_file, code_file, keys, out)
+    unlocked = unlock_share(directory, share_file, code_file, keys, out)
     with spinner(Phrase("Computing the drill shares")):
-        contributed, posted = holder.drill()
-    say("The share of {who} is valid.", who=describe_member(holder.person))
+        contributed, posted = unlocked.drill()
+    say("The share of {who} is valid.", who=describe_member(unlocked.person))
     say_circle(directory, keys)
     show_key_fingerprint(keys)
     if contributed:

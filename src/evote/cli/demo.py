@@ -57,6 +57,7 @@ CSPM college 3, of the CSN and of the CD. The candidates' names are invented, an
 
 @contextmanager
 def _timed_section(title: LiteralString | Phrase, **values: object) -> Iterator[None]:
+    """Print a section title before the block, and the seconds that it took afterwards."""
     say("── {title}", title=Phrase(title, **values) if isinstance(title, str) else title)
     start = time.monotonic()
     yield
@@ -141,27 +142,12 @@ def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, rep
     electors = Phrase("{number:,} elector", "{number:,} electors", plan.electors)
     ballots = Phrase("{number:,} ballot", "{number:,} ballots", plan.ballots)
     voters = len(plan.choices)
-    with _timed_section("Key ceremony: (president or secretary) and two of four delegates"):
-        office = Office.create(folder, draft)
-        hold_ceremony(folder, draft)
-    with _timed_section("A roll of {electors}", electors=electors), spinner("Importing the roll"):
-        office.import_roll(plan.roll())
-    with _timed_section("Seal and open"):
-        with spinner("Checking the set-up"):
-            election = office.seal()
-        say("   Election id {id} …", id=format_digest(election.id[:8]))
-        office.open_vote()
-    with (
-        _timed_section(
-            Phrase(
-                "{number:,} voter casts {ballots}",
-                "{number:,} voters cast {ballots}",
-                voters,
-                ballots=ballots,
-            )
-        ),
-        progress_bar("Voting") as bar,
-    ):
+    office = _set_up_election(folder, draft, plan, electors)
+    manifest = office.election.manifest
+    title = Phrase(
+        "{number:,} voter casts {ballots}", "{number:,} voters cast {ballots}", voters, ballots=ballots
+    )
+    with _timed_section(title), progress_bar("Voting") as bar:
         bar("ballots", 0, plan.ballots)
         references = cast_all(folder, plan, engine, bar)
     with _timed_section("Close"):
@@ -172,9 +158,9 @@ def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, rep
         outcome = hold_tally(folder, engine)
         _verify_counts(draft, plan, outcome)
     if replay:
-        _print_replay(election.manifest, outcome)
+        _print_replay(manifest, outcome)
     else:
-        show_results(election.manifest, outcome, folder)
+        show_results(manifest, outcome, folder)
     with _timed_section("Verification from the record alone"), progress_bar("Verifying") as bar:
         report = audit_record(office.record, progress=bar, means=VerifyOptions(engine))
     print_steps(report)
@@ -185,7 +171,7 @@ def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, rep
     with spinner("Writing the minutes"):
         minutes = _write_minutes(office, report)
     say()
-    right = _say_winners(election.manifest, outcome, replay=replay)
+    right = _say_winners(manifest, outcome, replay=replay)
     say()
     say("VERIFIED")
     say(
@@ -200,8 +186,23 @@ def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, rep
     return right
 
 
+def _set_up_election(folder: Path, draft: Draft, plan: Plan, electors: Phrase) -> Office:
+    """Create the election, deal its key, import the roll, seal it and open the vote."""
+    with _timed_section("Key ceremony: (president or secretary) and two of four delegates"):
+        office = Office.create(folder, draft)
+        hold_ceremony(folder, draft)
+    with _timed_section("A roll of {electors}", electors=electors), spinner("Importing the roll"):
+        office.import_roll(plan.roll())
+    with _timed_section("Seal and open"):
+        with spinner("Checking the set-up"):
+            election = office.seal()
+        say("   Election id {id} …", id=format_digest(election.id[:8]))
+        office.open_vote()
+    return office
+
+
 def _write_minutes(office: Office, report: Report) -> Path:
-    """Write the minutes of the record that was just verified: as PDF if typst is installed, or else as HTML."""
+    """Write the minutes of a verified record, as PDF if typst is installed or else as HTML; return the path."""
     reading, language = read_record(office.record, report), language_in_use()
     try:
         form, data = "pdf", render_minutes(reading, "pdf", language)
@@ -212,7 +213,7 @@ def _write_minutes(office: Office, report: Report) -> Path:
 
 
 def _say_winners(manifest: Manifest, outcome: Outcome, *, replay: bool) -> bool:
-    """Say who won, in a replay only the CSPM; return False if a replay's seats are not those of 2024."""
+    """Print the winners (in a replay, of the CSPM only); return False if a replay's seats differ from 2024."""
     say("── {title}", title=Phrase("Who won"))
     contests = [manifest.contest(college.contest) for college in COLLEGES] if replay else manifest.contests
     for line in winner_lines(manifest, contests, outcome):
@@ -222,6 +223,7 @@ def _say_winners(manifest: Manifest, outcome: Outcome, *, replay: bool) -> bool:
 
 
 def _say_how_to_verify(record: Path) -> None:
+    """Print the command that verifies the demonstration's record again."""
     say("To verify the record again:")
     console.print(f"  {_own_command()} verify {shlex.quote(str(record.absolute()))}", markup=False)
 
@@ -235,7 +237,7 @@ def _own_command() -> str:
 
 
 def hold_ceremony(folder: Path, draft: Draft) -> None:
-    """Deal and drill the key; the released demonstration site calls this too."""
+    """Deal the key to synthetic trustees and run the drill. A released example imports this name."""
     with spinner("Searching for two safe primes"):
         scripted_bureau.deal(folder)
     keys = read_keys(folder)
@@ -251,7 +253,7 @@ def hold_ceremony(folder: Path, draft: Draft) -> None:
 
 
 def _close_vote(folder: Path, references: Sequence[str]) -> None:
-    """Close the vote, and look up the first and last references."""
+    """Close the vote, and check that the first and last ballot references are in the published log."""
     with BallotBox.open(folder) as box:
         with spinner("Closing the vote"):
             act = box.close_vote()
@@ -271,7 +273,7 @@ def _close_vote(folder: Path, references: Sequence[str]) -> None:
 
 
 def hold_tally(folder: Path, engine: Engine) -> Outcome:
-    """Let a quorum decrypt, and count; the released demonstration site calls this too."""
+    """Decrypt with a quorum of synthetic trustees, and count. A released example imports this name."""
     with progress_bar("Verifying, decrypting and counting") as progress:
         return scripted_bureau.hold_tally(folder, progress, engine.workers)
 
@@ -298,7 +300,7 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
 
 
 def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
-    """Print the CSPM in full and other contests on one line each."""
+    """Print a replay's results: the CSPM contests in full, and the others on one line each."""
     for contest, seats in outcome.seats.items():
         if not contest.startswith("cspm"):
             say(_seats_line(seats.questions[0]))
@@ -307,6 +309,7 @@ def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
 
 
 def _seats_line(seats: QuestionOutcome) -> Phrase:
+    """Summarise a question's valid votes, blank votes and seats in one line."""
     won = ", ".join(f"{won.list} {won.seats}" for won in seats.lists if won.seats)
     return Phrase(
         "{contest}: valid votes {votes}, blank {blank}; seats: {seats}.",

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who won, in a few lines for the last screen of `evote demo`."""
+"""The short list of winners that `evote demo` prints at its end."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Ou
 
 
 def _result_paragraphs(question: Question, result: QuestionOutcome, registered: int) -> list[list[str]]:
-    """Return a result's paragraphs in pieces; a list and its seats are one piece, so that they stay on one line."""
+    """Return a question's result as paragraphs, each a list of text pieces that must not be split by wrapping."""
     names = {option.id: option.name for option in question.options}
     seats = [
         translated("{name}: {detail}", name=names[won.list], detail=seats_in_words(won.seats))
@@ -59,10 +59,12 @@ def _result_paragraphs(question: Question, result: QuestionOutcome, registered: 
 
 
 def _words(sentence: Phrase) -> list[str]:
+    """Translate a sentence and split it into words."""
     return translated(sentence).split(" ")
 
 
 def _wrapped(pieces: Iterable[str], indent: str) -> Iterator[str]:
+    """Join text pieces into indented lines of at most 80 columns, never splitting a piece."""
     line = ""
     for piece in pieces:
         if line and len(line) + 1 + len(piece) > _COLUMNS:

@@ -55,6 +55,7 @@ def _format_options(command: Callable[..., None]) -> Callable[..., None]:
 
 
 def _verify_and_read(folder: Path, workers: int | None) -> RecordContents:
+    """Verify a record behind a progress bar, and return its contents with the verification report."""
     with progress_bar("Verifying the record first") as progress:
         return read_verified(folder, workers, progress)
 
@@ -110,7 +111,7 @@ def minutes(
 def _compose_by_language(
     paper: Printout, name: str, languages: Sequence[Language], hours: ZoneInfo
 ) -> dict[str, LayoutData]:
-    """Return a document in all languages or the chosen one, by file name without its extension."""
+    """Lay out a document in all `languages`, or that of `--lang`; the keys are file names without extension."""
     chosen = language_chosen()
     return {
         f"{name}-{language}": compose(paper, LocaleFormatter(language, hours))
@@ -119,7 +120,7 @@ def _compose_by_language(
 
 
 def _write_documents(documents: Mapping[str, LayoutData], forms: Sequence[str], out: Path) -> None:
-    """Write documents as HTML and PDF unless other forms are asked for."""
+    """Render documents in each format of `forms` (by default HTML and PDF) and write them into `out`."""
     out.mkdir(parents=True, exist_ok=True)
     for form in sorted(forms or ("html", "pdf")):  # HTML first: it needs no optional dependency
         for name, document in documents.items():

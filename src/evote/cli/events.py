@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote events`: the log of operations."""
+"""`evote events`: printing the log of operations."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands that carry files between the office and trustees' own machines: export, collect."""
+"""`evote export` and `evote collect`: carrying files between the office and trustees' machines on a USB drive."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands for key shares."""
+"""`evote share`: showing, checking, re-encrypting and destroying a trustee's key share."""
 
 from __future__ import annotations
 
@@ -144,8 +144,8 @@ def destroy(
             finish_destruction(share_file, out or directory)
         say("{file}: the interrupted destruction is now complete.", file=share_file)
         return
-    holder = unlock_share(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
-    destroy_share(holder, workers, by_hand=by_hand)
+    unlocked = unlock_share(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
+    destroy_share(unlocked, workers, by_hand=by_hand)
 
 
 @share.command()

@@ -82,6 +82,7 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
 
 
 def _new_second_round(directory: Path, first: Path) -> None:
+    """Create the election folder of a second round, and print the seats that it fills."""
     draft = create_second_round(directory, first)
     say("Created {directory}/manifest.json for the vacant seats, with the same roll:", directory=directory)
     empty = awaiting_candidates(draft)

@@ -115,7 +115,7 @@ def announce(directory: Path, contests: tuple[str, ...]) -> None:
 
 
 def _say_all_announced(announced: list[Announcement]) -> bytes:
-    """Show the announcements and return their combined digest."""
+    """Print the announced commitments of several drawings, and return their combined digest."""
     for announcement in announced:
         _say_announced(announcement)
     digest = announcements_digest([announcement.announced_digest() for announcement in announced])
@@ -126,6 +126,7 @@ def _say_all_announced(announced: list[Announcement]) -> bytes:
 
 
 def _say_announced(announced: Announcement) -> None:
+    """Print each participant's commitment to one drawing, and the digest of them all."""
     for participant in announced.participants:
         say("Commitment of {name}:", name=participant.name)
         say_digest(participant.commitment)
@@ -179,7 +180,7 @@ def reveal(
 
 
 def _confirm_announcement(announced: list[Announcement], heard: str | None) -> None:
-    """Raise `StateError` unless the participant confirms that this announcement was read aloud (LOT-7)."""
+    """Raise `StateError` unless the participant confirms that these commitments were read aloud (LOT-7)."""
     digest = _say_all_announced(announced)
     if heard is not None:
         same = "".join(heard.split()).lower() == digest.hex()
@@ -196,6 +197,7 @@ def _confirm_announcement(announced: list[Announcement], heard: str | None) -> N
 
 
 def _say_next_step(directory: Path, tables: list[DrawingTable]) -> None:
+    """Print who has yet to reveal a secret, and the next command of the drawing."""
     table = next((candidate for candidate in tables if candidate.state().missing), tables[0])
     if missing := table.state().missing:
         say("Not revealed yet: {names}.", names=", ".join(missing))
@@ -307,7 +309,7 @@ def by_hand(
 
 
 def _record_drawing(directory: Path, drawing: Drawing) -> None:
-    """Apply a drawing and print its order."""
+    """Apply a finished drawing of lots to the election, and print the order drawn."""
     apply_drawing(directory, drawing)
     say("The order drawn for {contest}:", contest=drawing.subject.contest)
     for place, name in enumerate(drawing.order, 1):
@@ -315,6 +317,7 @@ def _record_drawing(directory: Path, drawing: Drawing) -> None:
 
 
 def _say_step_after_drawing(directory: Path, drawing: Drawing) -> None:
+    """Print the command that follows a finished drawing, for the order of the lists or for a tie."""
     if drawing.subject.purpose == "lists":
         say("manifest.json now holds the drawing, and the lists in the order drawn.")
         say("Next: evote status {directory}", directory=directory)

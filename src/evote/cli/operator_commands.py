@@ -47,7 +47,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
 
 
 def say_cosigned(box: BallotBox) -> bool:
-    """Report the witnesses' cosignatures and failures; return whether the quorum is reached."""
+    """Print the witnesses' cosignatures and failures; return whether enough witnesses have cosigned."""
     asked = box.cosigned
     if asked is None or not asked.cosigned.quorum:
         return True
@@ -58,7 +58,7 @@ def say_cosigned(box: BallotBox) -> bool:
 
 
 def _open_box(directory: Path, *, patient: bool) -> BallotBox:
-    """Open the box; with `patient`, retry until it is reachable."""
+    """Open the ballot box; with `patient`, retry until its databases are reachable."""
     while True:
         try:
             return BallotBox.open(directory)
@@ -85,6 +85,7 @@ def _publish_again(box: BallotBox, *, failed: bool) -> bool:
 
 
 def _say_unpublished(error: StorageError) -> None:
+    """Report that publishing ballots failed and will be retried."""
     say("Not published; retrying in {seconds} s: {error}", seconds=_POLL_SECONDS, error=error)
 
 

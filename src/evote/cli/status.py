@@ -64,7 +64,7 @@ _LABELS = {
 
 
 def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
-    """Return the progress of the set-up."""
+    """Return the status fields of an election that is not sealed yet."""
     draft = read_draft(directory)
     return {
         "phase": Phase.DRAFT.value,
@@ -78,12 +78,13 @@ def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
 
 
 def _without_candidates(election: Election) -> dict[str, str]:
+    """Return the status field that lists the contests without candidates, if there are any."""
     empty = [contest.id for contest in election.contests if not contest.has_candidates]
     return {"no candidates": ", ".join(empty)} if empty else {}
 
 
 def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
-    """Return the state visible from the record alone."""
+    """Return the status fields that can be read from the record alone."""
     public = record.election()
     return {
         "phase": phase.value,
@@ -96,7 +97,7 @@ def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
 
 
 def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
-    """Return a sealed election's state as the office sees it."""
+    """Return the status fields of a sealed election, including those that need the ballot box."""
     public, phase, record = box.public, box.phase, ElectionFolder(directory).record
     manifest = public.manifest
     state = _public_state(record, phase) | {"turnout": box.turnout()} | _without_candidates(manifest)
@@ -166,6 +167,7 @@ def status(directory: Path, *, as_json: bool) -> None:
 
 
 def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
+    """Return the status fields for the election's phase, after publishing any ballots that are due."""
     if agenda.phase == Phase.DRAFT:
         return _set_up_state(folder.path, agenda)
     if is_without_service(folder):
@@ -176,13 +178,14 @@ def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
 
 
 def _recover_log(folder: ElectionFolder) -> None:
-    """Clean up the log after any crash, since the record may be copied and verified next."""
+    """Finish any write to the log that a crash interrupted, since the record may be copied and verified next."""
     if folder.is_office and is_file(private_folder(folder.path) / STATE_FILE):
         with suppress(*REFUSALS), locks.sequencer_lock(folder.private), open_log(folder.path) as log:
             publish_events(folder.record, Journal(folder.private), log)
 
 
 def _say_state(state: dict[str, Any]) -> None:
+    """Print the election's mode, phase and status fields."""
     say_mode(state["mode"])
     tell(_PHASE_TEXTS[Phase(state["phase"])])
     for name, value in state.items():
@@ -195,6 +198,7 @@ def _say_state(state: dict[str, Any]) -> None:
 
 
 def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
+    """Print what the election is waiting for, and the next command to type."""
     for wait in agenda.waits:
         tell("Still missing: {what}", what=wait.text)
     voting = agenda.step == "vote"
@@ -206,6 +210,7 @@ def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
 
 
 def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
+    """Print the turnout of each contest that has votes, and the number of contests that have none."""
     for contest, count in turnout.items():
         if count:
             _say_row(Phrase("turnout {contest}", contest=contest), count)
@@ -214,4 +219,5 @@ def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
 
 
 def _say_row(name: Phrase, value: object) -> None:
+    """Print one row of the status: a right-aligned label and its value."""
     say("{name:>30}  {value}", name=name, value=value)

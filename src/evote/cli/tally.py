@@ -59,7 +59,7 @@ def tally() -> None:
     """
 
 
-@tally.command(name=DefaultCommandGroup.SESSION, hidden=True)
+@tally.command(name=DefaultCommandGroup.DEFAULT, hidden=True)
 @folder_argument
 @actor_option
 def session(directory: Path, actor: str) -> None:
@@ -73,6 +73,7 @@ def session(directory: Path, actor: str) -> None:
 
 
 def _say_closing(closing: VerifiedClosing) -> None:
+    """Print the closing's time, the sums to decrypt, and the log's root at the closing."""
     to_open = [unit for unit, total in closing.sums.items() if needs_opening(total)]
     sums = Phrase("{number} sum", "{number} sums", len(to_open))
     say(
@@ -150,10 +151,10 @@ def decrypt(
         closing = read_verified_closing(directory, workers, progress)
     _say_closing(closing)
     keys = closing.election.keys
-    holder = unlock_share(directory, share_file, code_file, keys, out)
+    unlocked = unlock_share(directory, share_file, code_file, keys, out)
     with spinner("Decrypting"):
-        made = holder.decrypt(closing, common_machine=common)
-    trustee = holder.person
+        made = unlocked.decrypt(closing, common_machine=common)
+    trustee = unlocked.person
     need = describe_need(keys, {*posted_trustees(directory, closing), trustee.id})
     say(
         "Share of {name} ({role}) posted for {sums}.",
@@ -225,6 +226,7 @@ def finish(
 
 
 def _warn_of_omitted_remarks(directory: Path, before: str, remarks: str | None) -> None:
+    """Warn of observations that were proposed or typed earlier but are not in these minutes."""
     for line in before.splitlines():
         if remarks is not None and line not in remarks:
             notice("This observation is no longer in the minutes: {line}", line=line)

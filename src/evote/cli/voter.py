@@ -121,6 +121,7 @@ def vote(
 def _cast(
     box: BallotBox, voter: str, contest: str, choice: str, ballot_file: Path | None
 ) -> tuple[EncryptedBallot, Receipt]:
+    """Read the voter's choice, encrypt it and cast it; return the ballot and its receipt."""
     election = box.public
     offered, asking = election.manifest.contest(contest), not choice and sys.stdin.isatty()
     if not asking and offered.has_candidates:  # otherwise the box says that nobody stands
@@ -151,6 +152,7 @@ def _cast(
 
 
 def _strikes_out_all(chosen: Choice, contest: AnyContest) -> bool:
+    """Tell whether a choice strikes out every name of a list, which makes that vote blank."""
     lawful = dict(
         zip((question.id for question in contest.questions), chosen.answers_to(contest), strict=True)
     )
@@ -181,7 +183,7 @@ def _show_voter_and_weight(election: PublicElection, slot: Slot, voter: str) -> 
 
 
 def _ask_choice(contest: Contest) -> Choice:
-    """Ask for a choice without echo until it is valid."""
+    """Ask for the list to vote for, without echo, until the answer is valid."""
     for option in contest.lists:
         say("  {id}: {name}", id=option.id, name=option.name)
     say("  blank")
@@ -198,7 +200,7 @@ def _ask_choice(contest: Contest) -> Choice:
 
 
 def _ask_answers(contest: QuestionContest) -> Choice:
-    """Ask each question without echo until its answer is lawful."""
+    """Ask each question of a contest, without echo, until its answer is valid."""
     given: list[tuple[str, Answer]] = []
     for question in contest.questions:
         say("{text}", text=question.title)
@@ -336,10 +338,11 @@ def _ask_reference() -> str:
 
 
 _CheckResult = tuple[dict[str, object], list[Phrase], int]
-"""For JSON; for people; the exit status."""
+"""The result of `evote check`: its JSON object, its lines of text, and its exit status."""
 
 
 def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
+    """Search the published log for ballots with a tracking code."""
     try:
         code = parse_code(text)
     except ParameterError as error:
@@ -359,6 +362,7 @@ def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> 
 
 
 def _describe_ballot(election: PublicElection, found: FoundBallot) -> Phrase:
+    """Describe a ballot found in the log: its index, contest, college and section."""
     if not found.contest:
         return Phrase(
             "  Place {place}; this copy lacks the ballot itself, e.g. after the retention period.",
@@ -377,6 +381,7 @@ def _describe_ballot(election: PublicElection, found: FoundBallot) -> Phrase:
 
 
 def _check_reference(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
+    """Check a ballot reference's signature, and whether its ballot is in the published log."""
     verdict = check_reference_in(folder, election, text, time.time())
     lines = [verdict.signature_phrase, verdict.presence_phrase]
     if verdict.overdue:

@@ -66,18 +66,19 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
 
     _verify_is_witness(folder)
     served = Witness(folder, [_log_key(text) for text in logs])
-    door = _listening_socket(listen)
-    host, port = door.getsockname()[:2]
+    listener = _listening_socket(listen)
+    host, port = listener.getsockname()[:2]
     address = f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
     say("{name} is listening on {address}", name=served.key.name, address=address)
     config = uvicorn.Config(
         WitnessApp(served), log_level="warning", access_log=False, server_header=False,
         limit_concurrency=_MAX_REQUESTS,
     )  # fmt: skip
-    uvicorn.Server(config).run(sockets=[door])
+    uvicorn.Server(config).run(sockets=[listener])
 
 
 def _verify_is_witness(folder: Path) -> None:
+    """Raise `WrongFile` unless the folder holds a witness's signing key."""
     if not is_file(folder / KEY_FILE):
         raise WrongFile(
             "{folder} holds no witness; create one with: evote witness new {folder} --name NAME",
@@ -103,11 +104,13 @@ def _log_key(text: str) -> NoteKey:
 
 
 def _say_election(election: bytes, key: NoteKey) -> None:
+    """Print the name of the log to witness and its election id."""
     say("Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
     say_digest(election)
 
 
 def _listening_socket(listen: str) -> socket.socket:
+    """Return a socket that listens on HOST:PORT; raise `Refusal` if the address cannot be used."""
     host, _, port = listen.rpartition(":")
     host = host.removeprefix("[").removesuffix("]")
     if not host or not port.isascii() or not port.isdigit() or int(port) >= 1 << 16:

@@ -29,7 +29,7 @@ from evote.wizard.trustee import run_trustee_session
 
 
 def run_ceremony_wizard(directory: Path, actor: str) -> None:
-    """Run the bureau's session, or a trustee's in a copy. Requires a terminal and an election folder (BOX-12)."""
+    """Run the guided set-up: the bureau's in an election folder, a trustee's in a copy. Needs a terminal."""
     read_draft(directory)
     if not ElectionFolder(directory).is_office:
         _run_trustee_wizard(directory, Phrase("evote ceremony {directory}", directory=directory))
@@ -49,7 +49,7 @@ def run_ceremony_wizard(directory: Path, actor: str) -> None:
 
 
 def run_tally_wizard(directory: Path, actor: str) -> None:
-    """Run the bureau's session, or a trustee's in a copy. Requires a terminal.
+    """Run the guided count: the bureau's in an election folder, a trustee's in a copy. Needs a terminal.
 
     Raises:
         StateError: The election is not sealed, or the vote was never opened (ACT-1, ACT-3).
@@ -83,6 +83,7 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
 
 
 def _run_trustee_wizard(directory: Path, command: Phrase) -> None:
+    """Guide a trustee through the tasks due in their copy of the election; `command` resumes the session."""
     require_terminal(
         Phrase("evote ceremony check {directory} --share FILE --code-file FILE", directory=directory),
         Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
@@ -123,7 +124,7 @@ def require_terminal(*commands: Phrase) -> None:
 
 
 def _say_end_of_ceremony(office: Office) -> None:
-    """Print the summary, the next steps and their dates."""
+    """Print the election's state after the guided set-up, and the next commands with their dates."""
     directory, election, phase = office.folder, office.election, office.agenda().phase
     if phase == Phase.TALLIED:
         tell("This election has been counted. Next, print the minutes and let others verify the record:")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read out an act that awaits signatures."""
+"""Printing an act (seal, opening or closing) that still lacks the bureau's signatures."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from evote.wizard.prompts import show_lines
 
 @contextmanager
 def showing_unsigned_act(directory: Path, name: str) -> Iterator[None]:
-    """Show an act, and what comes next, when its step is refused because signatures are missing."""
+    """If the block fails because the act `name` lacks signatures, print the act and how to sign it."""
     try:
         yield
     except StateError as error:

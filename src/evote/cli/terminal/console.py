@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Output: lines, JSON, fingerprints to read aloud, and progress."""
+"""Terminal output: translated lines, JSON, digests, times, progress bars and spinners."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ from evote.storage.files import is_file
 
 
 class _Console(Console):
+    """A rich console that raises `BrokenPipeError` when its output pipe is closed."""
+
     def on_broken_pipe(self) -> None:
         """Raise instead of exiting, so that the command chooses the exit status."""
         raise BrokenPipeError
@@ -32,29 +34,29 @@ _GROUPS_PER_LINE = 4
 def say(
     text: LiteralString | Phrase = "", plural: LiteralString = "", number: int = 1, /, **values: object
 ) -> None:
-    """Print a line in the language in use; arguments as for `translated`."""
+    """Translate a message and print it on one line, unwrapped; the arguments are those of `translated`."""
     console.print(translated(text, plural, number, **values), markup=False)
 
 
 def say_json(answer: Mapping[str, object]) -> None:
-    """Print an object for programs: one line, the same in every language."""
+    """Print a mapping as one line of JSON, which is the same in every language."""
     console.print(json.dumps(answer, sort_keys=True, ensure_ascii=False, default=str), markup=False)
 
 
 def format_digest(digest: bytes) -> str:
-    """Format a digest in groups of four for reading aloud."""
+    """Format a digest as groups of four hexadecimal digits, for reading aloud."""
     return digest.hex(" ", -2)
 
 
 def say_digest(digest: bytes) -> None:
-    """Print a digest for reading aloud: groups of four, four groups a line."""
+    """Print a digest for reading aloud, in lines of four groups of four hexadecimal digits."""
     groups = format_digest(digest).split()
     for start in range(0, len(groups), _GROUPS_PER_LINE):
         console.print("    " + "  ".join(groups[start : start + _GROUPS_PER_LINE]), markup=False)
 
 
 def format_time(seconds: int) -> str:
-    """Format POSIX seconds in words, in the current language."""
+    """Format POSIX seconds as a date and time in words, in the output language."""
     return translated(hour_in_words(seconds))
 
 

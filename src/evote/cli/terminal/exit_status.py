@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ending a command: one of the three answers, in one sentence, plus any notices.
+"""Turning a command's errors into one sentence and an exit status, and printing its notices.
 
 Spec: ANS-2
 """
@@ -29,7 +29,7 @@ _MAX_LISTED: Final = 1000
 
 @contextmanager
 def converting_errors() -> Iterator[None]:
-    """Convert known errors and interrupts into `Refusal` or `Unchecked`."""
+    """Convert known errors and interrupts into `Refusal` (exit status 1) or `Unchecked` (exit status 3)."""
     try:
         yield
     except (click.ClickException, click.exceptions.Exit):
@@ -43,9 +43,12 @@ def converting_errors() -> Iterator[None]:
 
 
 def _as_refusal(error: BaseException) -> Refusal | None:
+    """Return the click exception that reports an error, or None for an unforeseen one, which keeps its traceback."""
     if isinstance(error, KeyboardInterrupt) and error.args:  # a step that cannot be resumed says what to do
         return Unchecked(error.args[0])
-    if interrupts.came or any(isinstance(cause, KeyboardInterrupt) for cause in (error, error.__context__)):
+    if interrupts.received or any(
+        isinstance(cause, KeyboardInterrupt) for cause in (error, error.__context__)
+    ):
         return Unchecked(_INTERRUPTED)
     if isinstance(error, OSError) and not isinstance(error, EvoteError):
         error = storage_error(error, "{path}: {reason}.", path=printable(str(error.filename or "output")))
@@ -60,7 +63,7 @@ def _as_refusal(error: BaseException) -> Refusal | None:
 
 @contextmanager
 def running_command(context: click.Context) -> Iterator[None]:
-    """Run a command and print its notices; under `--json`, also print as JSON why it gave no answer."""
+    """Run a command with the terminal UI and print its notices; with `--json`, also print a failure as JSON."""
     wants_json = "--json" in context.args  # a usage error comes before the option is parsed
     with gathered() as noticed:
         try:
@@ -80,7 +83,7 @@ def running_command(context: click.Context) -> Iterator[None]:
 
 
 def _failure_as_json(answer: click.ClickException) -> dict[str, object]:
-    """Describe a command's failure. `verified` is false only where evidence was examined and found wrong."""
+    """Return a command's failure as JSON data; `verified` is false only if evidence was checked and is invalid."""
     if isinstance(answer, Unchecked):
         return {"unchecked": answer.reason, "verified": None}
     error = answer.error if isinstance(answer, Refusal) else None
@@ -94,6 +97,7 @@ def _failure_as_json(answer: click.ClickException) -> dict[str, object]:
 
 
 def _print_notices(noticed: Notices) -> None:
+    """Print the notices collected during a command, and the names of the files it ignored, to standard error."""
     lines = [translated("Note: {note}", note=note) for note in noticed.sentences.values()]
     if names := sorted(noticed.left_alone):
         lines.append(translated("Ignored and not checked (system or editor leftovers, or copies):"))

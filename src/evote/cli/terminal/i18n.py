@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Texts and refusals in the language in use. `evote --help` loads this module, so it imports nothing heavy."""
+"""The output language, translation of messages, and the exceptions that end a command with a message.
+
+`evote --help` loads this module, so it imports nothing heavy.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ _language: Language | None = None
 
 
 class Refusal(click.ClickException):
-    """A refusal: one sentence on standard error, exit status 1. `reason` holds it in English, for programs."""
+    """A command's refusal: one sentence on standard error, exit status 1. `reason` is its English text."""
 
     exit_code = 1
 
@@ -29,12 +32,12 @@ class Refusal(click.ClickException):
         self.error = text if isinstance(text, EvoteError) else None
 
     def show(self, file: Any = None) -> None:
-        """Print the sentence."""
+        """Print the message to standard error, or to `file`."""
         click.echo(f"evote: {escape_controls(self.message)}", file=file or sys.stderr)
 
 
 class Misuse(Refusal):
-    """A mistake in the arguments of a command whose exit status 1 is a verdict: exit status 2.
+    """A wrong argument, reported with exit status 2 because the command uses 1 for "invalid".
 
     Spec: ANS-7
     """
@@ -43,7 +46,7 @@ class Misuse(Refusal):
 
 
 class Unchecked(Refusal):
-    """The "could not check" answer: exit status 3.
+    """A command that could not finish or reach a verdict, as when a disk fails: exit status 3.
 
     Spec: ANS-2
     """
@@ -57,7 +60,7 @@ class Unchecked(Refusal):
 
 
 def format_error(error: EvoteError) -> str:
-    """Format an error as one line, with its subject and check."""
+    """Format an error as one translated line, with the file or person concerned and the rule's id."""
     text = translated(error)
     told = error.subject in text or error.subject in str(error)
     where = "" if told else f"{error.subject}: "
@@ -65,7 +68,7 @@ def format_error(error: EvoteError) -> str:
 
 
 def escape_controls(text: str) -> str:
-    """Neutralise terminal control characters, keeping the non-breaking spaces of French punctuation."""
+    """Escape terminal control characters, keeping the non-breaking spaces of French punctuation."""
     return _SEGMENTS.sub(
         lambda found: found[0] if found[0] in _NO_BREAK_SPACES else printable(found[0]), text
     )
@@ -90,6 +93,6 @@ def language_in_use() -> Language:
 def translated(
     text: LiteralString | Phrase | Exception, plural: LiteralString = "", number: int = 1, /, **values: object
 ) -> str:
-    """Translate a template, phrase or error; `number` selects between `text` and `plural`."""
+    """Return a template, phrase or error in the output language; `number` selects `text` or `plural`."""
     phrase = Phrase(text, plural, number, **values) if isinstance(text, str) else text
     return say_in(language_in_use(), phrase)

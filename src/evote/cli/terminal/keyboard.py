@@ -146,7 +146,7 @@ class Keyboard:
         """Wait a moment for keys; tell whether there are any."""
         typed = ""
         while not self._keys and (not typed or _PARTIAL_ESCAPE.search(typed)):
-            if interrupts.came:  # Python may have dropped it
+            if interrupts.received:  # Python may have dropped it
                 raise KeyboardInterrupt
             if not select.select([self._descriptor], [], [], _PAUSE)[0]:
                 break

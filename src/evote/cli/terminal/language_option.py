@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The language of the command line: `--lang` before or after a command's name, help in the reader's language.
+"""The `--lang` option, accepted before or after a command's name, and the translation of help texts.
 
 Our catalogues include click's own messages. Only the command line binds them to the process; a program that imports the
 library keeps its own language.
@@ -27,11 +27,13 @@ _OPTION: Final = "--lang"
 
 
 def _on_lang_option(_context: click.Context, _option: click.Parameter, value: str | None) -> None:
+    """Set the output language when click parses `--lang`."""
     if value is not None:
         set_language(cast("Language", value))
 
 
 def _lang_option() -> click.Option:
+    """Return a new `--lang` option, which is added to every command."""
     return click.Option(
         [_OPTION],
         type=click.Choice(LANGUAGES),
@@ -43,7 +45,7 @@ def _lang_option() -> click.Option:
 
 
 def _language_argument(arguments: Sequence[str]) -> Language | None:
-    """Find `--lang` before the arguments are parsed, so that usage errors are translated too."""
+    """Find the value of `--lang` before click parses the arguments, so that usage errors are translated too."""
     found: str | None = None
     for argument, following in pairwise([*arguments, ""]):
         if argument == "--":
@@ -82,31 +84,33 @@ def localised(command: click.Command) -> click.Command:
 
     Spec: LNG-3
     """
-    spoken = copy.copy(command)
-    spoken.help = _translated_help(command.help)
-    spoken.short_help = _translated_help(command.short_help)
-    spoken.params = [_localised_parameter(parameter) for parameter in (*command.params, _lang_option())]
-    spoken.options_metavar = translated("[OPTIONS]")
-    spoken._help_option = None  # noqa: SLF001 - click keeps it in the language in which it was first asked for
-    if isinstance(spoken, click.Group):
-        spoken.subcommand_metavar = translated("COMMAND [ARGS]...")
-        spoken.commands = {name: localised(subcommand) for name, subcommand in spoken.commands.items()}
-    return spoken
+    copied = copy.copy(command)
+    copied.help = _translated_help(command.help)
+    copied.short_help = _translated_help(command.short_help)
+    copied.params = [_localised_parameter(parameter) for parameter in (*command.params, _lang_option())]
+    copied.options_metavar = translated("[OPTIONS]")
+    copied._help_option = None  # noqa: SLF001 - click keeps it in the language in which it was first asked for
+    if isinstance(copied, click.Group):
+        copied.subcommand_metavar = translated("COMMAND [ARGS]...")
+        copied.commands = {name: localised(subcommand) for name, subcommand in copied.commands.items()}
+    return copied
 
 
 def _translated_help(text: str | None) -> str | None:
+    """Translate a help text, if there is one."""
     return translated(inspect.cleandoc(text)) if text else text
 
 
 def _localised_parameter(parameter: click.Parameter) -> click.Parameter:
-    spoken: Any = copy.copy(parameter)
+    """Return a copy of a click option or argument with its help and placeholder translated."""
+    copied: Any = copy.copy(parameter)
     if isinstance(parameter.type, click.Path):
         parameter.type.readable = False  # an unreadable file is not a usage error
     if isinstance(parameter, click.Option):
-        spoken.help = _translated_help(parameter.help)
+        copied.help = _translated_help(parameter.help)
         valued = not (parameter.is_flag or parameter.count or isinstance(parameter.type, click.Choice))
         if valued and not parameter.is_bool_flag:
-            spoken.metavar = translated(parameter.metavar or parameter.type.name.upper())
+            copied.metavar = translated(parameter.metavar or parameter.type.name.upper())
     elif not isinstance(parameter.type, click.Choice):
-        spoken.metavar = translated(parameter.metavar or str(parameter.name).upper())
-    return cast("click.Parameter", spoken)
+        copied.metavar = translated(parameter.metavar or str(parameter.name).upper())
+    return cast("click.Parameter", copied)

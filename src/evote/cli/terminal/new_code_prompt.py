@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking for a new activation code, offering first a random one that only its holder sees."""
+"""Asking for a new activation code, with the offer of a random one that is shown only once."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from evote.phrases import Phrase
 def ask_new_code(
     name: str | Phrase, verify: Callable[[str], None], ask: Callable[[Phrase], str] = ask_hidden
 ) -> str:
-    """Return a holder's new secret code, random or chosen, once it is accepted and confirmed.
+    """Return a person's new secret code, random or chosen, once it is accepted and typed twice.
 
     Args:
         verify: Raises an `EvoteError` that explains why a code is refused.

@@ -17,7 +17,7 @@ FOLDER_PATH = click.Path(file_okay=False, path_type=Path)
 
 
 def _disable_echo(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
-    """Turn echo off now, in case a code is typed before its prompt."""
+    """Turn terminal echo off unless `--code-file` is given, in case a code is typed before its prompt."""
     if code_file is None:
         context.find_root().with_resource(keyboard())
     return code_file
@@ -70,7 +70,7 @@ actor_option = click.option(
 
 
 class OrderedGroup(click.Group):
-    """A group of commands, listed in the order of an election."""
+    """A click group that lists its commands in the order of their definition, not alphabetically."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
         """Return the commands in the order in which they were added."""
@@ -87,9 +87,9 @@ workers_option = click.option(
 
 
 class DefaultCommandGroup(OrderedGroup):
-    """A group that treats an unknown command name as the folder for a guided session."""
+    """A click group that passes a first argument that is no command, such as a folder, to `DEFAULT`."""
 
-    SESSION: ClassVar[str] = "guided"
+    DEFAULT: ClassVar[str] = "guided"
 
     def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
         """Add DIR to the usage line as an alternative to a command."""
@@ -99,9 +99,9 @@ class DefaultCommandGroup(OrderedGroup):
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        """Resolve a command name, falling back on the guided session."""
+        """Resolve a command name, falling back on the default command."""
         is_folder = bool(args) and not args[0].startswith("-") and args[0] not in self.commands
-        return super().resolve_command(ctx, [self.SESSION, *args] if is_folder else args)
+        return super().resolve_command(ctx, [self.DEFAULT, *args] if is_folder else args)
 
 
 out_option = click.option(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The paths given to a command whose exit status 1 is a verdict. A mistyped one is a usage error instead.
+"""Checking path arguments, so that a mistyped path exits with status 2 (usage) and never with 1 (invalid).
 
 Spec: ANS-7
 """
@@ -22,7 +22,7 @@ record_option = click.option("--record", required=True, type=FOLDER_PATH, help="
 
 
 def open_record_argument(path: Path) -> RecordFolder:
-    """Return the record at a path; raise `Misuse` if there is none."""
+    """Return the record folder at a path given by the user; raise `Misuse` if there is none."""
     folder = RecordFolder(path)
     try:
         folder.verify_is_record()
@@ -32,14 +32,14 @@ def open_record_argument(path: Path) -> RecordFolder:
 
 
 def verify_exist(*paths: Path | None) -> None:
-    """Raise `Misuse` if a path was given and there is nothing at it."""
+    """Raise `Misuse` if one of the paths does not exist; None stands for an omitted option."""
     for path in paths:
         if path is not None and not exists(path):
             raise Misuse("{folder} does not exist.", folder=printable(path))
 
 
 def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
-    """Raise `Misuse` unless this is an election folder or a copy of one; with `sealed`, of a sealed election."""
+    """Raise `Misuse` unless `directory` is an election folder or a copy; with `sealed`, a sealed one."""
     verify_exist(directory)
     folder = ElectionFolder(directory)
     is_record = exists(directory / layout.SEAL)

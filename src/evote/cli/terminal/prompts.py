@@ -80,11 +80,12 @@ def _wrap(body: str) -> list[str]:
 
 
 def show_command(text: LiteralString | Phrase, **values: object) -> None:
-    """Show a command to type, on a line of its own, unbroken."""
+    """Print a command for the user to type, indented and never wrapped."""
     console.print("    " + translated(text, **values), markup=False)
 
 
 def _with_default(question: LiteralString | Phrase, default: object) -> str:
+    """Translate a question and append its default answer in brackets."""
     return translated(question) + (f" [{default}]" if default else "")
 
 
@@ -97,6 +98,7 @@ def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
 
 
 def _read(prompt: str, shown: Echo) -> str:
+    """Read a line from the user, asking again if it cannot be decoded."""
     while True:
         with keyboard() as keys, suppress(UnicodeDecodeError):
             found = keys.line(_format_prompt(prompt), shown) if keys else input(_format_prompt(prompt))
@@ -106,6 +108,7 @@ def _read(prompt: str, shown: Echo) -> str:
 
 
 def _format_prompt(prompt: str) -> str:
+    """Wrap a prompt to the terminal's width and append a space."""
     return "\n".join(_wrap(prompt)) + " "
 
 
@@ -130,12 +133,14 @@ def ask_path(
 
 
 def _looks_like_a_path(typed: str) -> bool:
+    """Tell whether typed text is a share file's name or starts with an existing path, and so is not a code."""
     path = pasted_path(typed)
     first = Path(*path.parts[: 1 + path.is_absolute()])
     return typed == _BACK or path.suffix == ".share" or _may_exist(first)
 
 
 def _may_exist(path: Path) -> bool:
+    """Tell whether a path exists or cannot be examined."""
     try:
         return exists(path)
     except StorageError:  # opening it will say why
@@ -186,16 +191,17 @@ def ask_hidden(question: LiteralString | Phrase) -> str:
 
 
 def ask_new_secret(question: LiteralString | Phrase) -> str:
-    """Ask for a new secret twice, without showing it, until both are the same."""
+    """Ask for a new secret twice, without echo, until both entries match."""
     while (first := ask_hidden(question)) != ask_hidden("Type it again:"):
         tell("The entries do not match; type both again.")
     return first
 
 
 def _phrase(text: LiteralString | Phrase) -> Phrase:
+    """Wrap a message template in a `Phrase`, unless it is one already."""
     return Phrase(text) if isinstance(text, str) else text
 
 
 def press_enter(what: LiteralString | Phrase) -> None:
-    """Wait for the Enter key."""
+    """Print a prompt and wait for the Enter key; anything typed is masked."""
     ask_line(translated(what), lambda _: False)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Observations and complaints in a guided session: typed, pasted, from a file or an editor, and read back."""
+"""Entering the bureau's observations for the minutes: typed, pasted, from a file or in an editor."""
 
 from __future__ import annotations
 
@@ -51,6 +51,7 @@ def write_observations(remarks: Remarks) -> str:
 
 
 def _saved_lines(remarks: Remarks) -> list[str]:
+    """Return the non-empty lines of the draft observations, after replacing unpublishable characters."""
     text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.load_draft().splitlines())))
     for line in faulty:
         tell("Line {line} held a character that cannot be published; it was replaced by a space.", line=line)
@@ -59,6 +60,7 @@ def _saved_lines(remarks: Remarks) -> list[str]:
 
 
 def _add_typed(remarks: Remarks) -> None:
+    """Append typed or pasted lines to the draft observations, saving after every key."""
     lines = _saved_lines(remarks)
     tell("Type or paste them; finish with an empty line. You can then use a file or an editor.")
     with keyboard() as keys:
@@ -67,11 +69,13 @@ def _add_typed(remarks: Remarks) -> None:
 
 
 def _add_file(remarks: Remarks) -> None:
+    """Ask for a text file and append its lines to the draft observations."""
     lines = _saved_lines(remarks)
     remarks.save_draft("\n".join([*lines, read_text(ask_path("Text file:"))]))
 
 
 def _remove(remarks: Remarks) -> None:
+    """Ask which line to remove from the draft observations, and remove it once confirmed."""
     lines = _saved_lines(remarks)
     chosen = choose(
         "Which one?", [*(Phrase("{text}", text=shorten(line, 70, placeholder="…")) for line in lines), BACK]
@@ -81,6 +85,7 @@ def _remove(remarks: Remarks) -> None:
 
 
 def _edit(remarks: Remarks) -> None:
+    """Open the draft observations in the user's text editor, or ask the user to do so."""
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR") or shutil.which("nano")
     with keyboard() as keys, suppress(click.ClickException):  # the editor did not start
         if editor and keys is not None:

@@ -22,13 +22,13 @@ _STATES: dict[Stage, Phrase] = {
 
 
 def print_report(report: Report) -> None:
-    """Print every step with counts and times, every finding with its place, and the verdict."""
+    """Print a verification report: its steps with counts and times, its findings, and the verdict."""
     print_steps(report)
     tell("VERIFIED" if report.verified else "NOT VERIFIED")
 
 
 def print_steps(report: Report) -> None:
-    """Print a report without its verdict."""
+    """Print a verification report's table of steps, its findings and its notes, but no verdict."""
     table = Table(show_edge=False, box=None, padding=(0, 2, 0, 0))
     table.add_column(justify="right")
     table.add_column(translated("Check"))
@@ -56,7 +56,7 @@ def print_steps(report: Report) -> None:
 
 
 def print_finding(finding: Finding) -> None:
-    """Print a finding with its location and rule."""
+    """Print a failed check with its rule id and the file concerned."""
     where = "" if finding.subject in finding.detail else f"{finding.subject}: "
     detail = escape_controls(translated(finding.phrase))
     tell("FAILED {rule}  {where}{detail}", rule=finding.check, where=where, detail=detail)

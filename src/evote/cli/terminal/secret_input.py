@@ -32,6 +32,7 @@ def ask_without_echo(question: Phrase, option: str) -> str:
 
 
 def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> str:
+    """Ask without echo until the answer is non-empty (unless `empty`) and, with `twice`, repeated correctly."""
     while True:
         answer = _ask_once(translated(question), option)
         if not answer and not empty:
@@ -43,7 +44,7 @@ def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> 
 
 
 def _ask_once(question: str, option: str) -> str:
-    """Ask without echo, which stays off until the command ends."""
+    """Read one line without echo, which stays off until the command ends."""
     keys = click.get_current_context().find_root().with_resource(keyboard(even_if_piped=True))
     if keys is not None:
         return keys.line(f"{question} ", lambda _: "")
@@ -59,7 +60,7 @@ def _ask_once(question: str, option: str) -> str:
 
 
 def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
-    """Return somebody's words for a drawing of lots, read from a file or typed without echo; "" for none."""
+    """Return a participant's secret words for a drawing of lots, from a file or a hidden prompt; may be ""."""
     if phrase_file is not None:
         return read_text(phrase_file)
     question = Phrase(

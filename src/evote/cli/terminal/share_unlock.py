@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opening and checking a share from a command."""
+"""Decrypting a trustee's share file with its activation code, and checking the share."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from evote.record.quorum import role_name
 def unlock_share(
     directory: Path, share_file: Path, code_file: Path | None, keys: KeyRecord, out: Path | None
 ) -> Trustee:
-    """Open a share with the code from `code_file` or a prompt."""
+    """Decrypt a share file with the code from `code_file` or a hidden prompt, and return its `Trustee`."""
     code = ask_code(read_share_file(share_file).header.name, code_file)
     return Trustee.open(directory, share_file, code, keys=keys, out=out)
 
 
-def check_share(holder: Trustee) -> None:
-    """State that a share opens and is the sealed one."""
-    path = holder.check()
+def check_share(unlocked: Trustee) -> None:
+    """Check a trustee's share against the sealed key, post a signed statement of that, and report it."""
+    path = unlocked.check()
     say(
         "The share of {name} ({role}) opens and is the sealed one: {time}.",
-        name=holder.person.name,
-        role=role_name(holder.person.role),
+        name=unlocked.person.name,
+        role=role_name(unlocked.person.role),
         time=format_time(int(time.time())),
     )
     say("The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parsing and displaying times on the command line."""
+"""The click parameter type for dates and times."""
 
 from __future__ import annotations
 

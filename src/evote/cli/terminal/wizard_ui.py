@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The terminal as the front of guided sessions and commands."""
+"""The terminal implementation of the wizards' user interface."""
 
 # ruff: noqa: D102, ARG002 - `WizardUI` documents the methods
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:  # every command loads this module
 
 
 class TerminalUI(WizardUI):
-    """Plain text in reading order, and typed answers."""
+    """The wizards' user interface on a terminal: plain text in reading order, and typed answers."""
 
     is_terminal = True
     show_digest = staticmethod(console.say_digest)

@@ -39,17 +39,18 @@ def _with_timeout(question: Callable[[], T]) -> T:
 
 
 class _Workers:
-    """The workers of a cluster, as its scheduler knows them."""
+    """The workers of a Dask cluster, as reported by its scheduler."""
 
     def __init__(self, client: Any) -> None:
         self._client = client
         self._seen: dict[str, float] = {}
 
     def all(self) -> dict[str, Any]:
+        """Return the scheduler's information on each worker, by address."""
         return dict(_with_timeout(lambda: self._client.sync(self._client.scheduler.identity))["workers"])
 
-    def go_on(self) -> bool:
-        """Tell whether every worker with tasks is running and has been seen since the last call."""
+    def are_alive(self) -> bool:
+        """Tell whether every worker with tasks is running and has sent a heartbeat since the last call."""
         try:
             workers, held = self.all(), _with_timeout(self._client.processing)
         except Exception:  # noqa: BLE001 - the scheduler is gone, however that shows
@@ -60,13 +61,13 @@ class _Workers:
 
 
 def _running_threads(workers: dict[str, Any]) -> dict[str, int]:
-    """Return the threads of each worker that is not paused."""
+    """Return the number of threads of each worker that is not paused."""
     return {name: worker["nthreads"] for name, worker in workers.items() if worker["status"] == "running"}
 
 
 @contextmanager
 def cluster_engine(address: str, source: str) -> Iterator[Engine]:
-    """Connect to a cluster; raise `CouldNotCheck` if it is unreachable or has no workers."""
+    """Yield a verification engine on a Dask cluster; raise `CouldNotCheck` if it is unreachable or empty."""
     try:
         from distributed import Client
     except ImportError:
@@ -89,7 +90,7 @@ def cluster_engine(address: str, source: str) -> Iterator[Engine]:
                 "The cluster at {address} has no workers; start some.", address=printable(address)
             )
         if threads := sum(_running_threads(found).values()):
-            yield Engine(client.get_executor(), threads, source, alive=workers.go_on)
+            yield Engine(client.get_executor(), threads, source, alive=workers.are_alive)
         else:
             notice("All workers of the cluster are paused, so everything was verified here.")
             yield Engine()

@@ -24,6 +24,7 @@ ELECTION_ID_BYTES = 32
 
 
 def _usage_error(sentence: LiteralString) -> click.UsageError:
+    """Return a click usage error (exit status 2) with a translated message."""
     return click.UsageError(translated(sentence))
 
 
@@ -112,6 +113,7 @@ def verify(
 
 
 def _parse_election_id(expected: str | None) -> bytes:
+    """Parse the hexadecimal value of `--election`; return b"" if the option was omitted."""
     try:
         election = bytes.fromhex("".join((expected or "").split()))
     except ValueError:

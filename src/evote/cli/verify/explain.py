@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote verify --explain`: a check in the specification's words, and what it compares in a record."""
+"""`evote verify --explain`: printing a rule of the specification, and the values that it compares in a record."""
 
 from __future__ import annotations
 

@@ -79,6 +79,7 @@ _Formatter = Callable[[Path, bytes, int], Iterator[str]]
 
 
 def _formatter_for(file: Path) -> _Formatter:
+    """Choose the function that formats a record's file, from the file's path."""
     parts = file.absolute().parts
     if "ballots" in parts and file.suffix != ".json":
         return _format_ballot_bundle
@@ -90,6 +91,7 @@ def _formatter_for(file: Path) -> _Formatter:
 
 
 def _format_document(file: Path, data: bytes, most: int) -> Iterator[str]:
+    """Format a JSON document of a record: a sentence on its type, then its fields."""
     value = _parse_json(file, data)
     kind = _KINDS.get(str(value.get("type"))) if isinstance(value, dict) else None
     yield translated(kind or "A file of another kind.")
@@ -117,12 +119,13 @@ def _format_json(name: str, value: object, most: int, depth: int = 0) -> Iterato
 
 
 def _omitted_line(margin: str, number: int) -> Iterator[str]:
+    """Yield the line that says how many items were left out, if any were."""
     if number > 0:
         yield margin + translated("… and {number} more (--all shows them)", number=number)
 
 
 def _format_scalar(name: str, value: object) -> str:
-    """Format a value, with times in words and bytes in hexadecimal."""
+    """Format a JSON value that is neither list nor object, with times in words and bytes in hexadecimal."""
     if isinstance(value, int) and not isinstance(value, bool) and name in _TIMES and value:
         return format_time(value)
     if not isinstance(value, str):
@@ -138,6 +141,7 @@ def _format_scalar(name: str, value: object) -> str:
 
 
 def _format_bytes(data: bytes) -> str:
+    """Format bytes in hexadecimal; of more than 32, show only the size, start and end."""
     if len(data) <= 2 * _SHORT_BYTES:
         return format_digest(data)
     return translated(
@@ -149,6 +153,7 @@ def _format_bytes(data: bytes) -> str:
 
 
 def _format_checkpoint(_file: Path, data: bytes, _most: int) -> Iterator[str]:
+    """Format a checkpoint of the log: its signed text and its signers."""
     text, signatures = split_note(data)
     yield translated(
         "A checkpoint of the log: its name, how many entries it has, their root, signatures (BRD-7)."
@@ -160,6 +165,7 @@ def _format_checkpoint(_file: Path, data: bytes, _most: int) -> Iterator[str]:
 
 
 def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
+    """Format a tile of the log's Merkle tree, one hash per line."""
     level, number, width = place_of(file.as_posix())
     yield translated(
         "A tile: {number} hash of level {level} of the log's tree (BRD-10).",
@@ -173,6 +179,7 @@ def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
+    """Format a bundle of log entries, with one entry's kind and digest per line."""
     _, number, width = place_of(file.as_posix())
     yield translated("A bundle of {entries} of the log (BRD-11).", entries=entries_in_words(width))
     for place, line in enumerate(unpack_entries(data, width)[:most], number * TILE_WIDTH):
@@ -182,6 +189,7 @@ def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _format_ballot_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
+    """Format the first `most` ballots of a ballot bundle."""
     _, number, width = place_of(file.as_posix())
     yield translated(
         "A bundle of the ballots named in {entries} of the log (BRD-12).", entries=entries_in_words(width)
@@ -198,6 +206,7 @@ def _format_ballot_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _parse_json(file: Path, data: bytes) -> object:
+    """Parse untrusted JSON; raise `EncodingError` if it is malformed or would take too much memory."""
     if (
         data.count(b"{") + data.count(b"[") > len(data) // 12 + 100_000
     ):  # each takes up to 200 bytes of memory
@@ -211,6 +220,7 @@ def _parse_json(file: Path, data: bytes) -> object:
 
 
 def _format_text(_file: Path, data: bytes, _most: int) -> Iterator[str]:
+    """Format a text file with its control characters escaped; raise `ParameterError` if it is not UTF-8."""
     try:
         yield from map(escape_controls, data.decode().splitlines())
     except UnicodeDecodeError:

@@ -38,7 +38,7 @@ _VERDICTS: Final = {0: True, 1: False}
 
 @dataclass(frozen=True, slots=True)
 class Specimen:
-    """A test record from the archive.
+    """A valid or forged test record from the self-test archive.
 
     Attributes:
         name: Its folder.
@@ -63,7 +63,7 @@ class Specimen:
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """A verifier's answer for one record.
+    """A verifier's result for one test record.
 
     Attributes:
         verified: The verdict, or None if it gave none.
@@ -77,7 +77,7 @@ class Judgement:
 
 
 def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
-    """Unpack all records into an existing empty folder, and return them in index order.
+    """Unpack the self-test records into an existing empty folder, and return them in index order.
 
     The archive is trusted like the installed code. Its checksum detects damage before anything is written.
     """
@@ -102,7 +102,7 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
 
 
 def run_own_verifier(folder: Path, specimen: Specimen) -> Judgement:
-    """Verify a record with this installation."""
+    """Verify a test record with this installation."""
     report = audit_record(
         folder / specimen.name, until=specimen.until, election=bytes.fromhex(specimen.election)
     )
@@ -131,7 +131,7 @@ def run_external_verifier(command: Sequence[str], folder: Path, specimen: Specim
 
 
 def is_judged_correctly(specimen: Specimen, answer: Judgement) -> bool:
-    """Tell whether the verdict is right and, where the checks are known, for the right reason."""
+    """Tell whether a verifier's verdict is the expected one and, if it names checks, by an expected check."""
     if answer.verified is not specimen.right:
         return False
     return not answer.checks or not set(answer.checks).isdisjoint(specimen.checks)
@@ -139,7 +139,7 @@ def is_judged_correctly(specimen: Specimen, answer: Judgement) -> bool:
 
 @contextmanager
 def _work_folder(out: Path | None) -> Iterator[Path]:
-    """Yield an empty folder: a new one that is kept, or a temporary one."""
+    """Yield an empty folder for the test records: `out`, which is kept, or else a temporary one."""
     if out is None:
         with tempfile.TemporaryDirectory(prefix="evote-selftest-") as folder:
             yield Path(folder)
@@ -189,6 +189,7 @@ def selftest(out: Path | None, verifier: str | None, *, as_json: bool) -> None:
 
 
 def _say_judgement(specimen: Specimen, answer: Judgement, *, rightly: bool) -> None:
+    """Print one test record's description and verdict, and the expected verdict if that differs."""
     named = [check for check in answer.checks if check in specimen.checks] or answer.checks
     verdict = {
         True: Phrase("Verified."),
@@ -213,6 +214,7 @@ def _say_judgement(specimen: Specimen, answer: Judgement, *, rightly: bool) -> N
 
 
 def _say_summary(records: int, wrong: int) -> None:
+    """Print whether the self-test passed, and how many records were judged wrongly."""
     if wrong:
         say("FAILED: {wrong} of {records} records were judged wrongly. Do not rely on this verifier.",
             wrong=wrong, records=records)  # fmt: skip
@@ -221,6 +223,7 @@ def _say_summary(records: int, wrong: int) -> None:
 
 
 def _as_dict(specimen: Specimen, answer: Judgement, *, rightly: bool) -> dict[str, object]:
+    """Return one test record's result as the object that `--json` prints."""
     return {
         "name": specimen.name,
         "right": specimen.right,
