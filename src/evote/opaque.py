@@ -13,7 +13,7 @@ from evote.crypto.cosignatures import WitnessKey
 from evote.crypto.signed_notes import NoteSigner
 from evote.manifest.ballot_plan import BallotPlan
 from evote.manifest.lots import DrawingSecret
-from evote.office.lots.files import Announcement, Attendees, Commitment, Revelation
+from evote.office.lots.files import Announcement, AttemptStatus, Commitment, Revelation
 from evote.proofs.decryption import Position
 from evote.proofs.modulus import ModulusCertificate
 from evote.proofs.selection import SelectionProof, SelectionStatement
@@ -24,7 +24,7 @@ from evote.verify.parallel.cache import Certificate, PartJournal, VerifiedPart, 
 
 __all__ = [
     "Announcement",
-    "Attendees",
+    "AttemptStatus",
     "BallotPlan",
     "BallotProof",
     "BoxContext",

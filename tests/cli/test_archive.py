@@ -24,13 +24,13 @@ from evote.office.archive.purge import (
     delete_due,
     hold_purge,
     items_left,
-    note_destroyed,
     read_purge,
+    record_destruction,
     two_years_after,
     unknown_files,
 )
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
-from evote.office.archive.writer import ArchiveOrder, Lock, make_archive, pack_record
+from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive, pack_record
 from evote.record.archive import Archive
 from evote.storage.files import write_durably
 from evote.verify import audit_record
@@ -42,7 +42,7 @@ from .conftest import run, succeed
 CODE = "what the president keeps"
 
 
-def order(**changes: object) -> ArchiveOrder:
+def order(**changes: object) -> ArchiveSettings:
     given = {
         "actor": "bea",
         "reason": "archive",
@@ -50,8 +50,12 @@ def order(**changes: object) -> ArchiveOrder:
         "cost": TOY_COST,
         "documents": {"minutes-one.html": b"<p>"},
     }
-    return ArchiveOrder(
-        **{**given, "locks": (Lock("president", CODE), Lock("secretary", "another good code")), **changes}
+    return ArchiveSettings(
+        **{
+            **given,
+            "locks": (RollKeeper("president", CODE), RollKeeper("secretary", "another good code")),
+            **changes,
+        }
     )
 
 
@@ -262,7 +266,7 @@ def test_failed_archiving_overwrites_nothing_and_leaves_no_partial_file(at, tmp_
     assert refused.value.check == "ARC-4"
     assert (tmp_path / "bundle.tar").read_bytes() == b"kept"
     with pytest.raises(ParameterError) as short:
-        make_archive(office, tmp_path / "bundle", order(locks=(Lock("president", "short"),)))
+        make_archive(office, tmp_path / "bundle", order(locks=(RollKeeper("president", "short"),)))
     assert short.value.check == "KEY-9"
     with pytest.raises(ParameterError):
         make_archive(office, tmp_path / "bundle", order(locks=()))
@@ -463,14 +467,14 @@ def test_purge_on_legal_hold_raises_state_error(made, tmp_path) -> None:
 
 def test_manually_destroyed_item_is_removed_from_purge_list(made, tmp_path) -> None:
     folder = copy(made["folder"], tmp_path / "copy")
-    purge = note_destroyed(folder, "share-media", by="bea", now=9, remark="six sticks cut")
+    purge = record_destruction(folder, "share-media", by="bea", now=9, remark="six sticks cut")
     assert "share-media" not in {one.id for one in items_left(folder, purge)}
     for item, kind in (("nothing", ParameterError), ("roll", StateError)):
         with pytest.raises(kind) as refused:
-            note_destroyed(folder, item, by="bea", now=9)
+            record_destruction(folder, item, by="bea", now=9)
         assert refused.value.check == "ARC-5"
     with pytest.raises(StateError):
-        note_destroyed(made["tar"], "backups", by="bea", now=9)
+        record_destruction(made["tar"], "backups", by="bea", now=9)
     assert read_purge(made["tar"]).due == purge.due
 
 

@@ -36,11 +36,11 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def _fixed_salt(salts: count):
-    from evote.office.lots.files import KeptSalt
+    from evote.office.lots.files import SavedSalt
 
     def keep(table, number: int, name: str) -> bytes:
         salt = next(salts).to_bytes(32)
-        table._files.keep_salt(KeptSalt.make(subject=table.subject, attempt=number, name=name, salt=salt))
+        table._files.keep_salt(SavedSalt.make(subject=table.subject, attempt=number, name=name, salt=salt))
         return salt
 
     return keep

@@ -35,8 +35,8 @@ from evote.office.archive.purge import (
     delete_due,
     hold_purge,
     items_left,
-    note_destroyed,
     read_purge,
+    record_destruction,
     unknown_files,
     verify_due,
 )
@@ -214,7 +214,7 @@ def purge(
     if sum((bool(item), deleting, hold is not None, release)) > 1:
         raise click.UsageError(translated("Use one of --done, --delete, --hold and --release."))
     if item:
-        found = note_destroyed(folder, item, by=actor, now=time.time(), remark=remark)
+        found = record_destruction(folder, item, by=actor, now=time.time(), remark=remark)
     elif hold is not None:
         if not hold.strip():
             raise ParameterError("Give a reason for the hold.", check="ARC-5")

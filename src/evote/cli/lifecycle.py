@@ -27,7 +27,7 @@ from evote.manifest.candidate_checks import awaiting_candidates, short_name
 from evote.manifest.question_templates import KINDS
 from evote.manifest.templates import cspm_2024, small
 from evote.office.office import Office
-from evote.office.setup.checklist import candidate_doubts
+from evote.office.setup.checklist import candidate_warnings
 from evote.office.setup.from_rehearsal import create_from_rehearsal
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
@@ -145,7 +145,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         show_check_list(items)
         raise SystemExit(0 if items else 1)
     show_lines(
-        describe_warnings([*odd_hours(directory), *candidate_doubts(directory, read_draft(directory))])
+        describe_warnings([*odd_hours(directory), *candidate_warnings(directory, read_draft(directory))])
     )
     with showing_unsigned_act(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)

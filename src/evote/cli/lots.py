@@ -19,7 +19,7 @@ from evote.manifest.lots import announcements_digest, tidy_name
 from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.lots.corrections import correct_drawing
 from evote.office.lots.files import Announcement, Revelation, parse_step
-from evote.office.lots.shared_order import share_order
+from evote.office.lots.shared_order import copy_drawn_order
 from evote.office.setup.candidate_lists import apply_drawing, drawing_tables
 from evote.storage.files import read_bounded
 from evote.wizard.manual_lots import confirm_order
@@ -201,7 +201,7 @@ def _say_next_step(directory: Path, tables: list[DrawingTable]) -> None:
     table = next((candidate for candidate in tables if candidate.state().missing), tables[0])
     if missing := table.state().missing:
         say("Not revealed yet: {names}.", names=", ".join(missing))
-    say("Next: {command}", command=next_step(directory, table, one_of=len(tables)))
+    say("Next: {command}", command=next_step(directory, table, drawings=len(tables)))
 
 
 @draw.command(short_help="Import files from participants.")
@@ -238,7 +238,7 @@ def finish(directory: Path, contests: tuple[str, ...], *, same_order: bool) -> N
     """
     tables = _drawings_in_progress(directory, contests)
     drawings = [table.finish() for table in tables]  # finish all before applying any
-    for drawing in (*drawings, *(share_order(directory, drawings) if same_order else ())):
+    for drawing in (*drawings, *(copy_drawn_order(directory, drawings) if same_order else ())):
         _record_drawing(directory, drawing)
     _say_step_after_drawing(directory, drawings[0])
 
@@ -303,7 +303,7 @@ def by_hand(
         )
     else:
         drawing = table.draw_by_hand(names, witnesses, remark)
-    for applied in (drawing, *(share_order(directory, [drawing]) if same_order else ())):
+    for applied in (drawing, *(copy_drawn_order(directory, [drawing]) if same_order else ())):
         _record_drawing(directory, applied)
     _say_step_after_drawing(directory, drawing)
 

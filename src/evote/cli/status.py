@@ -24,7 +24,7 @@ from evote.cli.terminal.options import folder_argument, json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Election
-from evote.office.agenda import Agenda, is_without_service
+from evote.office.agenda import Agenda, lacks_log_state
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.office import Office
 from evote.office.setup.folder import count_roll
@@ -170,7 +170,7 @@ def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
     """Return the status fields for the election's phase, after publishing any ballots that are due."""
     if agenda.phase == Phase.DRAFT:
         return _set_up_state(folder.path, agenda)
-    if is_without_service(folder):
+    if lacks_log_state(folder):
         return _public_state(folder.record, agenda.phase)
     with BallotBox.open(folder.path) as box:
         box.publish()  # any ballots that are due

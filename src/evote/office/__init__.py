@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The election office: from the draft to the seal, amendments, and the archive."""
+"""The organiser's and trustees' workflows: set-up, key ceremony, seal, amendments, count and archive."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Withdrawing pending acts, and naming the commands that put them into force.
+"""Withdrawing a proposed act (seal, opening, amendment, closing or minutes) before it takes effect.
 
 Spec: ACT-8
 """
@@ -70,6 +70,7 @@ def withdraw_act(
 
 
 def _verify_no_share_destroyed(folder: ActsFolder) -> None:
+    """Raise `StateError` if a trustee may have destroyed their key share, and so could not sign new minutes."""
     destroyed, unread = read_destructions(folder.directory, folder.record.election())
     if unread:
         raise StateError(
@@ -98,5 +99,5 @@ def _can_be_put_into_force(directory: Location, name: str, now: float) -> bool:
 
 
 def office_command(name: str) -> str:
-    """Return the command of the office that puts an act into force."""
+    """Return the `evote` subcommand that puts a proposed act into force."""
     return _COMMANDS.get(name, "amend apply")

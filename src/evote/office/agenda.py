@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where an election stands, read from its folder: what waits, for whom, and the command that comes next.
+"""An election's status, read from its folder: the steps completed, the missing inputs, and the next command.
 
 Spec: BOX-18
 """
@@ -52,19 +52,19 @@ NextStep = Literal[
 Milestone = Literal[
     "roll", "order", "key", "contributions", "drill", "seal", "opening", "closing", "witnesses", "decryption", "end"
 ]  # fmt: skip
-_INTO_FORCE: Final[dict[str, NextStep]] = {
+_STEP_BY_ACT: Final[dict[str, NextStep]] = {
     SEAL: "seal",
     OPEN: "open_vote",
     CLOSE: "close_vote",
     MINUTES: "count",
 }
-_CLOSE: Final = Phrase("evote close {directory}")
-_BEFORE_THAT: Final[dict[str, NextStep]] = {"signatures": "sign", "remarks": "remarks"}
+_CLOSE_COMMAND: Final = Phrase("evote close {directory}")
+_STEP_BY_WAIT: Final[dict[str, NextStep]] = {"signatures": "sign", "remarks": "remarks"}
 
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """Something that the election waits for.
+    """A missing input that blocks the election's next step, such as the roll or a trustee's signature.
 
     Attributes:
         kind: For programs: `roll`, `candidates`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`,
@@ -84,7 +84,7 @@ class Wait:
 
 @dataclass(frozen=True, slots=True)
 class Agenda:
-    """How far an election has come, what it waits for, and what comes next.
+    """An election's status: the milestones reached, the missing inputs, and the next step.
 
     Attributes:
         step: What comes next: `import_roll`, `deal_keys`, `drill`, `import_lists`, `draw`, `seal`, `sign`,
@@ -108,37 +108,38 @@ class Agenda:
 
     @property
     def who(self) -> Literal["office", "trustees", "voters"]:
-        """Who takes the next step. The drill is for the trustees, twice, and then for the office."""
+        """The party that takes the next step. The drill needs two rounds from the trustees, then the office."""
         if self.step in ("sign", "decrypt") or self.missing("drill"):
             return "trustees"
         return "voters" if self.step == "vote" else "office"
 
     def missing(self, kind: str) -> tuple[str, ...]:
-        """Return the ids of the trustees who can supply what is missing, for one kind of wait."""
-        return tuple(trustee for one in self.waits if one.kind == kind for trustee in one.missing)
+        """Return the ids of the trustees who can supply the missing input of this `Wait.kind`."""
+        return tuple(trustee for wait in self.waits if wait.kind == kind for trustee in wait.missing)
 
 
 def read_agenda(directory: Location, *, signed: bool = False, clock: Clock = system_clock) -> Agenda:
-    """Read the agenda of an election folder, or of a copy; see `Office.agenda`."""
+    """Read the status and next step from an election folder or a trustee's copy; see `Office.agenda`."""
     folder = ElectionFolder(directory)
     phase = _phase(folder, clock())
     session = Phrase("evote tally {directory}", directory=directory)
     if phase in (Phase.DRAFT, Phase.SEALED):
         session = Phrase("evote ceremony {directory}", directory=directory)
-    found = _next(folder, phase)
+    found = _next_step(folder, phase)
     guided = found.step not in ("verify", "write_minutes")
     command = found.command if found.command.values else found.command.filled(directory=directory)
     found = replace(found, command=command, phase=phase, session=session if guided else None)
-    return _with_acts(directory, found, signed=signed)
+    return _with_pending_acts(directory, found, signed=signed)
 
 
-def is_without_service(folder: ElectionFolder) -> bool:
-    """Tell whether the log has begun and cannot be written here: the server is lost, or this is a copy (RES-5)."""
+def lacks_log_state(folder: ElectionFolder) -> bool:
+    """Tell whether a folder has a public log but not the private state to append to it, as a copy does (RES-5)."""
     return folder.record.has(CHECKPOINT) and not is_file(folder.private / STATE_FILE)
 
 
 def _phase(folder: ElectionFolder, now: float) -> Phase:
-    if is_without_service(folder):
+    """Return the election's phase; without the private folder, infer it from the published acts."""
+    if lacks_log_state(folder):
         acts = ((layout.END, Phase.TALLIED), (layout.CLOSE, Phase.CLOSED), (layout.OPEN, Phase.OPEN))
         return next((phase for name, phase in acts if folder.record.has(name)), Phase.SEALED)
     phase = phase_of(folder.path)
@@ -147,35 +148,40 @@ def _phase(folder: ElectionFolder, now: float) -> Phase:
     return Phase.GRACE if phase == Phase.OPEN and now >= folder.election().timetable.closes else phase
 
 
-def _up_to(last: Milestone) -> frozenset[Milestone]:
+def _milestones_up_to(last: Milestone) -> frozenset[Milestone]:
+    """Return all milestones up to and including `last`."""
     milestones = get_args(Milestone)
     return frozenset(milestones[: milestones.index(last) + 1])
 
 
-def _next(folder: ElectionFolder, phase: Phase) -> Agenda:
-    if is_without_service(folder):
-        return _without_service(folder, phase)
+def _next_step(folder: ElectionFolder, phase: Phase) -> Agenda:
+    """Return the next step in this phase, ignoring proposed acts."""
+    if lacks_log_state(folder):
+        return _step_on_copy(folder, phase)
     match phase:
         case Phase.DRAFT:
-            return _set_up(folder)
+            return _setup_step(folder)
         case Phase.SEALED:
-            return _before_the_opening(folder)
+            return _opening_step(folder)
         case Phase.OPEN:
-            return Agenda("vote", Phrase("evote publish {directory} --watch"), (), _up_to("opening"))
+            return Agenda(
+                "vote", Phrase("evote publish {directory} --watch"), (), _milestones_up_to("opening")
+            )
         case Phase.GRACE | Phase.CLOSING:
-            return Agenda("close_vote", _CLOSE, (), _up_to("opening"))
-    return _after_the_vote(folder, ended=phase == Phase.TALLIED)
+            return Agenda("close_vote", _CLOSE_COMMAND, (), _milestones_up_to("opening"))
+    return _step_after_closing(folder, ended=phase == Phase.TALLIED)
 
 
-def _set_up(folder: ElectionFolder) -> Agenda:
+def _setup_step(folder: ElectionFolder) -> Agenda:
+    """Return the next step before sealing: roll, key ceremony, candidates, drawing of lots or seal."""
     draft = read_draft(folder.path)
-    found, unordered = _key_ceremony(folder.path, draft), undrawn(draft)
+    found, unordered = _ceremony_step(folder.path, draft), undrawn(draft)
     done: frozenset[Milestone] = found.done if unordered else found.done | {"order"}
     if folder.is_office and not count_roll(folder.path):
         wait = Wait("roll", Phrase("the electoral roll"))
         return Agenda("import_roll", Phrase("evote roll import {directory} FILE"), (wait,), done)
     if empty := awaiting_candidates(draft):
-        waits = (Wait("candidates", Phrase("the candidates of {contest}", contest=one)) for one in empty)
+        waits = (Wait("candidates", Phrase("the candidates of {contest}", contest=name)) for name in empty)
         if found.step == "seal":
             found = Agenda("import_lists", Phrase("evote lists import {directory} FILE"))
         found = replace(found, waits=(*waits, *found.waits))
@@ -191,7 +197,8 @@ def _set_up(folder: ElectionFolder) -> Agenda:
     return replace(found, done=done | {"roll"})
 
 
-def _key_ceremony(directory: Location, draft: Draft) -> Agenda:
+def _ceremony_step(directory: Location, draft: Draft) -> Agenda:
+    """Return the next step of the key ceremony, or the seal once the key is dealt and drilled."""
     if not is_key_dealt(directory):
         wait = Wait("key", Phrase("the key, not yet dealt"))
         return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES"), (wait,))
@@ -212,12 +219,14 @@ def _key_ceremony(directory: Location, draft: Draft) -> Agenda:
         text = Phrase("drill shares: {names}", names=names_at(keys, missing))
     else:
         return Agenda("drill", Phrase("evote ceremony drill {directory}"), (), done)
-    wait = Wait("drill", text, tuple(one.id for one in keys.trustees if position_of(keys, one.id) in missing))
+    wait = Wait(
+        "drill", text, tuple(member.id for member in keys.trustees if position_of(keys, member.id) in missing)
+    )
     return Agenda("drill", Phrase("evote ceremony check {directory} --share FILE"), (wait,), done)
 
 
-def _before_the_opening(folder: ElectionFolder) -> Agenda:
-    """Say that the vote can be opened, or why it must be sealed again first."""
+def _opening_step(folder: ElectionFolder) -> Agenda:
+    """Return the next step of a sealed election: open the vote, or seal again if the set-up has changed."""
     election = folder.election()
     try:
         verify_unchanged_since_sealing(folder.path, election)
@@ -226,31 +235,39 @@ def _before_the_opening(folder: ElectionFolder) -> Agenda:
     except REFUSALS as error:
         wait = Wait("sealing", Phrase("a new sealing. {reason}", reason=error))
     else:
-        return Agenda("open_vote", Phrase("evote open {directory}"), (), _up_to("seal"))
+        return Agenda("open_vote", Phrase("evote open {directory}"), (), _milestones_up_to("seal"))
     with suppress(*REFUSALS):  # the wait names a draft that cannot be read
-        if (first := _set_up(folder)).step != "seal":
+        if (first := _setup_step(folder)).step != "seal":
             return replace(first, waits=(wait, *first.waits))
-    return Agenda("seal", Phrase('evote seal {directory} --reason "why"'), (wait,), _up_to("drill"))
+    return Agenda(
+        "seal", Phrase('evote seal {directory} --reason "why"'), (wait,), _milestones_up_to("drill")
+    )
 
 
-def _without_service(folder: ElectionFolder, phase: Phase) -> Agenda:
+def _step_on_copy(folder: ElectionFolder, phase: Phase) -> Agenda:
+    """Return the next step for a folder that lacks the office's private files."""
     record = folder.record
     if record.has(layout.CLOSING_CHECKPOINT):
         entries = record.log(folder.election()).entries()
-        return _after_the_vote(folder, ended=any(entry.kind == Kind.END for _, entry in entries))
+        return _step_after_closing(folder, ended=any(entry.kind == Kind.END for _, entry in entries))
     stage = "sealed" if phase == Phase.SEALED else "open"
     verify = Phrase("evote verify {record} --until {stage}", record=record.path, stage=stage)
     wait = Wait("service", Phrase("the office's private folder, which is not here"))
-    return Agenda("verify", verify, (wait,), _up_to("seal" if phase == Phase.SEALED else "opening"))
+    return Agenda(
+        "verify", verify, (wait,), _milestones_up_to("seal" if phase == Phase.SEALED else "opening")
+    )
 
 
-def _after_the_vote(folder: ElectionFolder, *, ended: bool) -> Agenda:
+def _step_after_closing(folder: ElectionFolder, *, ended: bool) -> Agenda:
+    """Return the next step after the closing: cosignatures, decryption, count or verification."""
     record, election = folder.record, folder.election()
     if ended and record.has(layout.CLOSING_CHECKPOINT):
-        return Agenda("verify", Phrase("evote verify {record}", record=record.path), (), _up_to("end"))
+        return Agenda(
+            "verify", Phrase("evote verify {record}", record=record.path), (), _milestones_up_to("end")
+        )
     if not record.has(layout.CLOSING_CHECKPOINT):
         wait = Wait("closing", Phrase("the end of the closing, which was interrupted"))
-        return Agenda("close_vote", _CLOSE, (wait,), _up_to("opening"))
+        return Agenda("close_vote", _CLOSE_COMMAND, (wait,), _milestones_up_to("opening"))
     found = count_cosignatures(record, election.manifest, layout.CLOSING_CHECKPOINT)
     if not found.complete:
         text = Phrase(
@@ -259,78 +276,92 @@ def _after_the_vote(folder: ElectionFolder, *, ended: bool) -> Agenda:
             found=found.phrase,
             directory=folder.path,
         )
-        return Agenda("close_vote", _CLOSE, (Wait("witnesses", text),), _up_to("closing"))
+        return Agenda("close_vote", _CLOSE_COMMAND, (Wait("witnesses", text),), _milestones_up_to("closing"))
     if is_folder(record.path / "shares"):
-        return replace(_count(folder, election), done=_up_to("decryption"))
-    return replace(_decryption(folder, election) or _count(folder, election), done=_up_to("witnesses"))
+        return replace(_count_step(folder, election), done=_milestones_up_to("decryption"))
+    return replace(
+        _decryption_step(folder, election) or _count_step(folder, election),
+        done=_milestones_up_to("witnesses"),
+    )
 
 
 def published_sums(record: RecordFolder) -> list[Sum]:
-    """Return the record's sums, or none if one is damaged: starting the count again rewrites them."""
+    """Return the record's encrypted sums, or none if any is damaged: starting the count again rewrites them."""
     with suppress(*REFUSALS):
         return [record.read(name, Sum) for name in record.names_in("sums")]
     return []
 
 
-def _decryption(folder: ElectionFolder, election: PublicElection) -> Agenda | None:
+def _decryption_step(folder: ElectionFolder, election: PublicElection) -> Agenda | None:
+    """Return the step that publishes or decrypts the sums, or None once a quorum has decrypted them."""
     sums, keys = published_sums(folder.record), election.keys
-    if not sums and not is_without_service(folder):
+    if not sums and not lacks_log_state(folder):
         return Agenda("start_count", Phrase("evote tally start {directory}"))
-    wanted = [one for one in sums if needs_opening(one)]
-    given = [one.id for one in keys.trustees if has_posted(folder.path, one.id, wanted)]
+    wanted = [unit_sum for unit_sum in sums if needs_opening(unit_sum)]
+    given = [member.id for member in keys.trustees if has_posted_shares(folder.path, member.id, wanted)]
     if (wanted or not sums) and (need := describe_need(keys, given)):
-        wait = Wait("decryption-shares", Phrase("decryption shares: {need}", need=need), _left(keys, given))
+        wait = Wait(
+            "decryption-shares",
+            Phrase("decryption shares: {need}", need=need),
+            _trustees_still_needed(keys, given),
+        )
         return Agenda("decrypt", Phrase("evote tally decrypt {directory} --share FILE"), (wait,))
     return None
 
 
-def _count(folder: ElectionFolder, election: PublicElection) -> Agenda:
-    if is_without_service(folder) and fallback_count_folder(folder.path, election.manifest):
+def _count_step(folder: ElectionFolder, election: PublicElection) -> Agenda:
+    """Return the next step once the sums are decrypted: break a tie, finish the count, or write the minutes."""
+    if lacks_log_state(folder) and fallback_count_folder(folder.path, election.manifest):
         wait = Wait("service", Phrase("the office's private folder, from a backup, to end the log"))
         return Agenda("write_minutes", Phrase("evote minutes {directory} --out FOLDER"), (wait,))
     with suppress(*REFUSALS):  # the count rewrites a damaged call for lots, or names the file
         if ties := open_ties(folder.path, election):
-            return Agenda("draw", next_step(folder.path, ties[0]), tuple(_tie(one.subject) for one in ties))
+            return Agenda(
+                "draw", next_step(folder.path, ties[0]), tuple(_tie_wait(tie.subject) for tie in ties)
+            )
     return Agenda("count", Phrase("evote tally finish {directory}"))
 
 
-def _tie(tie: DrawingSubject) -> Wait:
+def _tie_wait(tie: DrawingSubject) -> Wait:
     text = Phrase("lots between {lists} of {contest}", lists=", ".join(tie.items), contest=tie.contest)
     return Wait("lots", text, (), tie.contest, tie.items)
 
 
-def _left(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
+def _trustees_still_needed(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
+    """Return the ids of the trustees outside `given` whose group still lacks its threshold."""
     missing = keys.still_needed(given)
     return tuple(
-        one.id
+        member.id
         for group in keys.groups
         if group.id in missing
-        for one in group.trustees
-        if one.id not in given
+        for member in group.trustees
+        if member.id not in given
     )
 
 
-def has_posted(directory: Location, trustee: str, wanted: Sequence[Sum]) -> bool:
-    """Tell whether a trustee seems to have posted a share of every sum; the count verifies the proofs."""
+def has_posted_shares(directory: Location, trustee: str, wanted: Sequence[Sum]) -> bool:
+    """Tell whether a trustee has posted a decryption share for every sum; the proofs are not verified here."""
     posted = set()
     for path in paths_in(inbox_folder(directory, trustee), "[!.]*.json"):
         with suppress(*REFUSALS):
             share = read_document(path, DecryptionShare)
             if (share.trustee, share_name(share.unit)) == (trustee, path.name):
                 posted.add((share.election, share.unit))
-    return bool(posted) and all((one.election, one.unit) in posted for one in wanted)
+    return bool(posted) and all((unit_sum.election, unit_sum.unit) in posted for unit_sum in wanted)
 
 
-def _with_acts(directory: Location, agenda: Agenda, *, signed: bool) -> Agenda:
-    """Put first the acts that are proposed and not in force (ACT-8)."""
+def _with_pending_acts(directory: Location, agenda: Agenda, *, signed: bool) -> Agenda:
+    """Return the agenda with any proposed acts as its first steps (ACT-8)."""
     folder = ActsFolder(directory)
     names = folder.proposed()
-    if not names or any(one.kind in ("key", "drill") for one in agenda.waits):  # proposed with an earlier key
+    if not names or any(
+        wait.kind in ("key", "drill") for wait in agenda.waits
+    ):  # proposed with an earlier key
         return agenda
     pending = {}
     for name in names:
         try:
-            pending[name] = _waiting_act(folder, name, signed=signed)
+            pending[name] = _pending_act_step(folder, name, signed=signed)
         except REFUSALS as error:  # it must not block the steps that can do without it
             text = Phrase("a readable proposal for {act}. {reason}", act=act_name(name), reason=error)
             agenda = replace(agenda, waits=(*agenda.waits, Wait("proposal", text)))
@@ -341,21 +372,23 @@ def _with_acts(directory: Location, agenda: Agenda, *, signed: bool) -> Agenda:
         wait = Wait("remarks", Phrase("observations typed but not yet in the minutes"))
         found.insert(0, (wait, agenda.session or agenda.command))
     waits = (*(wait for wait, _ in found), *agenda.waits)
-    step = _BEFORE_THAT.get(waits[0].kind) or _INTO_FORCE.get(names[0], "amend")
+    step = _STEP_BY_WAIT.get(waits[0].kind) or _STEP_BY_ACT.get(names[0], "amend")
     session = None if any(map(amendment_number, names)) else agenda.session  # which would close the vote
     return replace(agenda, step=step, command=found[0][1], waits=waits, session=session)
 
 
-def _waiting_act(folder: ActsFolder, name: str, *, signed: bool) -> tuple[Wait, Phrase]:
-    """Return what an act waits for, and the command that comes next."""
+def _pending_act_step(folder: ActsFolder, name: str, *, signed: bool) -> tuple[Wait, Phrase]:
+    """Return what a proposed act still needs (signatures, or being put into force) and the command for that."""
     election = folder.election_of(name)
     keys, signing, what = election.keys, folder.signatures_received(name, election.keys), act_name(name)
     given, need = signing.act.signers, signing.need
-    free = election.manifest.mode == "TEST" and not signed and bool(amendment_number(name)) and not given
-    if need and not free:
+    needs_no_signature = (
+        election.manifest.mode == "TEST" and not signed and bool(amendment_number(name)) and not given
+    )
+    if need and not needs_no_signature:
         text = Phrase("signatures of {act}: {need}", act=what, need=need)
         command = Phrase("evote sign {directory} --share FILE", directory=folder.directory)
-        return Wait("signatures", text, _left(keys, given)), command
+        return Wait("signatures", text, _trustees_still_needed(keys, given)), command
     command = Phrase("evote {command} {directory}", command=office_command(name), directory=folder.directory)
     return Wait(
         "act", Phrase("{act}, to be put into force with: {command}", act=what, command=command)
@@ -363,6 +396,6 @@ def _waiting_act(folder: ActsFolder, name: str, *, signed: bool) -> tuple[Wait, 
 
 
 def position_of(keys: KeyRecord, trustee: str) -> tuple[int, int]:
-    """Return a trustee's group and number in it; a substitute has those of the holder."""
+    """Return a trustee's group and member numbers; a substitute has those of the trustee they stand in for."""
     position, _ = keys.trustee(trustee)
     return position.group, position.member

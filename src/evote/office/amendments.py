@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Proposing and applying amendments. Every step is safe to repeat after an interruption.
+"""Proposing and applying amendments: changes to a sealed election's times, contests, software or reference key.
+
+Every step is safe to repeat after an interruption.
 
 Spec: BOX-14, ACT-7, AMD
 """
@@ -44,12 +46,12 @@ from evote.storage.key_files import load_key, save_key
 from evote.storage.location import Location
 
 NEW_KEY_FILE: Final = "reference.key.new"
-_MOST_NAMED: Final = 800  # characters of an event's detail
+_MAX_DETAIL: Final = 800  # characters of an event's detail
 _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
 def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now: float) -> Amendment:
-    """Create a reference key and propose the act that brings it into use; `reason` is published.
+    """Generate a new key for signing ballot references, and propose its amendment; `reason` is published.
 
     A repeated call reuses the key, and an unchanged act keeps its signatures.
 
@@ -61,7 +63,9 @@ def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now
     """
 
     def make(election: PublicElection) -> Change:
-        return ReferenceKeyChange.make(key=_new_key(ElectionFolder(directory).private, election), cause=cause)
+        return ReferenceKeyChange.make(
+            key=_pending_reference_key(ElectionFolder(directory).private, election), cause=cause
+        )
 
     return _propose(directory, make, reason, now)
 
@@ -83,12 +87,13 @@ def propose_change(directory: Location, change: Change, *, reason: str, now: flo
 def _propose(
     directory: Location, make: Callable[[PublicElection], Change], reason: str, now: float
 ) -> Amendment:
+    """Propose the next amendment, whose change `make` builds under the lock; keep an identical pending one."""
     private, record = private_folder(directory), ElectionFolder(directory).record
     with locks.sequencer_lock(private):
         _verify_amendable(private)
         repair_acts(directory)
         election = record.election()
-        _ = election.in_force
+        _ = election.in_force  # reading it verifies the earlier amendments
         with open_log(directory) as log:
             amended = sum(entry.kind == Kind.AMEND for entry in log.acts())
         if amended != len(election.amendments):
@@ -127,7 +132,7 @@ def _propose(
 
 
 def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change, now: float) -> None:
-    """Raise `StateError` if it is too late for this change.
+    """Raise `StateError` if the vote has advanced too far for this kind of amendment.
 
     Spec: AMD-1, AMD-4
     """
@@ -148,13 +153,14 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change
 
 
 def _verify_amendable(private: Location) -> None:
+    """Raise `StateError` unless the election is sealed and its log has not ended (ACT-7)."""
     phase = log_phase(private)
     if phase not in _AMENDABLE:
         state = Phrase("not sealed yet") if phase == LogPhase.EMPTY else Phrase("ended")
         raise StateError("The election is {state}; there is nothing to amend.", state=state, check="ACT-7")
 
 
-def _new_key(private: Location, election: PublicElection) -> str:
+def _pending_reference_key(private: Location, election: PublicElection) -> str:
     """Return the pending reference key's public text, generating the key if needed."""
     path = private / NEW_KEY_FILE
     if not exists(path):
@@ -192,24 +198,26 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
             act = None
             if number > logged:
                 act = (
-                    election.amendments[logged] if begun else _signed(folder, election, number, signed=signed)
+                    election.amendments[logged]
+                    if begun
+                    else _read_approved(folder, election, number, signed=signed)
                 )
                 before = replace(election, amendments=election.amendments[:logged])
                 _verify_appliable(private, before, act)
                 if not begun:  # an interrupted amendment may be finished at any time
                     _verify_in_time(folder, before, act.change, now)
-            with locks.exclusive_lock(private):  # a cast sees all of it, or nothing
+            with locks.exclusive_lock(private):  # a concurrent cast sees the whole amendment or none of it
                 if act is not None:
                     data = record.write(layout.amendment_path(number), act)
-                    _note(Journal(private), act, actor, now)
+                    _journal_amendment(Journal(private), act, actor, now)
                     publish_events(record, Journal(private), log)
                     log.append([(Entry.of(Kind.AMEND, data), b"")])
-                place_reference_key(private, record.election())
+                install_reference_key(private, record.election())
         folder.clear(amendment_name(number))
         return record.election().amendments[number - 1]
 
 
-def _signed(folder: ActsFolder, election: PublicElection, number: int, *, signed: bool) -> Amendment:
+def _read_approved(folder: ActsFolder, election: PublicElection, number: int, *, signed: bool) -> Amendment:
     """Return the pending amendment if a quorum has signed it or, in TEST mode without `signed`, if nobody has."""
     name = amendment_name(number)
     folder.verify_not_withdrawn(name)
@@ -221,9 +229,9 @@ def _signed(folder: ActsFolder, election: PublicElection, number: int, *, signed
 def _verify_appliable(private: Location, before: PublicElection, act: Amendment) -> None:
     """Verify an amendment (ACT-7, AMD-1 to AMD-3), its signatures (ACT-8) and the presence of any new key."""
     amended = replace(before, amendments=(*before.amendments, act))
-    _ = amended.in_force
+    _ = amended.in_force  # reading it verifies every amendment
     if act.change.what == "reference-key":
-        _verify_key_is_here(private, amended)
+        _verify_key_present(private, amended)
 
 
 def is_appliable(directory: Location, name: str, now: float) -> bool:
@@ -242,14 +250,15 @@ def is_appliable(directory: Location, name: str, now: float) -> bool:
     return True
 
 
-def _note(journal: Journal, act: Amendment, actor: str, now: float) -> None:
+def _journal_amendment(journal: Journal, act: Amendment, actor: str, now: float) -> None:
+    """Record an applied amendment in the log of operations, once."""
     digest = act.signed_bytes().hex()[:16]
-    detail = f"Amendment {act.number}: {_detail(act.change)}. Act {digest}."
+    detail = f"Amendment {act.number}: {_describe_change(act.change)}. Act {digest}."
     journal.record("amended", actor=actor, now=now, reason=act.reason, detail=detail, once=True)
 
 
-def _detail(change: Change) -> str:
-    """Describe a change for the log of operations."""
+def _describe_change(change: Change) -> str:
+    """Describe an amendment's change in one line, for the log of operations."""
     match change:
         case ReferenceKeyChange():
             return f"reference key {change.cause}"
@@ -261,7 +270,7 @@ def _detail(change: Change) -> str:
         case SuspendChange() | ResumeChange():
             named = ", ".join(change.contests) or "all"
             return (
-                f"{change.what} {named if len(named) < _MOST_NAMED else f'{len(change.contests)} contests'}"
+                f"{change.what} {named if len(named) < _MAX_DETAIL else f'{len(change.contests)} contests'}"
             )
 
 
@@ -269,8 +278,8 @@ def _utc(hour: int) -> str:
     return f"{datetime.fromtimestamp(hour, tz=UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
-def _verify_key_is_here(private: Location, amended: PublicElection) -> None:
-    """Check that the service holds the reference key of the amended election."""
+def _verify_key_present(private: Location, amended: PublicElection) -> None:
+    """Raise `StateError` unless the private folder holds the amended election's reference key."""
     wanted = current_reference_key(amended)
     for name in (NEW_KEY_FILE, REFERENCE_KEY):
         if exists(private / name) and load_key(private / name, NoteSigner).note_key == wanted:
@@ -280,8 +289,8 @@ def _verify_key_is_here(private: Location, amended: PublicElection) -> None:
     )
 
 
-def place_reference_key(private: Location, election: PublicElection) -> None:
-    """Replace the withdrawn reference key with the pending one, if a valid amendment names it (ACT-7).
+def install_reference_key(private: Location, election: PublicElection) -> None:
+    """Install the pending key for signing ballot references, if an amendment in force names it (ACT-7).
 
     Spec: BOX-14
     """

@@ -25,21 +25,10 @@ from evote.manifest.lots import Drawing
 from evote.manifest.validation import verify_election
 from evote.office import amendments
 from evote.office.act_withdrawal import withdraw_act
-from evote.office.agenda import (
-    Agenda,
-    read_agenda,
-)
-from evote.office.ceremony.dealing import (
-    dealing_lock,
-    generate_share_files,
-    read_verified_keys,
-    save_deal,
-)
+from evote.office.agenda import Agenda, read_agenda
+from evote.office.ceremony.dealing import dealing_lock, generate_share_files, read_verified_keys, save_deal
 from evote.office.ceremony.drill import complete_drill
-from evote.office.ceremony.share_handover import (
-    ShareWriter,
-    common_folder_writer,
-)
+from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks import Remarks
 from evote.office.file_exchange import Collected, Exported, collect_posts, export_election
@@ -50,7 +39,7 @@ from evote.office.setup.candidate_lists import (
     attach_text,
     bind_profession,
     drawing_tables,
-    verify_lists_open,
+    verify_lists_editable,
 )
 from evote.office.setup.checklist import check_set_up
 from evote.office.setup.folder import (
@@ -169,7 +158,7 @@ class Office(Generic[LocationT_co]):
 
     def revise(self, draft: Draft) -> None:
         """Replace the draft, until the vote opens. A sealed election must then be sealed again."""
-        verify_lists_open(self.folder)
+        verify_lists_editable(self.folder)
         if not is_file(self.folder / DRAFT_FILE):
             private_folder(self.folder)  # refuses a mistyped path
         verify_election(draft)
@@ -340,8 +329,8 @@ class Office(Generic[LocationT_co]):
 
     def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:
         manifest = self.election.manifest
-        named = {manifest.contest(one).id for one in contests}
-        return tuple(one.id for one in manifest.contests if one.id in named)
+        named = {manifest.contest(contest_id).id for contest_id in contests}
+        return tuple(contest.id for contest in manifest.contests if contest.id in named)
 
     def amend(self) -> Amendment:
         """Put the proposed amendment into force; where the bureau signs, once a quorum has signed it."""
@@ -428,7 +417,7 @@ class Office(Generic[LocationT_co]):
         `keepers` maps at least two names to secret codes, each of which opens the sealed roll in the bundle.
         """
         from evote.documents.render import render_documents
-        from evote.office.archive.writer import ArchiveOrder, Lock, make_archive
+        from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive
 
         manifest = self.election.manifest
         for name, code in keepers.items():
@@ -439,9 +428,9 @@ class Office(Generic[LocationT_co]):
                 check="ARC-2",
             )
         documents, verified = render_documents(self.folder, self.workers, progress)
-        locks = tuple(Lock(name, code) for name, code in keepers.items())
+        locks = tuple(RollKeeper(name, code) for name, code in keepers.items())
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
-        order = ArchiveOrder(self.actor, reason or "archive", self.clock(), locks, cost, documents)
+        order = ArchiveSettings(self.actor, reason or "archive", self.clock(), locks, cost, documents)
         return Archived(make_archive(self.folder, as_location(out), order), verified)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tuples that `Office` returns. A plain one would be true in an `if` whatever it says.
+"""Results of `Office` methods that are false on failure; a plain non-empty tuple would always be true.
 
 Spec: ANS-2
 """
@@ -13,7 +13,7 @@ from evote.record.archive import Archive
 
 
 class CheckList(tuple[CheckItem, ...]):
-    """The items of the check list, in the order in which the bureau reads them out; true only if all are right."""
+    """The results of the checks before sealing, in reading order; true only if every check passed."""
 
     __slots__ = ()
 
@@ -22,10 +22,10 @@ class CheckList(tuple[CheckItem, ...]):
 
 
 class Archived(NamedTuple):
-    """An archive that was written; true only if its record verified.
+    """The result of `Office.archive`; true only if the archived record passed verification.
 
     Attributes:
-        contents: The list of its files.
+        contents: The list of the archive's files, with their digests.
         verified: Whether the record verified.
     """
 

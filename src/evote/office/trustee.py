@@ -19,7 +19,7 @@ from evote.errors import StateError
 from evote.keys.share_encryption import open_key_share
 from evote.languages import Language, say_in
 from evote.office.act_signing import sign_act, verify_pending_act
-from evote.office.agenda import has_posted, position_of, published_sums
+from evote.office.agenda import has_posted_shares, position_of, published_sums
 from evote.office.ceremony.dealing import read_verified_keys
 from evote.office.ceremony.drill import read_drill_progress, take_part_in_drill
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
@@ -176,7 +176,9 @@ class Trustee(Generic[LocationT_co]):
         """Say what is due from this trustee now."""
         sums = published_sums(ElectionFolder(self.folder).record)
         wanted = list(filter(needs_opening, sums))
-        decrypted = (sums and not wanted) or has_posted(self.out or self.folder, self.person.id, wanted)
+        decrypted = (sums and not wanted) or has_posted_shares(
+            self.out or self.folder, self.person.id, wanted
+        )
         due = pending_duties(self.folder, self._keys, self.person.id)
         return [one for one in due if not (decrypted and one.step == "decrypt")]
 

@@ -25,7 +25,7 @@ from evote.office.ceremony.drill import remove_drill_shares
 from evote.office.ceremony.share_handover import common_folders, unclaimed_share_files
 from evote.office.office import Office
 from evote.office.setup.candidate_lists import drawing_tables
-from evote.office.setup.checklist import candidate_doubts
+from evote.office.setup.checklist import candidate_warnings
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.office.setup.folder import roll_commitments
 from evote.office.trustee import Trustee
@@ -103,7 +103,7 @@ class CeremonySession:
         def look() -> None:
             show_draft(draft)
             folder = self.office.folder
-            show_lines(describe_warnings([*odd_hours(folder), *candidate_doubts(folder, draft)]))
+            show_lines(describe_warnings([*odd_hours(folder), *candidate_warnings(folder, draft)]))
             verify_candidates(complete_draft(draft))
             verify_none_barred(folder, draft)
             if not confirm("Is all of this correct?"):

@@ -11,7 +11,7 @@ from pathlib import Path
 from evote.manifest import Drawing, Election
 from evote.manifest.lots import announcements_digest, tidy_name
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.lots.shared_order import leading, share_order
+from evote.office.lots.shared_order import copy_drawn_order, drawings_to_hold
 from evote.office.setup.candidate_lists import apply_drawing
 from evote.phrases import Phrase
 from evote.verify.lot_drawing_summary import drawing_title, list_names
@@ -35,7 +35,7 @@ def run_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
     session = _DrawingSession(directory, election, together=ordering)
     while True:
         if session.together:
-            share_order(directory, [*election.drawings, *_finished(tables)])
+            copy_drawn_order(directory, [*election.drawings, *_finished(tables)])
         if not (left := [table for table in tables if table.drawn() is None]):
             break
         session.go_on(left)
@@ -64,7 +64,7 @@ class _DrawingSession:
 
     def go_on(self, left: Sequence[DrawingTable]) -> None:
         """Take the next step of the first drawing, and of all that are in the same state."""
-        held = leading(self.election, left) if self.together else left
+        held = drawings_to_hold(self.election, left) if self.together else left
         state = held[0].state()
         tables = [table for table in held if table.state() == state]
         self._say_subjects(left if self.together else tables)

@@ -185,7 +185,7 @@ def test_interrupted_vote_extension_is_completed_after_original_closing_time(wor
         raise StorageError("crash")
 
     with monkeypatch.context() as patch:
-        patch.setattr("evote.office.amendments._note", crash)
+        patch.setattr("evote.office.amendments._journal_amendment", crash)
         with pytest.raises(StorageError, match="crash"):
             apply_amendment(world.directory, actor="bea", now=CLOSES - 1)
     world.clock.now = CLOSES + 60

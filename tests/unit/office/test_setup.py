@@ -215,7 +215,7 @@ def test_resealing_resumes_after_crash(world_of: Callable[[Path], World], sealed
     if steps == 1:
         world.record.rename(world.directory / f"record-{old.id.hex()[:8]}")
     if steps > 1:
-        resealing.set_aside(world.directory, old.id)
+        resealing.set_aside_record(world.directory, old.id)
     if steps == 3:
         create_service_keys(private, "vote.example/box")
         (world.record / "professions").mkdir(parents=True)

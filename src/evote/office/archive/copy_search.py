@@ -25,13 +25,13 @@ from evote.storage.files import open_plain
 
 _CHUNK: Final = 1 << 20
 _Stream = IO[bytes] | gzip.GzipFile | bz2.BZ2File | lzma.LZMAFile
-_PACKED: Final[dict[bytes, Callable[[IO[bytes]], _Stream]]] = {
+_DECOMPRESSORS: Final[dict[bytes, Callable[[IO[bytes]], _Stream]]] = {
     b"\x1f\x8b": lambda file: gzip.GzipFile(fileobj=file),
     b"BZh": bz2.BZ2File,
     b"\xfd7zXZ": lzma.LZMAFile,
 }
 _TAR_BLOCK: Final = 512
-_STILL_PACKED: Final = re.compile(
+_COMPRESSED_MAGIC: Final = re.compile(
     rb"PK\x03\x04|\x1f\x8b\x08|BZh[1-9]1AY&SY|\xfd7zXZ|\x28\xb5\x2f\xfd|\x04\x22\x4d\x18|7z\xbc\xaf|Rar!\x1a"
 )
 """Magic bytes of zip, gzip, bzip2, xz, zstd, lz4, 7z and rar."""
@@ -47,6 +47,8 @@ _UNREADABLE: Final = (
 
 
 class _Found(IntEnum):
+    """The result of searching one file; a higher value takes precedence."""
+
     NOTHING = 0
     UNREAD = 1
     BALLOTS = 2
@@ -62,16 +64,17 @@ def find_ballots(places: Iterable[Path], election: bytes) -> Iterator[tuple[Path
     """
     needles = (encode_base64url(election).encode(), b'"evote/ballot"')
     roots = {place: os.path.realpath(place) for place in places}
-    for place in roots:
+    for place in roots:  # this searches disks, not an election's storage
         unreadable: list[OSError] = []
         for folder, folders, names in os.walk(place, onerror=unreadable.append):
             for path in (Path(folder, name) for name in sorted(folders + names)):
-                if found := _look_at(path, needles, roots.values()):
+                if found := _search_entry(path, needles, roots.values()):
                     yield path, found == _Found.BALLOTS
         yield from ((Path(error.filename), False) for error in unreadable)
 
 
-def _look_at(path: Path, needles: Iterable[bytes], roots: Iterable[str]) -> _Found:
+def _search_entry(path: Path, needles: Iterable[bytes], roots: Iterable[str]) -> _Found:
+    """Search one directory entry for ballots; an unreadable file or a link out of `roots` counts as unread."""
     try:
         mode = path.lstat().st_mode
         if stat.S_ISLNK(mode) and not any(map(Path(os.path.realpath(path)).is_relative_to, roots)):
@@ -82,7 +85,7 @@ def _look_at(path: Path, needles: Iterable[bytes], roots: Iterable[str]) -> _Fou
 
 
 def _search_file(path: Path, needles: Iterable[bytes]) -> _Found:
-    """Search a file, or the files packed in it, for all needles."""
+    """Search a file, or each file packed in it, for all the byte strings that mark a ballot."""
     with open_plain(path) as file:
         start = file.read(6)
         file.seek(0)
@@ -90,21 +93,21 @@ def _search_file(path: Path, needles: Iterable[bytes]) -> _Found:
             found = _Found.NOTHING
             with zipfile.ZipFile(file) as archive:
                 for member in archive.infolist():
-                    found = max(found, _search(archive.open(member), needles))
+                    found = max(found, _search_stream(archive.open(member), needles))
                     if found == _Found.BALLOTS:
                         break
             return found
-        unpack = next((unpack for magic, unpack in _PACKED.items() if start.startswith(magic)), None)
-        return _search(unpack(file) if unpack else file, needles)
+        unpack = next((unpack for magic, unpack in _DECOMPRESSORS.items() if start.startswith(magic)), None)
+        return _search_stream(unpack(file) if unpack else file, needles)
 
 
-def _search(stream: _Stream, needles: Iterable[bytes]) -> _Found:
-    """Search for all needles, and for compressed data at every tar block boundary."""
+def _search_stream(stream: _Stream, needles: Iterable[bytes]) -> _Found:
+    """Search a stream for all the byte strings, and for nested compressed data at every tar block boundary."""
     missing, end, found = set(needles), b"", _Found.NOTHING
     while missing and (data := stream.read(_CHUNK)):
-        if any(_STILL_PACKED.match(data, at) for at in range(0, len(data), _TAR_BLOCK)):
+        if any(_COMPRESSED_MAGIC.match(data, at) for at in range(0, len(data), _TAR_BLOCK)):
             found = _Found.UNREAD
         end += data
-        missing = {one for one in missing if one not in end}
-        end = end[-64:]
+        missing = {needle for needle in missing if needle not in end}
+        end = end[-64:]  # a match can span two chunks
     return found if missing else _Found.BALLOTS

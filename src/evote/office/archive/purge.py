@@ -59,11 +59,12 @@ _KEPT: Final = (
 
 @dataclass(frozen=True, slots=True)
 class PurgeItem:
-    """Something that must be destroyed.
+    """A category of election data that must be destroyed when the retention period ends.
 
     Attributes:
         id: Its name on the command line.
         folders: The local subfolders that hold it.
+        what: A description for people.
         who: Who destroys it, if it is stored elsewhere.
     """
 
@@ -73,7 +74,7 @@ class PurgeItem:
     who: Phrase | None = None
 
 
-_HERE: Final = (
+_LOCAL_ITEMS: Final = (
     PurgeItem(
         "ballots",
         Phrase("ballots, log and proof of the count, in this folder"),
@@ -98,7 +99,7 @@ _HERE: Final = (
 )
 _OPERATOR: Final = Phrase("whoever runs the servers")
 _BUREAU: Final = Phrase("the bureau")
-_BY_HAND: Final = (
+_EXTERNAL_ITEMS: Final = (
     PurgeItem(
         "share-media",
         Phrase("key shares with their envelopes and codes, if any was kept"),
@@ -126,7 +127,7 @@ _BY_HAND: Final = (
         who=_BUREAU,
     ),
 )
-ITEMS: Final = {one.id: one for one in (*_HERE, *_BY_HAND)}
+ITEMS: Final = {item.id: item for item in (*_LOCAL_ITEMS, *_EXTERNAL_ITEMS)}
 
 
 def two_years_after(moment: int) -> int:
@@ -163,13 +164,13 @@ def read_purge(folder: Location) -> Purge:
 
 
 def items_left(folder: Location, purge: Purge) -> tuple[PurgeItem, ...]:
-    """Return the items still to be destroyed, both in this folder and by hand.
+    """Return the categories of data still to be destroyed, whether in this folder or elsewhere.
 
     Spec: ARC-5
     """
-    done = {one.item for one in purge.done}
-    here = [one for one in _HERE if any(True for _ in _files(folder, one, purge))]
-    return (*here, *(one for one in _BY_HAND if one.id not in done))
+    done = {entry.item for entry in purge.done}
+    here = [item for item in _LOCAL_ITEMS if any(True for _ in _item_files(folder, item, purge))]
+    return (*here, *(item for item in _EXTERNAL_ITEMS if item.id not in done))
 
 
 def unknown_files(folder: Location, purge: Purge) -> list[str]:
@@ -177,14 +178,14 @@ def unknown_files(folder: Location, purge: Purge) -> list[str]:
 
     Spec: ARC-5
     """
-    known = {path for item in _HERE for path in _files(folder, item, purge)}
+    known = {path for item in _LOCAL_ITEMS for path in _item_files(folder, item, purge)}
     found = (entry.path for entry in walk_files(folder, leftovers=True))
     names = (name_below(folder, path) for path in found if path not in known)
     return sorted(name for name in names if not name.startswith(_KEPT))
 
 
-def note_destroyed(folder: Location, item: str, *, by: str, now: float, remark: str = "") -> Purge:
-    """Record that an item was destroyed by hand.
+def record_destruction(folder: Location, item: str, *, by: str, now: float, remark: str = "") -> Purge:
+    """Record that a category of data kept outside this folder was destroyed.
 
     Raises:
         ParameterError: The item is unknown.
@@ -192,12 +193,12 @@ def note_destroyed(folder: Location, item: str, *, by: str, now: float, remark: 
 
     Spec: ARC-5
     """
-    purge = _changeable(folder)
+    purge = _read_for_update(folder)
     if item not in ITEMS:
         raise ParameterError(
             "There is no item {item}; choose from {items}.", item=item, items=", ".join(ITEMS), check="ARC-5"
         )
-    if any(True for _ in _files(folder, ITEMS[item], purge)):
+    if any(True for _ in _item_files(folder, ITEMS[item], purge)):
         raise StateError(
             "{item} is still in {folder}; destroy it with --delete.",
             item=item,
@@ -213,15 +214,15 @@ def hold_purge(folder: Location, reason: str) -> Purge:
 
     Spec: ARC-5
     """
-    return _save(folder, _changeable(folder).replace(hold=reason))
+    return _save(folder, _read_for_update(folder).replace(hold=reason))
 
 
 def verify_due(folder: Location, now: float) -> Purge:
-    """Return the purge record; raise `StateError` if it is not yet due, is on hold, or `folder` is a tar file.
+    """Return the purge record; raise `StateError` if deletion is not yet due, is on hold, or `folder` is a tar file.
 
     Spec: ARC-5
     """
-    purge = _changeable(folder)
+    purge = _read_for_update(folder)
     if purge.hold:
         raise StateError("Nothing can be destroyed during a hold: {reason}", reason=purge.hold, check="ARC-5")
     if now < purge.due:
@@ -236,16 +237,17 @@ def delete_due(folder: Location, *, by: str, now: float) -> Purge:
     Spec: ARC-5
     """
     purge = _save(folder, verify_due(folder, now))  # save the dates before the closing is deleted
-    for item in _HERE:
-        if not any(True for _ in _files(folder, item, purge)):
+    for item in _LOCAL_ITEMS:
+        if not any(True for _ in _item_files(folder, item, purge)):
             continue
-        _delete(folder, item, purge)
+        _delete_item(folder, item, purge)
         entry = PurgeEntry.make(item=item.id, time=int(now), by=by, how="deleted", remark="")
         purge = _save(folder, purge.replace(done=(*purge.done, entry)))
     return purge
 
 
-def _changeable(folder: Location) -> Purge:
+def _read_for_update(folder: Location) -> Purge:
+    """Read the purge record in order to change it; raise `StateError` for a tar file, which cannot be changed."""
     if is_file(folder):
         raise StateError(
             "A tar file is destroyed as a whole; to keep minutes and lists, unpack it first.", check="ARC-5"
@@ -258,8 +260,8 @@ def _save(folder: Location, purge: Purge) -> Purge:
     return purge
 
 
-def _tops(folder: Location, item: PurgeItem, purge: Purge) -> list[Location]:
-    """Return an item's existing folders."""
+def _item_folders(folder: Location, item: PurgeItem, purge: Purge) -> list[Location]:
+    """Return the existing folders that hold a category of data."""
     tops = [folder / top for top in item.folders]
     if item.id == "superseded":
         tops += paths_in(folder, "record-????????")
@@ -269,25 +271,25 @@ def _tops(folder: Location, item: PurgeItem, purge: Purge) -> list[Location]:
     return [top for top in tops if is_folder(top)]
 
 
-def _files(folder: Location, item: PurgeItem, purge: Purge) -> Iterator[Location]:
-    """Yield an item's remaining files, except those that must be kept."""
-    for top in _tops(folder, item, purge):
+def _item_files(folder: Location, item: PurgeItem, purge: Purge) -> Iterator[Location]:
+    """Yield the remaining files of a category of data, except those that must be kept."""
+    for top in _item_folders(folder, item, purge):
         for entry in walk_files(top, leftovers=True):
             if item.id == _CERTIFICATES or not name_below(folder, entry.path).startswith(_KEPT):
                 yield entry.path
 
 
-def _delete(folder: Location, item: PurgeItem, purge: Purge) -> None:
-    """Remove an item's files, then any folders left empty."""
-    for path in list(_files(folder, item, purge)):
+def _delete_item(folder: Location, item: PurgeItem, purge: Purge) -> None:
+    """Remove the files of a category of data, then any folders left empty."""
+    for path in list(_item_files(folder, item, purge)):
         remove_file(path)
-    for top in _tops(folder, item, purge):
-        _remove_empty(top)
+    for top in _item_folders(folder, item, purge):
+        _remove_empty_folders(top)
 
 
-def _remove_empty(folder: Location) -> None:
+def _remove_empty_folders(folder: Location) -> None:
     for entry in entries_of(folder, leftovers=True):
         if entry.kind == "folder":
-            _remove_empty(entry.path)
+            _remove_empty_folders(entry.path)
     if not entries_of(folder, leftovers=True):
         remove_file(folder)

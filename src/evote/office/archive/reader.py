@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading an archive bundle: checking its files against the contents list, and opening the sealed roll.
+"""Reading an election's archive: checking its files against the list of contents, and decrypting the roll.
 
 Spec: ARC-1 to ARC-3
 """
@@ -28,24 +28,26 @@ from evote.storage.location import Location, name_below
 
 PURGE_FILE: Final = "purge.json"
 _CHUNK: Final = 1 << 20
-_MOST_MEMBERS: Final = 1_000_001
+_MAX_MEMBERS: Final = 1_000_001
 _USTAR_TYPES: Final = (b"\0", b"0", b"1", b"2", b"3", b"4", b"5", b"6")
-_LONGEST: Final = 8**11
+_MAX_MEMBER_BYTES: Final = 8**11
 
 
 class ArchiveBundle(Protocol):
-    """A bundle in a folder or tar file; its contents are untrusted."""
+    """An election's archive, in a folder or tar file; its contents are untrusted."""
 
     def names(self) -> set[str]:
         """Return the paths of all files; raise `VerificationError` for a duplicate or non-regular file (ARC-1)."""
         ...
 
     def open(self, name: str) -> IO[bytes]:
-        """Open a file, or raise `StorageError`."""
+        """Open one of the archive's files for reading, or raise `StorageError`."""
         ...
 
 
 class _FolderBundle:
+    """An `ArchiveBundle` in a folder."""
+
     def __init__(self, path: Location) -> None:
         self._path = path
 
@@ -54,7 +56,7 @@ class _FolderBundle:
         for entry in walk_files(self._path, leftovers=True):
             name = name_below(self._path, entry.path)
             if entry.kind != "file" and not is_leftover(name):
-                raise _wrong("{name} is not a plain file.", name)
+                raise _bad_file("{name} is not a plain file.", name)
             if name != PURGE_FILE:
                 found.add(name)
         return found
@@ -63,24 +65,26 @@ class _FolderBundle:
         return open_plain(self._path / name)
 
 
-class _Member(tarfile.TarInfo):
+class _UstarMember(tarfile.TarInfo):
     """A plain ustar member. Extensions are refused because parsing them can use unbounded memory."""
 
     def _proc_member(self, tar: tarfile.TarFile) -> tarfile.TarInfo:
-        if self.type not in _USTAR_TYPES or not 0 <= self.size < _LONGEST:
+        if self.type not in _USTAR_TYPES or not 0 <= self.size < _MAX_MEMBER_BYTES:
             raise tarfile.ReadError
         found: tarfile.TarInfo = super()._proc_member(tar)  # type: ignore[misc]
         return found
 
 
 class _TarBundle:
+    """An `ArchiveBundle` in a tar file, read in place without extracting it."""
+
     def __init__(self, tar: tarfile.TarFile) -> None:
         self._tar = tar
         self._members: dict[str, tarfile.TarInfo] = {}
         for count, member in enumerate(tar):
             _, _, name = member.name.partition("/")
-            if count >= _MOST_MEMBERS or not name or name in self._members or not member.isreg():
-                raise _wrong("{name} is not a plain file, or appears twice.", printable(member.name))
+            if count >= _MAX_MEMBERS or not name or name in self._members or not member.isreg():
+                raise _bad_file("{name} is not a plain file, or appears twice.", printable(member.name))
             self._members[name] = member
 
     def names(self) -> set[str]:
@@ -93,13 +97,13 @@ class _TarBundle:
         return found
 
 
-def _wrong(sentence: LiteralString, name: str) -> VerificationError:
+def _bad_file(sentence: LiteralString, name: str) -> VerificationError:
     return VerificationError(sentence, name=printable(name), check="ARC-1", subject=printable(name))
 
 
 @contextmanager
 def open_bundle(path: Location) -> Iterator[ArchiveBundle]:
-    """Open an untrusted folder or uncompressed tar file for reading.
+    """Open an untrusted archive, a folder or an uncompressed tar file, for reading.
 
     Raises:
         StorageError: The path is missing or is not a bundle.
@@ -110,12 +114,12 @@ def open_bundle(path: Location) -> Iterator[ArchiveBundle]:
         return
     with open_plain(path) as file:
         try:
-            bundle = _TarBundle(tarfile.open(fileobj=file, mode="r:", tarinfo=_Member))  # noqa: SIM115 - it opens nothing
+            bundle = _TarBundle(tarfile.open(fileobj=file, mode="r:", tarinfo=_UstarMember))  # noqa: SIM115 - it opens nothing
         except (EvoteError, MemoryError):
             raise
         except OSError as error:
             raise unreadable(path, error) from None
-        except Exception:  # noqa: BLE001 - Python's reader has many for sizes and headers that cannot be
+        except Exception:  # noqa: BLE001 - tarfile raises many types for malformed headers
             raise _damaged(path) from None
         try:
             yield bundle
@@ -128,7 +132,7 @@ def _damaged(path: Location) -> StorageError:
 
 
 def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
-    """Read a file from a bundle; raise `StorageError` if it exceeds `limit` bytes."""
+    """Read one file of an archive; raise `StorageError` if it exceeds `limit` bytes."""
     with bundle.open(name) as file:
         data = file.read(limit + 1)
     if len(data) > limit:
@@ -137,36 +141,38 @@ def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
 
 
 def read_contents(bundle: ArchiveBundle) -> Archive:
-    """Read the contents list."""
+    """Read an archive's list of files and digests, without verifying it."""
     return Archive.from_bytes(read_bundle_file(bundle, CONTENTS, Archive.max_bytes))
 
 
 def audit_bundle(bundle: ArchiveBundle) -> tuple[Archive, list[EvoteError]]:
-    """Compare every file of an untrusted bundle with its contents list, and the list with the sealed election.
+    """Compare every file of an untrusted archive with its list of contents, and the list with the sealed election.
 
     Return the list and the problems found, or raise if the list is unreadable. The record itself is not verified.
 
     Spec: ARC-1, ARC-3
     """
     archive = read_contents(bundle)
-    wrong: list[EvoteError] = []
-    listed = {one.path: one for one in archive.files}
+    problems: list[EvoteError] = []
+    listed = {file.path: file for file in archive.files}
     names = bundle.names() - {CONTENTS}
     left = set(filter(is_leftover, names - set(listed)))
     leave_alone(map(printable, left))
     names -= left
-    wrong += [_wrong("{name} is not in the contents list.", name) for name in sorted(names - set(listed))]
-    wrong += [_wrong("{name} is missing.", name) for name in sorted(set(listed) - names)]
+    problems += [
+        _bad_file("{name} is not in the contents list.", name) for name in sorted(names - set(listed))
+    ]
+    problems += [_bad_file("{name} is missing.", name) for name in sorted(set(listed) - names)]
     if len(listed) != len(archive.files):
-        wrong.append(_wrong("The contents list names a file twice.", CONTENTS))
+        problems.append(_bad_file("The contents list names a file twice.", CONTENTS))
     for name in sorted(names & set(listed)):
         if _digest_of(bundle, listed[name]) != listed[name].digest:
-            wrong.append(_wrong("{name} is not the file that was archived.", name))
+            problems.append(_bad_file("{name} is not the file that was archived.", name))
     try:
         _verify_origin(bundle, archive)
     except REFUSALS as error:
-        wrong.append(error)
-    return archive, wrong
+        problems.append(error)
+    return archive, problems
 
 
 def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
@@ -180,6 +186,7 @@ def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
 
 
 def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
+    """Check that the list of contents names the archived election and, if signed, has a valid signature (ARC-3)."""
     seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{layout.SEAL}", Seal.max_bytes))
     if seal.digest() != archive.election:
         raise VerificationError("The bundle and its record are from different elections.", check="ARC-3")
@@ -191,7 +198,7 @@ def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
 
 
 def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
-    """Decrypt the attendance list (ATT-7) in an untrusted bundle with a holder's secret code.
+    """Decrypt the attendance list (ATT-7) in an untrusted archive with a keeper's secret code.
 
     Raises:
         StateError: The code is wrong (KEY-9), or the list was altered (ARC-2).
@@ -200,7 +207,7 @@ def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
     Spec: ARC-2
     """
     roll = SealedRoll.from_bytes(read_bundle_file(bundle, ROLL_HEADER, SealedRoll.max_bytes))
-    key = _open_lock(roll, code)
+    key = _decrypt_roll_key(roll, code)
     data = read_bundle_file(bundle, ROLL_DATA, MAX_LIST_BYTES + _CHUNK)
     try:
         return open_under(key, data, SealedRoll.associated(roll.election, "list"))
@@ -208,7 +215,8 @@ def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
         raise StateError("The sealed roll was altered.", check="ARC-2", subject=ROLL_DATA) from None
 
 
-def _open_lock(roll: SealedRoll, code: str) -> bytes:
+def _decrypt_roll_key(roll: SealedRoll, code: str) -> bytes:
+    """Return the archived roll's key, trying the code against each keeper's encrypted copy."""
     associated = SealedRoll.associated(roll.election, "key")
     for lock in roll.locks:
         try:

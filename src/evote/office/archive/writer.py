@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Creating the archive bundle: public files in the clear, the roll and attendance sealed separately.
+"""Writing an election's archive: the public files in the clear, the roll and attendance encrypted.
 
 Spec: ARC-1 to ARC-4
 """
@@ -29,14 +29,7 @@ from evote.box.service_keys import REGISTER_KEY, load_service_key
 from evote.box.stores.locations import StoreLocations
 from evote.crypto.password_encryption import SealingCost, seal, seal_under
 from evote.crypto.signed_notes import NoteSigner
-from evote.errors import (
-    REFUSALS,
-    ParameterError,
-    StateError,
-    StorageError,
-    WrongFile,
-    storage_error,
-)
+from evote.errors import REFUSALS, ParameterError, StateError, StorageError, WrongFile, storage_error
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
 from evote.record import layout
@@ -87,8 +80,8 @@ compare chaque fichier \u00e0 la liste sign\u00e9e ; evote purge dit ce qui doit
 
 
 @dataclass(frozen=True, slots=True)
-class Lock:
-    """A person who can open the sealed roll, and their secret code."""
+class RollKeeper:
+    """A person who can decrypt the archived roll, and their secret code."""
 
     holder: str
     code: str
@@ -98,28 +91,28 @@ class Lock:
 
 
 @dataclass(frozen=True, slots=True)
-class ArchiveOrder:
-    """The settings for creating a bundle.
+class ArchiveSettings:
+    """The settings for writing an election's archive.
 
     Attributes:
         reason: Why the roll and attendance are exported, for the log of operations.
-        locks: Any one of these opens the sealed roll.
-        cost: The cost of one guess at a code.
+        locks: The people who can decrypt the roll, each one alone.
+        cost: The cost of deriving a key from a code, which slows down guessing.
         documents: Human-readable documents to include, by file name.
     """
 
     actor: str
     reason: str
     now: float
-    locks: tuple[Lock, ...]
+    locks: tuple[RollKeeper, ...]
     cost: SealingCost
     documents: Mapping[str, bytes]
 
 
 def make_archive(
-    directory: Location, out: Location, order: ArchiveOrder, *, places: StoreLocations | None = None
+    directory: Location, out: Location, order: ArchiveSettings, *, places: StoreLocations | None = None
 ) -> Archive:
-    """Create the bundle of an ended election and return its contents list.
+    """Write the archive of an ended election, and return its list of contents.
 
     `out` is a new folder or `.tar` file. The only change to the election is an event in its log of operations.
 
@@ -140,14 +133,14 @@ def make_archive(
     with BoxContext.open(directory, places, lambda: order.now) as context:
         if not context.record.has(layout.SEAL) or context.phase != Phase.TALLIED:
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
-        sealed = _seal_roll(context, order)
+        sealed = _encrypt_roll(context, order)
         closed = context.record.read(layout.CLOSE, Closing).time
         sink = (
             _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
             if suffix_of(out) == ".tar"
             else _FolderSink(out)
         )
-        return _fill(context, sink, {**_clear_files(context, order), **sealed}, order)
+        return _write_archive(context, sink, {**_unencrypted_files(context, order), **sealed}, order)
 
 
 def pack_record(directory: Location, out: Location) -> None:
@@ -160,25 +153,26 @@ def pack_record(directory: Location, out: Location) -> None:
     record = ElectionFolder(directory).record
     closed = record.read(layout.CLOSE, Closing).time
     sink = _TarSink(local_path(out), "record", closed)
-    with _whole_or_nothing(sink):
-        for name, path in sorted(_plain_files(record.path)):
+    with _removing_on_failure(sink):
+        for name, path in sorted(_regular_files(record.path)):
             sink.add(name, read_bounded(path, MAX_FILE_BYTES))
         sink.finish()
 
 
-def _plain_files(top: Location) -> Iterator[tuple[str, Location]]:
+def _regular_files(top: Location) -> Iterator[tuple[str, Location]]:
     """Yield the relative name and path of each regular file, skipping leftovers of interrupted writes."""
     for entry in walk_files(top):
         if not entry.name.startswith(".") and entry.kind == "file":
             yield name_below(top, entry.path), entry.path
 
 
-def _seal_roll(context: BoxContext, order: ArchiveOrder) -> dict[str, bytes]:
+def _encrypt_roll(context: BoxContext, order: ArchiveSettings) -> dict[str, bytes]:
+    """Encrypt the attendance list under a new key, and that key under each keeper's code; return both files."""
     election, key = context.election.id, secrets.token_bytes(_KEY_BYTES)
     locks = []
-    for one in order.locks:
-        box = seal(key, one.code, SealedRoll.associated(election, "key"), cost=order.cost)
-        locks.append(RollLock.make(holder=one.holder, sealed=SealedSecret.of(box)))
+    for keeper in order.locks:
+        box = seal(key, keeper.code, SealedRoll.associated(election, "key"), cost=order.cost)
+        locks.append(RollLock.make(holder=keeper.holder, sealed=SealedSecret.of(box)))
     roll = export_attendance(context, actor=order.actor, reason=order.reason)
     return {
         ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
@@ -186,14 +180,14 @@ def _seal_roll(context: BoxContext, order: ArchiveOrder) -> dict[str, bytes]:
     }
 
 
-def _clear_files(context: BoxContext, order: ArchiveOrder) -> dict[str, Location | bytes]:
-    """Return the unencrypted files, as source paths or bytes, by their path in the bundle."""
+def _unencrypted_files(context: BoxContext, order: ArchiveSettings) -> dict[str, Location | bytes]:
+    """Return the archive's unencrypted files, as source paths or bytes, by their name in the archive."""
     directory, found = context.directory, dict[str, Location | bytes]()
     tops = {"record": "record", "private/events": "operations"}
     tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
     for top, name in tops.items():
         if is_folder(directory / top):
-            found |= {f"{name}/{below}": path for below, path in _plain_files(directory / top)}
+            found |= {f"{name}/{below}": path for below, path in _regular_files(directory / top)}
     for name in (DRAFT_FILE, *(f"ceremony/{name}" for name in CEREMONY_FILES)):
         if is_file(directory / name):
             found[f"election/{name}"] = directory / name
@@ -208,7 +202,7 @@ def _clear_files(context: BoxContext, order: ArchiveOrder) -> dict[str, Location
     return found
 
 
-def _signer(context: BoxContext) -> tuple[str, NoteSigner | None]:
+def _contents_signer(context: BoxContext) -> tuple[str, NoteSigner | None]:
     """Return the key that signs the contents list: the register's, else the log's, else none."""
     origin = context.manifest.origin
     for name, file in (("register", REGISTER_KEY), ("log", LOG_KEY)):
@@ -220,7 +214,7 @@ def _signer(context: BoxContext) -> tuple[str, NoteSigner | None]:
 
 
 class _FolderSink:
-    """Writes a bundle as a folder, renamed into place once complete."""
+    """Writes an archive as a folder, renamed into place once complete."""
 
     def __init__(self, out: Location) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
@@ -237,7 +231,7 @@ class _FolderSink:
 
 
 class _TarSink:
-    """Writes a bundle as a reproducible tar file, renamed into place once complete."""
+    """Writes an archive as a reproducible tar file, renamed into place once complete. It needs a disk."""
 
     def __init__(self, out: Path, top: str, time: int) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
@@ -266,19 +260,20 @@ class _TarSink:
         remove_file(self._part)
 
 
-def _fill(
+def _write_archive(
     context: BoxContext,
     sink: _FolderSink | _TarSink,
     files: Mapping[str, Location | bytes],
-    order: ArchiveOrder,
+    order: ArchiveSettings,
 ) -> Archive:
+    """Write the files and then their signed list of contents to the archive, and return that list."""
     listed = []
-    with _whole_or_nothing(sink):
+    with _removing_on_failure(sink):
         for name, source in sorted(files.items()):
             data = source if isinstance(source, bytes) else read_bounded(source, MAX_FILE_BYTES)
             listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
             sink.add(name, data)
-        name, signer = _signer(context)
+        name, signer = _contents_signer(context)
         archive = Archive.make(
             election=context.election.id,
             closed=context.record.read(layout.CLOSE, Closing).time,
@@ -295,7 +290,7 @@ def _fill(
 
 
 @contextmanager
-def _whole_or_nothing(sink: _FolderSink | _TarSink) -> Iterator[None]:
+def _removing_on_failure(sink: _FolderSink | _TarSink) -> Iterator[None]:
     """Remove the partial output if writing fails."""
     try:
         yield

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Holding a drawing of lots: commit, announce, reveal, finish; every step can be repeated after a crash.
+"""Drawing lots by commit and reveal, or recording a drawing by hand. Every step can be repeated after a crash.
 
 A participant using their own machine works on a copy of the election folder and brings one file per step.
 
@@ -24,11 +24,11 @@ from evote.manifest.lots import (
 )
 from evote.office.lots.files import (
     Announcement,
-    Attendees,
+    AttemptStatus,
     Commitment,
     DrawingFiles,
-    KeptSalt,
     Revelation,
+    SavedSalt,
     parse_step,
 )
 from evote.phrases import Phrase
@@ -36,33 +36,36 @@ from evote.storage.location import Location
 
 
 class DrawingTable:
-    """A drawing of lots in progress. Salts are kept in the participant's `own` folder, or else in `private/`."""
+    """A drawing of lots in progress: participants `commit`, the office calls `announce`, and all `reveal`.
+
+    Each participant's secret salt is kept in their `own` folder, or else in the election's `private/`.
+    """
 
     def __init__(self, directory: Location, subject: DrawingSubject, own: Location | None = None) -> None:
         self.subject = subject
         self._files = DrawingFiles(directory, subject, own)
 
-    def state(self) -> Attendees:
-        """Return the participants in the current attempt."""
+    def state(self) -> AttemptStatus:
+        """Return who has committed and who has revealed in the current attempt."""
         number = self._files.attempt()
         announced = self._files.announcement(number)
         committed = announced.participants if announced else self._files.commitments(number)
-        return Attendees(
+        return AttemptStatus(
             attempt=number,
-            committed=tuple(one.name for one in committed),
+            committed=tuple(participant.name for participant in committed),
             announced=announced is not None,
             revealed=tuple(self._files.revelations(number)),
         )
 
     def drawn(self) -> Drawing | None:
-        """Verify (LOT) and return the finished drawing, if any."""
+        """Return the finished drawing after verifying it (LOT), or None if the lots are not drawn yet."""
         found = self._files.drawing()
         if found is not None:
             verify_drawing(found, self.subject)
         return found
 
     def verify_open(self, name: str) -> None:
-        """Raise `StateError` unless this person can still commit (LOT-6)."""
+        """Raise `StateError` unless the named person can still commit to a secret in this drawing (LOT-6)."""
         self._verify_open(self._files.attempt(), tidy_name(name))
 
     def commit(self, name: str, phrase: str) -> Location:
@@ -73,18 +76,18 @@ class DrawingTable:
         Spec: LOT-2, LOT-6
         """
         name = tidy_name(name)
-        with self._files.alone():
+        with self._files.lock():
             number = self._files.attempt()
             self._verify_open(number, name)
-            salt = self._keep_salt(number, name)
+            salt = self._ensure_salt(number, name)
             secret = DrawingSecret.make(salt=salt, phrase=phrase)
             commitment = self.subject.commitment(number, name, secret)
-            return self._files.put(
+            return self._files.write_step(
                 Commitment.make(subject=self.subject, attempt=number, name=name, commitment=commitment)
             )
 
     def announced(self) -> Announcement:
-        """Return the current announcement; raise `StateError` if it is missing (LOT-6) or has changed (LOT-7)."""
+        """Return the announced list of commitments; raise `StateError` if it is missing (LOT-6) or changed (LOT-7)."""
         return self._announced(self._files.attempt())
 
     def announce(self) -> tuple[Announcement, Location]:
@@ -95,7 +98,7 @@ class DrawingTable:
 
         Spec: LOT-6, LOT-7
         """
-        with self._files.alone():
+        with self._files.lock():
             self._verify_not_drawn()
             number = self._files.attempt()
             made = self._files.announcement(number) or self._gather_commitments(number)
@@ -117,9 +120,9 @@ class DrawingTable:
         Spec: LOT-3, LOT-6, LOT-7
         """
         name = tidy_name(name)
-        with self._files.alone():
+        with self._files.lock():
             number = self._files.attempt()
-            kept = self._kept_salt(number, name)
+            kept = self._saved_salt(number, name)
             if kept is None:
                 raise StateError(
                     "The salt of {name} for attempt {number} is not here; if it is in their own folder, specify it.",
@@ -137,11 +140,12 @@ class DrawingTable:
             secret = DrawingSecret.make(salt=kept.salt, phrase=phrase)
             step = Revelation.make(subject=self.subject, attempt=number, name=name, secret=secret)
             self._verify_revelation(step)
+            # Pin the announcement first: with a second one, somebody could commit after seeing this secret.
             self._files.keep_announcement(announced)
-            return self._files.put(step)
+            return self._files.write_step(step)
 
     def accept(self, data: bytes) -> Commitment | Announcement | Revelation:
-        """Import a participant's file or, on a participant's machine, the bureau's announcement.
+        """Import a participant's commitment or revealed secret or, on a participant's machine, the announcement.
 
         Raises:
             ParameterError: The untrusted data is malformed, from another drawing, or opens no commitment (LOT-3).
@@ -150,7 +154,7 @@ class DrawingTable:
         Spec: LOT-6
         """
         step = parse_step(data)
-        with self._files.alone():
+        with self._files.lock():
             number = self._files.attempt()
             if (step.subject, step.attempt) != (self.subject, number):
                 raise ParameterError("This file is from another drawing or attempt.", check="LOT-6")
@@ -158,30 +162,30 @@ class DrawingTable:
                 self._accept_announcement(step)
             elif isinstance(step, Revelation):
                 self._verify_revelation(step)
-                self._files.put(step)
+                self._files.write_step(step)
             elif step.name != tidy_name(step.name):
                 raise ParameterError(
                     "The name in this file has non-standard spaces or accents.", check="LOT-6"
                 )
             elif step not in self._files.commitments(number):
                 self._verify_open(number, step.name)
-                self._files.put(step)
+                self._files.write_step(step)
         return step
 
     def finish(self) -> Drawing:
-        """Return the drawing, once everybody has revealed.
+        """Derive the order from the revealed secrets, and save and return the drawing.
 
         Raises:
             StateError: Somebody has not revealed (LOT-6); `subject` names them.
 
         Spec: LOT-4, LOT-6
         """
-        with self._files.alone():
+        with self._files.lock():
             if drawing := self.drawn():
                 return drawing
             number = self._files.attempt()
-            attempt = self._revealed(number)
-            if missing := _missing(attempt):
+            attempt = self._attempt_so_far(number)
+            if missing := _not_revealed(attempt):
                 names = ", ".join(missing)
                 raise StateError(
                     "Not revealed yet: {names}. If anyone will not reveal, declare the attempt void.",
@@ -189,7 +193,7 @@ class DrawingTable:
                     check="LOT-6",
                     subject=names,
                 )
-            return self._end(
+            return self._save_drawing(
                 Drawing.make(
                     version=self.subject.drawing_version,
                     subject=self.subject,
@@ -202,18 +206,18 @@ class DrawingTable:
             )
 
     def declare_void(self) -> tuple[str, ...]:
-        """End an attempt in which somebody does not reveal; return their names, which stay in the drawing.
+        """Cancel an attempt in which some participants do not reveal; return their names, which are published.
 
         Raises:
             StateError: Nothing is announced, all have revealed, or the lots are drawn (LOT-6).
 
         Spec: LOT-3, LOT-6
         """
-        with self._files.alone():
+        with self._files.lock():
             self._verify_not_drawn()
             number = self._files.attempt()
-            attempt = self._revealed(number)
-            missing = _missing(attempt)
+            attempt = self._attempt_so_far(number)
+            missing = _not_revealed(attempt)
             if not missing:
                 raise StateError("Everybody has revealed; the drawing is valid. Finish it.", check="LOT-6")
             void = Announcement.make(subject=self.subject, attempt=number, participants=attempt.participants)
@@ -230,7 +234,7 @@ class DrawingTable:
         Spec: LOT-5, LOT-6
         """
         names = [tidy_name(name) for name in witnesses]
-        with self._files.alone():
+        with self._files.lock():
             void = tuple(self._files.void_attempts())
             made = drawn_by_hand(self.subject, order, names, remark, void)
             if self.drawn() == made:
@@ -240,29 +244,32 @@ class DrawingTable:
                 raise StateError(
                     "A drawing by secrets is announced: finish it, or declare it void.", check="LOT-6"
                 )
-            return self._end(made)
+            return self._save_drawing(made)
 
     def _gather_commitments(self, number: int) -> Announcement:
         found = self._files.commitments(number)
         if len(found) < 2:
             raise StateError("At least two people must commit first.", check="LOT-6")
         people = tuple(
-            Participant.make(name=one.name, commitment=one.commitment, revealed=()) for one in found
+            Participant.make(name=commitment.name, commitment=commitment.commitment, revealed=())
+            for commitment in found
         )
         return Announcement.make(subject=self.subject, attempt=number, participants=people)
 
-    def _end(self, drawing: Drawing) -> Drawing:
+    def _save_drawing(self, drawing: Drawing) -> Drawing:
+        """Verify and save a finished drawing."""
         verify_drawing(drawing, self.subject)
         self._files.finish(drawing)
         return drawing
 
-    def _revealed(self, number: int) -> Attempt:
+    def _attempt_so_far(self, number: int) -> Attempt:
+        """Return an attempt's announced participants, with the secrets revealed so far."""
         announced = self._announced(number)
         found = self._files.revelations(number)
         return Attempt.make(
             participants=tuple(
-                one.replace(revealed=(found[one.name],) if one.name in found else ())
-                for one in announced.participants
+                participant.replace(revealed=(found[participant.name],) if participant.name in found else ())
+                for participant in announced.participants
             )
         )
 
@@ -277,9 +284,11 @@ class DrawingTable:
         if self._files.at_office:  # the bureau never imports a new announcement
             self._announced(step.attempt)
         known = self._files.announcement(step.attempt)
-        announced = {one.name: one.commitment for one in step.participants}
-        here = self._files.commitments(step.attempt)
-        if known not in (None, step) or any(announced.get(one.name) != one.commitment for one in here):
+        announced = {participant.name: participant.commitment for participant in step.participants}
+        local_commitments = self._files.commitments(step.attempt)
+        if known not in (None, step) or any(
+            announced.get(local.name) != local.commitment for local in local_commitments
+        ):
             raise StateError(
                 "The commitment announced is not the one made here; do not reveal, and tell the bureau.",
                 check="LOT-6",
@@ -288,7 +297,10 @@ class DrawingTable:
 
     def _verify_revelation(self, step: Revelation) -> None:
         """Check a secret against its participant's announced commitment (LOT-3)."""
-        announced = {one.name: one.commitment for one in self._announced(step.attempt).participants}
+        announced = {
+            participant.name: participant.commitment
+            for participant in self._announced(step.attempt).participants
+        }
         if step.name not in announced:
             raise StateError("{name} has not committed in this attempt.", name=step.name, check="LOT-6")
         if self.subject.commitment(step.attempt, step.name, step.secret) != announced[step.name]:
@@ -305,7 +317,7 @@ class DrawingTable:
             raise StateError("There were too many void attempts; draw by hand.", check="LOT-6")
         if self._files.announcement(number):
             raise StateError("The commitments are announced; nobody else can join.", check="LOT-6")
-        committed = [one.name for one in self._files.commitments(number)]
+        committed = [commitment.name for commitment in self._files.commitments(number)]
         if name in committed:
             raise StateError(
                 "{name} has already committed, and that is final.", name=name, check="LOT-6", subject=name
@@ -323,26 +335,26 @@ class DrawingTable:
         if drawn:
             raise StateError("{contest} is already drawn.", contest=self.subject.contest, check="LOT-6")
 
-    def _keep_salt(self, number: int, name: str) -> bytes:
-        """Return the salt saved by an interrupted run, or save a fresh one."""
-        kept = self._kept_salt(number, name)
+    def _ensure_salt(self, number: int, name: str) -> bytes:
+        """Return a participant's salt: the one saved by an interrupted run, or a new one after saving it."""
+        kept = self._saved_salt(number, name)
         if kept is None:
             salt = secrets.token_bytes(SALT_BYTES)
-            kept = KeptSalt.make(subject=self.subject, attempt=number, name=name, salt=salt)
+            kept = SavedSalt.make(subject=self.subject, attempt=number, name=name, salt=salt)
             self._files.keep_salt(kept)
         return kept.salt
 
-    def _kept_salt(self, number: int, name: str) -> KeptSalt | None:
+    def _saved_salt(self, number: int, name: str) -> SavedSalt | None:
         kept = self._files.salt(number, name)
         if kept and (kept.subject, kept.attempt, kept.name) == (self.subject, number, name):
             return kept
         return None
 
 
-def next_step(directory: Location, table: DrawingTable, one_of: int = 1) -> Phrase:
-    """Return the next command for an unfinished drawing.
+def next_step(directory: Location, table: DrawingTable, drawings: int = 1) -> Phrase:
+    """Return the next `evote draw` command for an unfinished drawing of lots.
 
-    `one_of` is the number of drawings held at once; with several, reveal and finish name no contest.
+    `drawings` is the number of drawings held at once; with several, reveal and finish name no contest.
 
     Spec: BOX-18
     """
@@ -351,14 +363,15 @@ def next_step(directory: Location, table: DrawingTable, one_of: int = 1) -> Phra
         return Phrase("evote draw commit {directory} --contest {contest} --participant NAME", **values)
     if not state.announced:
         return Phrase("evote draw announce {directory} --contest {contest}", **values)
-    if state.missing and one_of > 1:
+    if state.missing and drawings > 1:
         return Phrase("evote draw reveal {directory} --participant NAME", directory=directory)
     if state.missing:
         return Phrase("evote draw reveal {directory} --contest {contest} --participant NAME", **values)
-    if one_of > 1:
+    if drawings > 1:
         return Phrase("evote draw finish {directory}", directory=directory)
     return Phrase("evote draw finish {directory} --contest {contest}", **values)
 
 
-def _missing(attempt: Attempt) -> tuple[str, ...]:
-    return tuple(one.name for one in attempt.participants if not one.revealed)
+def _not_revealed(attempt: Attempt) -> tuple[str, ...]:
+    """Return the names of the participants who have not revealed their secret."""
+    return tuple(participant.name for participant in attempt.participants if not participant.revealed)

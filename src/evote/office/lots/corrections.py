@@ -16,12 +16,12 @@ from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.count.remarks import Remarks
 from evote.office.lots.files import DrawingFiles
-from evote.office.setup.candidate_lists import apply_drawing, verify_lists_open
+from evote.office.setup.candidate_lists import apply_drawing, verify_lists_editable
 from evote.phrases import Phrase
 from evote.storage.location import Location
 from evote.verify.lot_drawing_summary import is_copied_drawing
 
-_LONGEST: Final = 1000
+_MAX_REMARK: Final = 1000
 
 
 def correct_drawing(
@@ -42,36 +42,37 @@ def correct_drawing(
         VerificationError: The order does not name every list once (LOT-1).
     """
     files = DrawingFiles(directory, subject)
-    with files.alone():
+    with files.lock():
         before = files.drawing()
         if before is None or before.method != "by-hand" or is_copied_drawing(before):
             raise StateError("Only lots that were drawn by hand can be corrected.", check="LOT-6")
         made = before
         if before.order != tuple(order):
-            told = Phrase(
+            sentence = Phrase(
                 "Corrected to {now}; entered before: {order} ({reason}).",
                 now=", ".join(order),
                 order=", ".join(before.order),
                 reason=reason,
             )
-            note = _shortened(say_in(language, told))
-            remark = _shortened(f"{note} {before.remark}".strip())
+            note = _truncate(say_in(language, sentence))
+            remark = _truncate(f"{note} {before.remark}".strip())
             made = drawn_by_hand(subject, order, before.witnesses, remark, before.attempts)
             if subject.purpose == "lists":
-                verify_lists_open(directory)
+                verify_lists_editable(directory)
             else:
-                _take_minutes_back(directory, actor, note)
+                _withdraw_minutes(directory, actor, note)
             files.finish(made)
         apply_drawing(directory, made)
     return made
 
 
-def _take_minutes_back(directory: Location, actor: str, reason: str) -> None:
+def _withdraw_minutes(directory: Location, actor: str, reason: str) -> None:
+    """Withdraw the proposed minutes, if any; raise `StateError` if they are already adopted (ACT-8)."""
     if Remarks(directory).are_final():
         raise StateError("The minutes are adopted; their lots can no longer be corrected.", check="ACT-8")
     if ActsFolder(directory).has(MINUTES):
         withdraw_act(directory, MINUTES, actor=actor, reason=reason)
 
 
-def _shortened(text: str) -> str:
-    return text if len(text) <= _LONGEST else text[: _LONGEST - 1] + "…"
+def _truncate(text: str) -> str:
+    return text if len(text) <= _MAX_REMARK else text[: _MAX_REMARK - 1] + "…"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files of a drawing in progress: one per participant and step.
+"""The files of a drawing of lots in progress: one per participant and step.
 
 Spec: LOT-6, LOT-7
 """
@@ -39,7 +39,7 @@ AttemptNumber = Annotated[Count, Field(ge=1, le=MAX_ATTEMPTS)]
 
 
 class Commitment(Document):
-    """A participant's commitment, which reveals nothing about their secret."""
+    """A participant's commitment to their secret in a drawing of lots; it reveals nothing about the secret."""
 
     type: Literal["evote/drawing-commitment"] = "evote/drawing-commitment"
     version: Literal[1] = 1
@@ -50,7 +50,7 @@ class Commitment(Document):
 
 
 class Announcement(Document):
-    """The final list of an attempt's participants and their commitments."""
+    """The final list of participants and commitments in one attempt at drawing lots."""
 
     type: Literal["evote/drawing-announcement"] = "evote/drawing-announcement"
     version: Literal[1] = 1
@@ -59,7 +59,7 @@ class Announcement(Document):
     participants: Annotated[tuple[Participant, ...], Field(min_length=2, max_length=MAX_PARTICIPANTS)]
 
     def announced_digest(self) -> bytes:
-        """Return the digest to read aloud."""
+        """Return the digest of the commitments, which is read aloud so that everybody can compare it."""
         return self.subject.commitments_digest(self.attempt, self.participants)
 
 
@@ -74,7 +74,7 @@ class Revelation(Document):
     secret: DrawingSecret
 
 
-class KeptSalt(Document):
+class SavedSalt(Document):
     """A participant's salt, kept secret until they reveal it."""
 
     type: Literal["evote/drawing-salt"] = "evote/drawing-salt"
@@ -94,8 +94,8 @@ class TieCall(Document):
 
 
 @dataclass(frozen=True, slots=True)
-class Attendees:
-    """The participants in the current attempt. Attempts are numbered from 1, and names are sorted."""
+class AttemptStatus:
+    """The progress of the current attempt at drawing lots. Attempts are numbered from 1, and names are sorted."""
 
     attempt: int
     committed: tuple[str, ...]
@@ -104,7 +104,7 @@ class Attendees:
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """Who has committed and not revealed."""
+        """The participants who have committed but not yet revealed."""
         return tuple(name for name in self.committed if name not in self.revealed)
 
 
@@ -123,11 +123,11 @@ class DrawingFiles:
         self._folder = directory / FOLDER / name
         self.at_office = ElectionFolder(directory).is_office
         self.own = own
-        self._kept = (own or ElectionFolder(directory).private / FOLDER) / name
+        self._private_folder = (own or ElectionFolder(directory).private / FOLDER) / name
 
     @contextmanager
-    def alone(self) -> Iterator[None]:
-        """Lock this drawing."""
+    def lock(self) -> Iterator[None]:
+        """Hold this drawing's exclusive lock, creating its folder if needed."""
         try:
             make_folder(self._folder)
         except OSError as error:
@@ -145,12 +145,12 @@ class DrawingFiles:
     def void_attempts(self) -> Iterator[Attempt]:
         """Yield the attempts that are void, in order."""
         for number in range(1, self.attempt()):
-            if void := _read(self._folder / str(number) / _VOID, Announcement):
+            if void := _read_if_present(self._folder / str(number) / _VOID, Announcement):
                 yield Attempt.make(participants=void.participants)
 
     def drawing(self) -> Drawing | None:
-        """Return the finished drawing."""
-        return _read(self._folder / _DRAWING, Drawing)
+        """Read the finished drawing without verifying it; None if there is none."""
+        return _read_if_present(self._folder / _DRAWING, Drawing)
 
     def announcement(self, number: int) -> Announcement | None:
         """Return an attempt's announcement from the private or else the shared copy; raise `StateError` if they differ.
@@ -158,7 +158,8 @@ class DrawingFiles:
         Spec: LOT-7
         """
         kept, shown = (
-            _read(folder / str(number) / _ANNOUNCED, Announcement) for folder in (self._kept, self._folder)
+            _read_if_present(folder / str(number) / _ANNOUNCED, Announcement)
+            for folder in (self._private_folder, self._folder)
         )
         if kept and shown not in (None, kept):
             raise StateError(
@@ -169,34 +170,37 @@ class DrawingFiles:
 
     def commitments(self, number: int) -> list[Commitment]:
         """Return the commitments of an attempt, ascending by name."""
-        return self._all(number, "commitment", Commitment)
+        return self._read_all(number, "commitment", Commitment)
 
     def revelations(self, number: int) -> dict[str, DrawingSecret]:
         """Return an attempt's revealed secrets by participant."""
-        return {one.name: one.secret for one in self._all(number, "revelation", Revelation)}
+        return {
+            revelation.name: revelation.secret
+            for revelation in self._read_all(number, "revelation", Revelation)
+        }
 
-    def salt(self, number: int, name: str) -> KeptSalt | None:
-        """Return a participant's saved salt."""
-        return _read(self._salt_path(number, name), KeptSalt)
+    def salt(self, number: int, name: str) -> SavedSalt | None:
+        """Return a participant's saved salt for an attempt, or None."""
+        return _read_if_present(self._salt_path(number, name), SavedSalt)
 
-    def keep_salt(self, salt: KeptSalt) -> None:
+    def keep_salt(self, salt: SavedSalt) -> None:
         """Save a salt privately; raise `StateError` if `own` is unset outside the bureau's machine (LOT-6)."""
-        self._keep(self._salt_path(salt.attempt, salt.name), salt)
+        self._write_private(self._salt_path(salt.attempt, salt.name), salt)
 
-    def put(self, document: Commitment | Revelation) -> Location:
-        """Write a commitment or revelation and return its path."""
+    def write_step(self, document: Commitment | Revelation) -> Location:
+        """Write a participant's commitment or revealed secret, and return the file's path."""
         kind = "commitment" if isinstance(document, Commitment) else "revelation"
-        return self._write(f"{document.attempt}/{_file_of(kind, document.name)}", document)
+        return self._write(f"{document.attempt}/{_file_name(kind, document.name)}", document)
 
     def keep_announcement(self, announcement: Announcement) -> None:
         """Save an announcement privately, like `keep_salt`, so that no other is accepted for this attempt.
 
         Spec: LOT-7
         """
-        self._keep(self._kept / str(announcement.attempt) / _ANNOUNCED, announcement)
+        self._write_private(self._private_folder / str(announcement.attempt) / _ANNOUNCED, announcement)
 
     def announce(self, announcement: Announcement) -> Location:
-        """Write the announcement and return its path."""
+        """Write an attempt's announcement to the shared folder, and return the file's path."""
         return self._write(f"{announcement.attempt}/{_ANNOUNCED}", announcement)
 
     def declare_void(self, void: Announcement) -> None:
@@ -204,10 +208,11 @@ class DrawingFiles:
         self._write(f"{void.attempt}/{_VOID}", void)
 
     def finish(self, drawing: Drawing) -> None:
-        """Write the drawing."""
+        """Write the finished drawing to `drawing.json`."""
         self._write(_DRAWING, drawing)
 
-    def _keep(self, path: Location, document: Document) -> None:
+    def _write_private(self, path: Location, document: Document) -> None:
+        """Write a file to the participant's or the office's private folder."""
         if self.own is None and not self.at_office:
             raise StateError(
                 "This is a copy of the election folder; choose your own folder for the secret with --secret.",
@@ -221,14 +226,19 @@ class DrawingFiles:
         return path
 
     def _salt_path(self, number: int, name: str) -> Location:
-        return self._kept / str(number) / _file_of("salt", name)
+        return self._private_folder / str(number) / _file_name("salt", name)
 
-    def _all(self, number: int, prefix: str, kind: type[AnyDocument]) -> list[AnyDocument]:
+    def _read_all(self, number: int, prefix: str, kind: type[AnyDocument]) -> list[AnyDocument]:
+        """Read an attempt's files of one kind, sorted by participant; skip misnamed files with a notice."""
         paths = paths_in(self._folder / str(number), f"{prefix}-*.json")
         others = {path for path in paths if not re.fullmatch(rf"{prefix}-[0-9a-f]{{16}}\.json", path.name)}
         leave_alone(map(printable, others))
-        found = [one for path in paths if path not in others and (one := _read(path, kind)) is not None]
-        return sorted(found, key=lambda one: str(getattr(one, "name", "")))
+        found = [
+            document
+            for path in paths
+            if path not in others and (document := _read_if_present(path, kind)) is not None
+        ]
+        return sorted(found, key=lambda document: str(getattr(document, "name", "")))
 
 
 def call_for_tie(directory: Location, subject: DrawingSubject) -> None:
@@ -242,12 +252,12 @@ def call_for_tie(directory: Location, subject: DrawingSubject) -> None:
 
 def called_tie(directory: Location, contest: str) -> DrawingSubject | None:
     """Return the subject of a contest's tie-break drawing, if any."""
-    call = _read(directory / FOLDER / f"tie-{contest}.json", TieCall)
+    call = _read_if_present(directory / FOLDER / f"tie-{contest}.json", TieCall)
     return call.subject if call else None
 
 
 def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
-    """Parse an untrusted drawing file, or raise `ParameterError` (LOT-6)."""
+    """Parse an untrusted commitment, announcement or revealed secret, or raise `ParameterError` (LOT-6)."""
     for kind in (Commitment, Announcement, Revelation):
         try:
             return kind.from_bytes(data)
@@ -258,9 +268,10 @@ def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
     )
 
 
-def _file_of(kind: str, name: str) -> str:
+def _file_name(kind: str, name: str) -> str:
+    """Return the file name for a participant's step; their name is hashed, since it can hold any character."""
     return f"{kind}-{hashlib.sha256(name.encode()).hexdigest()[:16]}.json"
 
 
-def _read(path: Location, kind: type[AnyDocument]) -> AnyDocument | None:
+def _read_if_present(path: Location, kind: type[AnyDocument]) -> AnyDocument | None:
     return read_document(path, kind) if is_file(path) else None

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Setting up an election: its folder, roll and lists, the check list, and the sealing."""
+"""Setting up an election: creating its folder, importing voters and candidates, checking and sealing."""

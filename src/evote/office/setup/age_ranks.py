@@ -22,7 +22,7 @@ Age = int | date | None
 
 
 class Ages:
-    """The age column of one file, by line number. All its dates are read in the same format."""
+    """The age column of an imported file, by line number. All its dates are read in the same format."""
 
     def __init__(self, cells: Mapping[int, str], faults: Faults, clock: Clock = system_clock) -> None:
         self._faults = faults
@@ -40,7 +40,7 @@ class Ages:
                     line=day_first[0],
                 ),
             )
-        elif not day_first and _ranked(french) != _ranked(american):
+        elif not day_first and _rank_by_age(french) != _rank_by_age(american):
             notice(
                 "Dates were read as {form}. If that is wrong, write them like 1964-05-31 and import them again.",
                 form=Phrase("month/day/year") if month_first else Phrase("day/month/year"),
@@ -61,11 +61,11 @@ class Ages:
                 )
 
     def given_ranks(self, lines: Iterable[int]) -> dict[int, int]:
-        """Return the ranks that the file gives on these lines, if it gives ranks and not dates."""
+        """Return the age ranks written on these lines; lines with a date of birth are left out."""
         return {line: age for line in lines if isinstance(age := self._ages[line], int)}
 
     def ranks(self, name: str, question: Question, lines: Sequence[int], others: int = 0) -> dict[int, int]:
-        """Return, by line, the age ranks among the file's candidates of a question, which has `others` besides.
+        """Return the age ranks of one question's candidates in the file, by line; `others` counts those not in it.
 
         Raises:
             ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
@@ -99,7 +99,7 @@ class Ages:
                 continue
             self._faults.add(line, fault)
         self._faults.refuse_if_any()
-        return _ranked(ages)
+        return _rank_by_age(ages)
 
 
 def rank_together(
@@ -110,7 +110,7 @@ def rank_together(
     ranks: Mapping[int, int],
     given: Mapping[int, int],
 ) -> tuple[dict[int, int], list[Option]]:
-    """Rank a file's candidates among those of the lists that stay, whose dates of birth were not kept.
+    """Rank imported candidates by age among those of the lists that stay, whose dates of birth were not kept.
 
     Args:
         people: The file's candidates, by line.
@@ -120,11 +120,15 @@ def rank_together(
     Returns:
         Their ranks among all candidates, and the kept lists with their new ranks.
     """
-    before = {person(each.name): each.age_rank for one in question.options for each in one.candidates}
-    staying = sorted(each.age_rank for one in kept for each in one.candidates)
+    before = {
+        person(candidate.name): candidate.age_rank
+        for option in question.options
+        for candidate in option.candidates
+    }
+    staying = sorted(candidate.age_rank for option in kept for candidate in option.candidates)
     found = dict(given)
     if not given:
-        # Who stood before keeps their place; a newcomer goes just before the next younger of those, or last.
+        # An earlier candidate keeps their relative rank. A new one goes just before the next younger of them, or last.
         place = max(before.values(), default=0) + 1
         for line in sorted(ranks, key=ranks.__getitem__, reverse=True):
             place = min(place, before.get(person(people[line]), place))
@@ -142,12 +146,16 @@ def rank_together(
     taken = set(found.values())
     free = dict(zip(staying, (rank for rank in count(1) if rank not in taken), strict=False))
     return found, [
-        one.replace(candidates=[each.replace(age_rank=free[each.age_rank]) for each in one.candidates])
-        for one in kept
+        option.replace(
+            candidates=[
+                candidate.replace(age_rank=free[candidate.age_rank]) for candidate in option.candidates
+            ]
+        )
+        for option in kept
     ]
 
 
-def _ranked(ages: Mapping[int, Age]) -> dict[int, int]:
+def _rank_by_age(ages: Mapping[int, Age]) -> dict[int, int]:
     """Rank lines from oldest to youngest; equal ages keep their order in the file."""
     days = {line: age.toordinal() if isinstance(age, date) else age or 0 for line, age in ages.items()}
     return {line: rank for rank, line in enumerate(sorted(days, key=days.__getitem__), 1)}

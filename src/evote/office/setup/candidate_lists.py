@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists of a draft: the order drawn by lot, professions de foi, and the texts of questions.
+"""Editing a draft's candidate lists: their order drawn by lot, campaign statements, and texts of questions.
 
 Spec: MAN-14, REC-4
 """
@@ -26,8 +26,8 @@ MAX_PROFESSION_BYTES: Final = 64 << 20
 _SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
 
 
-def verify_lists_open(directory: Location) -> None:
-    """Raise `StateError` if the vote was opened, which freezes the lists (BOX-3)."""
+def verify_lists_editable(directory: Location) -> None:
+    """Raise `StateError` if the vote was opened, after which the candidate lists cannot change (BOX-3)."""
     if ElectionFolder(directory).record.has(layout.OPEN):
         raise StateError(
             "The vote has been opened; its lists can no longer change.", check="BOX-3", subject="lists"
@@ -35,7 +35,7 @@ def verify_lists_open(directory: Location) -> None:
 
 
 def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingSubject]:
-    """Return the subjects of the list order drawings for `contests` or, if empty, for all that still need one.
+    """Return the drawings of list order for `contests` or, if none is given, for all contests that lack one.
 
     Raises:
         StateError: The vote was opened (BOX-3).
@@ -43,7 +43,7 @@ def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingS
 
     Spec: MAN-14
     """
-    verify_lists_open(directory)
+    verify_lists_editable(directory)
     draft = read_draft(directory)
     chosen = dict(map(draft.question, contests))
     for name, question in chosen.items():
@@ -52,7 +52,9 @@ def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingS
                 "{contest} has only one list; there is nothing to draw.", contest=name, check="MAN-14"
             )
     chosen = chosen or {
-        name: one for name, one in draft.questions.items() if one.needs_drawing and not one.drawing
+        name: question
+        for name, question in draft.questions.items()
+        if question.needs_drawing and not question.drawing
     }
     return [question.order_drawing(draft.origin, name) for name, question in chosen.items()]
 
@@ -66,7 +68,7 @@ def put_in_drawn_order(directory: Location, drawing: Drawing) -> AnyContest:
 
     Spec: MAN-14
     """
-    verify_lists_open(directory)
+    verify_lists_editable(directory)
     draft = read_draft(directory)
     name, question = draft.question(drawing.subject.contest)
     changed = draft.with_question(name, in_drawn_order(question, drawing))
@@ -76,19 +78,21 @@ def put_in_drawn_order(directory: Location, drawing: Drawing) -> AnyContest:
 
 
 def apply_drawing(directory: Location, drawing: Drawing) -> None:
-    """Reorder the draft if lists were drawn; the next count reads a tie's drawing by itself."""
+    """Reorder the draft's lists after a drawing of their order. A tie-break needs nothing: the count reads it."""
     if drawing.subject.purpose == "lists":
         put_in_drawn_order(directory, drawing)
 
 
 def in_drawn_order(question: Question, drawing: Drawing) -> Question:
     """Return the question with its options in drawn order; the drawing must cover exactly these."""
-    by_id = {one.id: one for one in question.options}
+    by_id = {option.id: option for option in question.options}
     return question.replace(options=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
 
 
 def bind_profession(directory: LocationLike, contest_id: str, list_id: str, file: LocationLike) -> Profession:
-    """Copy a list's profession de foi (untrusted, at most 64 MiB) into the folder and add its digest to the draft.
+    """Attach a campaign statement (profession de foi) to a list: copy the file and add its digest to the draft.
+
+    The file is untrusted, and at most 64 MiB long.
 
     Raises:
         StateError: The vote was opened (BOX-3).
@@ -97,18 +101,19 @@ def bind_profession(directory: LocationLike, contest_id: str, list_id: str, file
     Spec: REC-4
     """
     directory, file = as_location(directory), as_location(file)
-    verify_lists_open(directory)
+    verify_lists_editable(directory)
     draft = read_draft(directory)
     asked, question = draft.question(contest_id)
     if list_id not in question.ids:
         raise ParameterError("{contest} has no list {list}.", contest=contest_id, list=list_id, check="MAN-1")
-    profession = _copied(directory, list_id, file)
+    profession = _store_attachment(directory, list_id, file)
 
-    def bound(one: Option) -> Option:
-        return one.replace(professions=(profession,)) if one.id == list_id else one
+    def with_statement(option: Option) -> Option:
+        return option.replace(professions=(profession,)) if option.id == list_id else option
 
     write_draft(
-        directory, draft.with_question(asked, question.replace(options=tuple(map(bound, question.options))))
+        directory,
+        draft.with_question(asked, question.replace(options=tuple(map(with_statement, question.options)))),
     )
     return profession
 
@@ -120,7 +125,7 @@ def attach_text(
     *,
     details: Sequence[str] | None = None,
 ) -> Question:
-    """Give a question the text that is voted on, and return the question. The seal covers both forms.
+    """Attach the text that is voted on to a question, as a file or as paragraphs, and return the question.
 
     Args:
         question: `contest.question`, or the id of a contest that has only one.
@@ -134,7 +139,7 @@ def attach_text(
     Spec: REC-4
     """
     directory = as_location(directory)
-    verify_lists_open(directory)
+    verify_lists_editable(directory)
     draft = read_draft(directory)
     name, asked = draft.question(question)
     if "." not in name:
@@ -146,13 +151,13 @@ def attach_text(
     if details is not None:
         asked = asked.replace(details=((details,) if isinstance(details, str) else tuple(details)) or None)
     if file is not None:
-        asked = asked.replace(attachment=_copied(directory, asked.id, as_location(file)))
+        asked = asked.replace(attachment=_store_attachment(directory, asked.id, as_location(file)))
     write_draft(directory, draft.with_question(name, asked))
     return asked
 
 
-def _copied(directory: Location, stem: str, file: Location) -> Profession:
-    """Copy a file among those to be sealed, under a name that depends on its content."""
+def _store_attachment(directory: Location, stem: str, file: Location) -> Profession:
+    """Copy an attachment into the election folder, under a name that includes its digest."""
     data = read_bounded(file, MAX_PROFESSION_BYTES)
     digest = hashlib.sha256(data).digest()
     suffix = suffix_of(file).lower()
@@ -162,22 +167,28 @@ def _copied(directory: Location, stem: str, file: Location) -> Profession:
 
 
 def profession_files(directory: Location, draft: Draft) -> dict[str, bytes]:
-    """Return the professions de foi and attached texts that a draft names, from an election folder, by file name."""
+    """Read the campaign statements and attached texts that a draft names, and return them by file name."""
     folder = ElectionFolder(directory).professions
-    return {one.file: read_bounded(folder / one.file, MAX_PROFESSION_BYTES) for one in draft.attachments}
+    return {
+        attachment.file: read_bounded(folder / attachment.file, MAX_PROFESSION_BYTES)
+        for attachment in draft.attachments
+    }
 
 
 def drawing_tables(
     directory: Location, contests: Sequence[str], own: Location | None = None
 ) -> list[DrawingTable]:
-    """Return the drawings that are due: list orders before the vote, ties after it."""
+    """Return the drawings of lots that are due: list orders before the vote closes, tie-breaks after it.
+
+    `own` is a participant's private folder for their salt. Raises `StateError` if nothing is to be drawn (LOT-6).
+    """
     record = ElectionFolder(directory).record
     if not record.has(layout.CLOSE):
         subjects = lists_to_draw(directory, contests)
     else:
         election = record.election()
         calls = tie_subjects(directory, election)
-        contests = [election.manifest.question(one)[0] for one in contests]
+        contests = [election.manifest.question(name)[0] for name in contests]
         for contest in contests:
             if contest not in calls:
                 raise StateError(
@@ -185,7 +196,7 @@ def drawing_tables(
                     contest=contest,
                     check="LOT-6",
                 )
-        subjects = [one for contest, one in calls.items() if contest in (contests or calls)]
+        subjects = [subject for contest, subject in calls.items() if contest in (contests or calls)]
     if not subjects:
         raise StateError("There is nothing to draw.", check="LOT-6")
-    return [DrawingTable(directory, one, own) for one in subjects]
+    return [DrawingTable(directory, subject, own) for subject in subjects]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The check list for sealing, which reports every item instead of stopping at the first failure.
+"""The checks before sealing, all of which are reported instead of stopping at the first failure.
 
 Spec: BOX-17
 """
@@ -34,11 +34,11 @@ from evote.office.setup.first_round_winners import already_elected, verify_none_
 from evote.office.setup.validation import (
     build_manifest,
     plan_with_roll,
+    read_attachments,
     read_ceremony,
-    read_professions,
-    verify_hours,
-    verify_two_roles,
-    verify_untouched,
+    verify_closing_time,
+    verify_no_votes,
+    verify_separate_database_users,
 )
 from evote.phrases import Joined, Phrase
 from evote.protocol.drill import required_quorums, verify_drill
@@ -48,12 +48,12 @@ from evote.software import software
 from evote.storage.location import Location
 from evote.verify.dkg import describe_circle
 
-Look = Callable[[], Phrase]
+_Check = Callable[[], Phrase]
 
 
 @dataclass(frozen=True, slots=True)
 class CheckItem:
-    """One line of the check list; true only if it is `right`.
+    """The result of one check before sealing; true only if the check passed.
 
     Attributes:
         name: The item checked.
@@ -79,7 +79,7 @@ class CheckItem:
 def check_set_up(
     directory: Location, places: StoreLocations | None = None, *, clock: Clock = system_clock
 ) -> tuple[CheckItem, ...]:
-    """Check the set-up without changing it, and return the items in the order the bureau reads them out.
+    """Run every check before sealing without changing anything, and return the results in reading order.
 
     Raises:
         StateError: This is not an election folder (BOX-12).
@@ -93,16 +93,19 @@ def check_set_up(
     except REFUSALS as error:
         return (CheckItem(Phrase("Manifest"), failure=error),)
     with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
-        return tuple(_items(context, draft))
+        return tuple(_run_checks(context, draft))
 
 
-def candidate_doubts(directory: Location, draft: Draft) -> Iterator[Phrase]:
-    """Yield what is allowed in the candidates but may be a mistake; the folder is read only when iterating."""
+def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
+    """Yield warnings about the candidates: namesakes, first-round winners, overlong lists and empty contests.
+
+    The folder is read only during iteration.
+    """
     yield from namesakes(draft.questions)
     yield from already_elected(directory, draft)
     if is_second_round(draft):
         for name, question in draft.questions.items():
-            yield from (say_too_long(name, question, one) for one in too_long(question))
+            yield from (say_too_long(name, question, option) for option in too_long(question))
     for contest in draft.contests:
         if not contest.has_candidates:
             yield Phrase(
@@ -111,33 +114,42 @@ def candidate_doubts(directory: Location, draft: Draft) -> Iterator[Phrase]:
             )
 
 
-def _item(name: Phrase, look: Look, doubts: Iterable[Phrase] = ()) -> CheckItem:
+def _run_check(name: Phrase, check: _Check, doubts: Iterable[Phrase] = ()) -> CheckItem:
+    """Run one check, and return its summary or the error that it raised."""
     try:
-        return CheckItem(name, look(), doubts=tuple(doubts))
+        return CheckItem(name, check(), doubts=tuple(doubts))
     except REFUSALS as error:
         return CheckItem(name, failure=error)
 
 
-def _items(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
-    ceremony = _Ceremony(context.directory, draft)
-    yield _item(
+def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
+    ceremony = _KeyChecks(context.directory, draft)
+    yield _run_check(
         Phrase("Lists and candidates"),
-        lambda: _lists(context, draft),
-        candidate_doubts(context.directory, draft),
+        lambda: _check_lists(context, draft),
+        candidate_warnings(context.directory, draft),
     )
-    yield _item(Phrase("Order of the lists"), lambda: _order(draft))
-    yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(context, check_candidates=False)))
-    yield _item(Phrase("Timetable"), lambda: _hours(context, draft), odd_hours(context.directory))
-    yield _item(Phrase("Key"), ceremony.key)
-    yield _item(Phrase("Drill"), ceremony.drill)
-    yield _item(Phrase("Counting plan"), lambda: _plan(context, draft))
-    yield _item(Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16]))
-    yield _item(Phrase("Box and attendance list"), lambda: _empty(context))
-    yield _item(Phrase("Register and box separate"), lambda: _apart(context))
+    yield _run_check(Phrase("Order of the lists"), lambda: _check_order(draft))
+    yield _run_check(
+        Phrase("Electoral roll"), lambda: _describe_roll(build_manifest(context, check_candidates=False))
+    )
+    yield _run_check(
+        Phrase("Timetable"), lambda: _check_timetable(context, draft), odd_hours(context.directory)
+    )
+    yield _run_check(Phrase("Key"), ceremony.key)
+    yield _run_check(Phrase("Drill"), ceremony.drill)
+    yield _run_check(Phrase("Counting plan"), lambda: _describe_counting_plan(context, draft))
+    yield _run_check(
+        Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16])
+    )
+    yield _run_check(Phrase("Box and attendance list"), lambda: _check_empty(context))
+    yield _run_check(Phrase("Register and box separate"), lambda: _check_separate_databases(context))
 
 
 @dataclass(frozen=True, slots=True)
-class _Ceremony:
+class _KeyChecks:
+    """The checks of the election key and of the drill; each returns a summary or raises."""
+
     directory: Location
     draft: Draft
 
@@ -165,7 +177,7 @@ class _Ceremony:
             "opens with {number} quorums",
             sum(1 for _ in required_quorums(keys)),
         )
-        substitutes = [one.name for one in keys.trustees if one.role == "substitute"]
+        substitutes = [trustee.name for trustee in keys.trustees if trustee.role == "substitute"]
         if not substitutes:
             return opens
         return Phrase(
@@ -175,14 +187,15 @@ class _Ceremony:
         )
 
 
-def _lists(context: BoxContext, draft: Draft) -> Phrase:
+def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
+    """Check the candidates and attachments, and say how many there are."""
     verify_candidates(complete_draft(draft))
     verify_none_barred(context.directory, draft)
-    read_professions(context.directory, draft)
-    professions = {file.file for one in draft.options for file in one.professions}
-    of_lists = [one for one in draft.questions.values() if isinstance(one.result, SeatsRule)]
-    lists = sum(len(one.options) for one in of_lists)
-    people = sum(len(one.candidates) for one in draft.options)
+    read_attachments(context.directory, draft)
+    professions = {file.file for option in draft.options for file in option.professions}
+    of_lists = [question for question in draft.questions.values() if isinstance(question.result, SeatsRule)]
+    lists = sum(len(question.options) for question in of_lists)
+    people = sum(len(option.candidates) for option in draft.options)
     return Phrase(
         "{contests}, {lists}, {files}",
         contests=Phrase("{number} contest", "{number} contests", len(draft.contests)),
@@ -193,9 +206,12 @@ def _lists(context: BoxContext, draft: Draft) -> Phrase:
     )
 
 
-def _order(draft: Draft) -> Phrase:
+def _check_order(draft: Draft) -> Phrase:
+    """Check that the lists were ordered by lot where required, and say in how many contests."""
     verify_drawn(draft)
-    contests = [one for one in draft.questions.values() if one.needs_drawing or one.drawing]
+    contests = [
+        question for question in draft.questions.values() if question.needs_drawing or question.drawing
+    ]
     if not contests:
         return Phrase("nothing to draw")
     drawn = sum(bool(contest.drawing) for contest in contests)
@@ -209,7 +225,8 @@ def _order(draft: Draft) -> Phrase:
     )
 
 
-def _roll(manifest: Manifest) -> Phrase:
+def _describe_roll(manifest: Manifest) -> Phrase:
+    """Summarise the roll: the largest possible number of ballots, and its digest."""
     most = ballots_to_cast(manifest, manifest.roll)
     return Phrase(
         "{number} ballot to cast at most; digest {digest}",
@@ -219,8 +236,9 @@ def _roll(manifest: Manifest) -> Phrase:
     )
 
 
-def _hours(context: BoxContext, draft: Draft) -> Phrase:
-    verify_hours(context, draft)
+def _check_timetable(context: BoxContext, draft: Draft) -> Phrase:
+    """Check the closing time, and summarise the voting period."""
+    verify_closing_time(context, draft)
     hours = draft.timetable
     minutes = (hours.closes - hours.opens) // 60
     return Phrase(
@@ -233,37 +251,40 @@ def _hours(context: BoxContext, draft: Draft) -> Phrase:
     )
 
 
-def _plan(context: BoxContext, draft: Draft) -> Phrase:
-    """Describe the minimum number of ballots, and the contests that are opened even below it."""
+def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
+    """Summarise the counting plan: the fewest ballots in a result, and the contests decrypted even with fewer."""
     units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
     least = Phrase("{number} ballot", "{number} ballots", draft.counting.minimum)
     small = [
-        one
-        for one in draft.contests
-        if one.accept_small and one.has_candidates and draft.counting.minimum > 1
+        contest
+        for contest in draft.contests
+        if contest.accept_small and contest.has_candidates and draft.counting.minimum > 1
     ]
     if not small:
         return Phrase(
-            "{units}, results of at least {least}{few}", units=units, least=least, few=_few(context, draft)
+            "{units}, results of at least {least}{few}",
+            units=units,
+            least=least,
+            few=_describe_small_units(context, draft),
         )
     voters = Counter(slot.contest for voter in context.register.voters() for slot in voter.slots)
     return Phrase(
         "{units}. A result of fewer than {least} will be opened anyway: {contests}{few}",
         units=units,
-        few=_few(context, draft),
+        few=_describe_small_units(context, draft),
         least=least,
         contests=Joined(
             "; ",
             (
-                Phrase("{contest}, {number} on the roll", contest=one.title, number=voters[one.id])
-                for one in small
+                Phrase("{contest}, {number} on the roll", contest=contest.title, number=voters[contest.id])
+                for contest in small
             ),
         ),
     )
 
 
-def _few(context: BoxContext, draft: Draft) -> Phrase:
-    """Describe the units that sealing will merge, and the risks that remain for small ones.
+def _describe_small_units(context: BoxContext, draft: Draft) -> Phrase:
+    """Describe the small counting units that sealing will merge, and the risks to secrecy that remain.
 
     Spec: WGT
     """
@@ -271,7 +292,7 @@ def _few(context: BoxContext, draft: Draft) -> Phrase:
         return Phrase("")
     planned, roll = plan_with_roll(context)
     minimum = planned.counting.minimum
-    joined = {one.id for one in draft.counting.units} - {one.id for one in planned.counting.units}
+    joined = {unit.id for unit in draft.counting.units} - {unit.id for unit in planned.counting.units}
     unsure = name_unsure(planned, roll, 4 * minimum)
     opened = [
         (unit, people)
@@ -280,7 +301,7 @@ def _few(context: BoxContext, draft: Draft) -> Phrase:
         and (minimum < FEW or contest.accept_small)
     ]
     few = name_few([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
-    told = (
+    parts = (
         Phrase(". Counted with others, as they have few voters: {units}", units=", ".join(sorted(joined)))
         if joined
         else "",
@@ -291,14 +312,16 @@ def _few(context: BoxContext, draft: Draft) -> Phrase:
         else "",
         Phrase(". FEW VOTERS, so the result may reveal how they voted: {few}", few=few) if few else "",
     )
-    return Joined("", told)
+    return Joined("", parts)
 
 
-def _empty(context: BoxContext) -> Phrase:
-    verify_untouched(context)
+def _check_empty(context: BoxContext) -> Phrase:
+    """Check that no ballot is stored and no voter is marked as having voted."""
+    verify_no_votes(context)
     return Phrase("empty: 0 ballots, 0 marks")
 
 
-def _apart(context: BoxContext) -> Phrase:
-    verify_two_roles(context)
+def _check_separate_databases(context: BoxContext) -> Phrase:
+    """Check that the voter and ballot databases have different database users."""
+    verify_separate_database_users(context)
     return Phrase("two databases")

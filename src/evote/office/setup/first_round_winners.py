@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a second round's folder remembers of the first round: who already holds a seat.
+"""The first round's winners, stored with a second round so that nobody is elected twice.
 
 Spec: BOX-21
 """
@@ -25,8 +25,8 @@ NO_FURTHER_ROUND: Final = Phrase(
 )
 
 
-class Seated(Part):
-    """Somebody whose seat matters to a question of the second round; `substitute` if a full seat is at stake."""
+class FirstRoundWinner(Part):
+    """A first-round winner who bears on a second-round question; `substitute` if they may still seek a full seat."""
 
     question: Text
     name: Text
@@ -34,27 +34,29 @@ class Seated(Part):
 
 
 class FirstRound(Document):
-    """`first-round.json`; it is neither sealed nor published."""
+    """`first-round.json`: the first round's winners, kept in the second round's folder and never published."""
 
     type: Literal["evote/first-round"] = "evote/first-round"
     version: Literal[1] = 1
-    seated: tuple[Seated, ...]
+    seated: tuple[FirstRoundWinner, ...]
 
 
 def follows_first_round(directory: Location, election: Election) -> bool:
-    """Tell whether a folder was made from a first round. Earlier releases left only the origin and title to tell by."""
+    """Tell whether an election is a second round; for folders of earlier releases, by its origin and title."""
     has_title = " ".join(plain_words(election.title)).endswith(("second round", "second tour"))
     return is_file(directory / FIRST_ROUND_FILE) or (has_title and is_second_round(election))
 
 
 def already_elected(directory: Location, election: Election) -> list[Phrase]:
     """Return a warning for each candidate of a second round who won a seat in the first."""
-    return list(standing_again(_seated(directory), election))
+    return list(standing_again(_read_winners(directory), election))
 
 
 def barred(directory: Location, election: Election) -> list[Phrase]:
-    """Return those of `already_elected` that prevent the sealing: all but a substitute who seeks a full seat."""
-    return list(standing_again((one for one in _seated(directory) if not one.substitute), election))
+    """Return an error message for each ineligible first-round winner; a substitute may seek a full seat."""
+    return list(
+        standing_again((winner for winner in _read_winners(directory) if not winner.substitute), election)
+    )
 
 
 def verify_none_barred(directory: Location, election: Election) -> None:
@@ -63,13 +65,13 @@ def verify_none_barred(directory: Location, election: Election) -> None:
         raise ParameterError("{doubt}.", doubt=Joined(". ", found), check="BOX-21")
 
 
-def _seated(directory: Location) -> tuple[Seated, ...]:
+def _read_winners(directory: Location) -> tuple[FirstRoundWinner, ...]:
     path = directory / FIRST_ROUND_FILE
     return read_document(path, FirstRound).seated if is_file(path) else ()
 
 
-def standing_again(seated: Iterable[Seated], election: Election) -> Iterator[Phrase]:
-    """Yield a warning for each of these people who is a candidate."""
+def standing_again(seated: Iterable[FirstRoundWinner], election: Election) -> Iterator[Phrase]:
+    """Yield a warning for each first-round winner in `seated` who is a candidate in this election."""
     standing = {
         # By contest where it has one question: a contest of lists without candidates changes its question's name.
         (name if len(contest.questions) > 1 else contest.id, person(candidate.name))
@@ -78,21 +80,21 @@ def standing_again(seated: Iterable[Seated], election: Election) -> Iterator[Phr
         for option in question.options
         for candidate in option.candidates
     }
-    for one in seated:
-        contest = one.question.partition(".")[0]
-        if not {(one.question, person(one.name)), (contest, person(one.name))} & standing:
+    for winner in seated:
+        contest = winner.question.partition(".")[0]
+        if not {(winner.question, person(winner.name)), (contest, person(winner.name))} & standing:
             continue
-        if one.substitute:
+        if winner.substitute:
             yield Phrase(
                 "{name} was elected substitute in the first round and stands for a full seat in {contest}; if "
                 "elected, they give up the substitute's seat, which this round does not fill",
-                name=one.name,
+                name=winner.name,
                 contest=contest,
             )
         else:
             yield Phrase(
                 "{name} won a seat in the first round and cannot also be elected in {contest}; take them off the "
                 "ballot or, if this is a namesake, add a second first name",
-                name=one.name,
+                name=winner.name,
                 contest=contest,
             )

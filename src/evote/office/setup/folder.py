@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Setting up an election's folder, stores and roll.
+"""Creating an election's folder, configuring its two databases, and importing the electoral roll.
 
 Spec: BOX-12
 """
@@ -27,24 +27,23 @@ from evote.errors import ParameterError, StateError
 from evote.manifest import Draft, RollCommitment
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.office.setup.sealing import verify_not_opened
-from evote.office.setup.validation import (
-    plan_with_roll,
-    verify_two_roles,
-)
+from evote.office.setup.validation import plan_with_roll, verify_separate_database_users
 from evote.phrases import printable
 from evote.record.log_entry import LogPhase
 from evote.record.roll import Roll
 from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
-from evote.storage.location import Location, LocationLike, as_location
+from evote.storage.location import Location, LocationLike, as_location, locate
+from evote.storage.memory import MemoryStorage
 
 Table = Location | str | bytes | Iterable[Mapping[str, object]]
+"""A table to import: the path or bytes of a CSV or `.xlsx` file, CSV text, or rows as dictionaries."""
 _SALT_BYTES: Final = 32
 
 
 def create_election_folder(
     directory: LocationLike, draft: Draft, professions: Mapping[str, bytes] | None = None
 ) -> None:
-    """Create an election folder with its draft, service keys and professions de foi (given by file name).
+    """Create an election folder with its draft, signing keys and attachments (`professions`, by file name).
 
     Raises:
         StateError: The folder already holds an election (BOX-12).
@@ -70,11 +69,11 @@ def create_election_folder(
 
 
 def configure_stores(directory: LocationLike, register: str, box: str, spare: str) -> None:
-    """Check that the register and the box can be opened, and save their locations.
+    """Check that the voter and ballot databases can be opened, and save their URLs.
 
     Args:
         register: Database URL, or "" for the default; secret if it holds a password.
-        box: Likewise.
+        box: The same for the ballot database.
         spare: Folder for a second copy of the slot key, or "".
 
     Raises:
@@ -85,7 +84,8 @@ def configure_stores(directory: LocationLike, register: str, box: str, spare: st
     Spec: BOX-2
     """
     directory = as_location(directory)
-    from evote.box.stores.connect import save_locations
+
+    from evote.box.stores.connect import save_locations  # loads SQLAlchemy
 
     read_draft(directory)
     private = ElectionFolder(directory).private
@@ -93,7 +93,7 @@ def configure_stores(directory: LocationLike, register: str, box: str, spare: st
         raise StateError("The election is sealed; its stores cannot be moved.", check="ACT-1")
     places = StoreLocations(register, box, spare)
     with BoxContext.open(directory, places) as context:
-        verify_two_roles(context)
+        verify_separate_database_users(context)
     save_locations(private, register, box, spare)
 
 
@@ -136,11 +136,11 @@ def count_roll(directory: Location) -> int:
 
 
 def voter_ids(directory: Location) -> list[str]:
-    """Return the ids of all voters on the roll, if there is one."""
-    if not is_file(ElectionFolder(directory).private / "register.db") and not has_stores_file(
-        ElectionFolder(directory).private
-    ):
-        return []
+    """Return the ids of all voters on the roll; an empty list if no roll was imported."""
+    folder = ElectionFolder(directory)
+    in_memory = folder.is_office and isinstance(locate(directory)[0], MemoryStorage)
+    if not (in_memory or is_file(folder.private / "register.db") or has_stores_file(folder.private)):
+        return []  # opening the databases would create their files
     with BoxContext.open(directory) as context:
         return [voter.id for voter in context.register.voters()]
 
@@ -148,7 +148,9 @@ def voter_ids(directory: Location) -> list[str]:
 def roll_commitments(
     directory: Location, *, places: StoreLocations | None = None
 ) -> tuple[RollCommitment, ...]:
-    """Return each unit's voters, weight and root, as they would be sealed now or, after the opening, as sealed.
+    """Return the roll's commitment for each counting unit: number of voters, total weight and Merkle root.
+
+    Until the vote opens they follow the current draft; afterwards, the sealed manifest.
 
     Raises:
         StateError: There is no roll yet (BOX-1).
@@ -163,7 +165,7 @@ def roll_commitments(
 
 
 def table_bytes(table: Table, limit: int) -> bytes:
-    """Return the bytes of a table given as bytes, a path, multi-line text or rows."""
+    """Return a table as CSV or `.xlsx` bytes, given bytes, a path (read up to `limit`), multi-line text or rows."""
     if isinstance(table, bytes | bytearray):
         return table
     if isinstance(table, str) and "\n" in table:

@@ -17,7 +17,7 @@ from evote.storage.location import Location
 
 
 def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
-    """Create a real election's folder from a rehearsal and return its draft, whose times must still be set.
+    """Create a real election's folder from a rehearsal, and return its draft, whose times must still be set.
 
     The manifest and professions de foi are copied, in REAL mode, without drawings or `accept_small` (which a rehearsal
     needs for its few voters). The service keys are new, and the roll, key, drill, box and record are left behind, so
@@ -29,17 +29,17 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
 
     Spec: BOX-19
     """
-    tried = read_draft(rehearsal)
-    if tried.mode != "TEST":
+    rehearsed = read_draft(rehearsal)
+    if rehearsed.mode != "TEST":
         raise StateError(
             "{folder} is a real election, not a rehearsal; create a new folder with: evote new",
             folder=printable(rehearsal),
             check="BOX-19",
         )
-    draft = tried.replace(
+    draft = rehearsed.replace(
         mode="REAL",
-        parameters=DEFAULT_PARAMETERS if tried.sizes.toy else tried.parameters,
-        contests=tuple(contest.replace(accept_small=False) for contest in tried.contests),
+        parameters=DEFAULT_PARAMETERS if rehearsed.sizes.toy else rehearsed.parameters,
+        contests=tuple(contest.replace(accept_small=False) for contest in rehearsed.contests),
     )
     for name, question in draft.questions.items():
         draft = draft.with_question(name, question.replace(drawing=())) if question.drawing else draft

@@ -38,7 +38,7 @@ from evote.manifest.candidate_checks import (
 from evote.manifest.lists import MAX_PARTS
 from evote.notices import notice
 from evote.office.setup.age_ranks import Ages, rank_together
-from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_open
+from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_editable
 from evote.office.setup.first_round_winners import already_elected, follows_first_round
 from evote.office.setup.roll_import import id_from
 from evote.phrases import Joined, Phrase
@@ -61,14 +61,14 @@ COLUMNS: Final = (
         "born", ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"), optional=True
     ),
 )
-_OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
-_MOST_NAMED: Final = 10
+_LIST_COLUMNS: Final = ("list", "name", "affiliation", "unions")
+_MAX_NAMESAKES_SHOWN: Final = 10
 Removing = Callable[[Phrase], bool]
 
 
 @dataclass(slots=True)
-class _Entered:
-    """A list as entered: its first line number, its fields, and its candidates by line number."""
+class _ParsedList:
+    """A candidate list as read from the file: its first line number, its fields, and its candidates by line."""
 
     line: int
     texts: dict[str, str]
@@ -77,13 +77,13 @@ class _Entered:
 
 @dataclass(frozen=True, slots=True)
 class ImportedLists:
-    """The result of importing lists.
+    """The result of `Office.import_lists`.
 
     Attributes:
         contests: Contest id, or name of a question -> its lists, in their current order.
         to_draw: Contests whose list order must be drawn or redrawn.
-        removed: Contest id, or name of a question -> who was taken off its ballot, if anybody.
-        kept: Likewise, the names of the lists that stay although the file does not have them.
+        removed: Contest id, or name of a question -> the candidates removed from its ballot, if any.
+        kept: Contest id, or name of a question -> the lists that were kept although the file omits them.
     """
 
     contests: Mapping[str, tuple[Option, ...]]
@@ -123,71 +123,81 @@ def import_lists(
     Spec: MAN-16
     """
     directory = as_location(directory)
-    verify_lists_open(directory)
+    verify_lists_editable(directory)
     draft = read_draft(directory)
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
-    entered, ages = _read(data, draft, faults, clock)
+    entered, ages = _parse_lists(data, draft, faults, clock)
     second_round = follows_first_round(directory, draft)
     add = second_round if add is None else add
     changed, contests, kept = draft, {}, {}
     for name, lists in entered.items():
         question = draft.questions[name]
-        staying = [one for one in question.options if add and not is_stand_in(one, second_round=second_round)]
-        contests[name], untouched = _merged(name, question, staying, lists, ages, faults)
+        staying = [
+            option
+            for option in question.options
+            if add and not is_stand_in(option, second_round=second_round)
+        ]
+        contests[name], untouched = _merge_lists(name, question, staying, lists, ages, faults)
         if untouched:
             kept[name] = untouched
         faults.refuse_if_any()
     for name, question in contests.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
-    if twice := [one for one in namesakes(contests) if not two_people(one)]:
-        named = Joined("; ", twice[:_MOST_NAMED])
+    if twice := [namesake for namesake in namesakes(contests) if not two_people(namesake)]:
+        named = Joined("; ", twice[:_MAX_NAMESAKES_SHOWN])
         raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
     doubts = [*already_elected(directory, changed), *missing_fonts(printed_texts(changed))]
-    removed = _save(directory, draft, changed, contests, removing)
+    removed = _save_draft(directory, draft, changed, contests, removing)
     for doubt in doubts:
         notice("{doubt}.", doubt=doubt)
-    undrawn = tuple(name for name, one in contests.items() if one.needs_drawing and not one.drawing)
-    return ImportedLists({name: one.options for name, one in contests.items()}, undrawn, removed, kept)
+    undrawn = tuple(
+        name for name, question in contests.items() if question.needs_drawing and not question.drawing
+    )
+    return ImportedLists(
+        {name: question.options for name, question in contests.items()}, undrawn, removed, kept
+    )
 
 
-def _merged(
+def _merge_lists(
     name: str,
     question: Question,
     staying: list[Option],
-    lists: dict[str, _Entered],
+    lists: dict[str, _ParsedList],
     ages: Ages,
     faults: Faults,
 ) -> tuple[Question, tuple[str, ...]]:
-    """Return a question with the file's lists beside those that stay, and the names of the lists left as they were."""
-    rows = {one.id: found for one in staying if (found := _id_in_file(one, lists))}
+    """Merge a file's lists with those in `staying`; return the question and the names of the unchanged lists."""
+    rows = {option.id: found for option in staying if (found := _id_in_file(option, lists))}
     growing = {
-        one.id: rows[one.id]
-        for one in staying
-        if one.id in rows and _grows(question, one, lists[rows[one.id]])
+        option.id: rows[option.id]
+        for option in staying
+        if option.id in rows and _extends_list(question, option, lists[rows[option.id]])
     }
-    others = [one for one in staying if one.id in growing or one.id not in rows]
-    people = {line: who for one in lists.values() for line, who in one.people.items()}
-    ranks = ages.ranks(name, question, list(people), sum(len(one.candidates) for one in others))
-    untouched = tuple(one.name for one in others if one.id not in growing)
+    others = [option for option in staying if option.id in growing or option.id not in rows]
+    people = {line: who for entered in lists.values() for line, who in entered.people.items()}
+    ranks = ages.ranks(name, question, list(people), sum(len(option.candidates) for option in others))
+    untouched = tuple(option.name for option in others if option.id not in growing)
     if others:
         ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
-    built = {one.id: one for one in _built(question, lists, ranks, faults)}
+    built = {option.id: option for option in _build_lists(question, lists, ranks, faults)}
     others = [
-        _grown(one, more, lists[more.id]) if (more := built.pop(growing.get(one.id, ""), None)) else one
-        for one in others
+        _append_candidates(option, more, lists[more.id])
+        if (more := built.pop(growing.get(option.id, ""), None))
+        else option
+        for option in others
     ]
-    merged = _replaced(question, (*others, *built.values()))
-    for one in too_long(merged):
-        if given := lists.get(growing.get(one.id, one.id)):
-            faults.add(given.line, BadLine("{fault}", fault=say_too_long(name, question, one)))
+    merged = _replace_lists(question, (*others, *built.values()))
+    for option in too_long(merged):
+        if given := lists.get(growing.get(option.id, option.id)):
+            faults.add(given.line, BadLine("{fault}", fault=say_too_long(name, question, option)))
     return merged, untouched
 
 
 def declare_no_candidates(
     directory: LocationLike, contest: str, *, removing: Removing | None = None
 ) -> tuple[str, ...]:
-    """Record that nobody stands in a contest (carence), and return who was taken off its ballot.
+    """Record that a contest has no candidates (carence), and return the names removed from its ballot.
 
     The contest keeps its roll and takes no ballot; its seats stay vacant. Importing lists undoes this. `removing` is
     as for `import_lists`.
@@ -200,22 +210,24 @@ def declare_no_candidates(
     Spec: MAN-16
     """
     directory = as_location(directory)
-    verify_lists_open(directory)
+    verify_lists_editable(directory)
     draft = read_draft(directory)
     empty = without_candidates(draft.contest(contest))
-    changed = draft.replace(contests=[empty if one.id == contest else one for one in draft.contests])
+    changed = draft.replace(
+        contests=[empty if existing.id == contest else existing for existing in draft.contests]
+    )
     verify_election(changed)
-    return _save(directory, draft, changed, {contest: empty.questions[0]}, removing).get(contest, ())
+    return _save_draft(directory, draft, changed, {contest: empty.questions[0]}, removing).get(contest, ())
 
 
-def _save(
+def _save_draft(
     directory: Location,
     draft: Draft,
     changed: Draft,
     questions: Mapping[str, Question],
     removing: Removing | None,
 ) -> dict[str, tuple[str, ...]]:
-    """Write the changed draft once its removals are accepted; return them by the name of their question."""
+    """Write the changed draft unless `removing` refuses, and return the removed candidates by question name."""
     second_round = follows_first_round(directory, draft)
     removed = {
         name: gone
@@ -237,42 +249,47 @@ def _save(
     return removed
 
 
-def _id_in_file(option: Option, lists: Mapping[str, _Entered]) -> str:
-    """Return the id under which the file has this list, found by its id or its name; "" if it has not."""
-    named = (key for key, one in lists.items() if one.texts["name"].casefold() == option.name.casefold())
+def _id_in_file(option: Option, lists: Mapping[str, _ParsedList]) -> str:
+    """Return the id that an existing list has in the file, matching by id or name; "" if it is absent."""
+    named = (
+        key for key, entered in lists.items() if entered.texts["name"].casefold() == option.name.casefold()
+    )
     return option.id if option.id in lists else next(named, "")
 
 
-def _grows(question: Question, option: Option, entered: _Entered) -> bool:
-    """Tell whether the lines only add to a list; lines that repeat one of its names restate it."""
-    standing = {person(one.name) for one in option.candidates}
+def _extends_list(question: Question, option: Option, entered: _ParsedList) -> bool:
+    """Tell whether the file's lines extend an existing list. If they repeat one of its names, they replace it."""
+    standing = {person(candidate.name) for candidate in option.candidates}
     return isinstance(question.result, SeatsRule) and standing.isdisjoint(
         map(person, entered.people.values())
     )
 
 
-def _grown(option: Option, more: Option, entered: _Entered) -> Option:
-    """Return a list with further candidates at its end, and with the affiliation or unions that the file gives."""
+def _append_candidates(option: Option, more: Option, entered: _ParsedList) -> Option:
+    """Return a list with the file's candidates appended, and with any affiliation or unions that the file gives."""
     given = {field: getattr(more, field) for field in ("affiliation", "unions") if entered.texts[field]}
     return option.replace(candidates=[*option.candidates, *more.candidates], **given)
 
 
-def _read(
+def _parse_lists(
     data: bytes, draft: Draft, faults: Faults, clock: Clock
-) -> tuple[dict[str, dict[str, _Entered]], Ages]:
-    """Return the lists by contest id and list id, in file order, and the candidates' ages."""
-    found: dict[str, dict[str, _Entered]] = {}
+) -> tuple[dict[str, dict[str, _ParsedList]], Ages]:
+    """Parse the file into lists, by question name and list id in file order, and the candidates' ages."""
+    found: dict[str, dict[str, _ParsedList]] = {}
     cells = {}
-    alone = {name for name, one in draft.questions.items() if not isinstance(one.result, SeatsRule)}
+    without_lists = {
+        name for name, question in draft.questions.items() if not isinstance(question.result, SeatsRule)
+    }
     columns = [
-        replace(one, optional=True, filled=False) if alone and one is COLUMNS[1] else one for one in COLUMNS
+        replace(column, optional=True, filled=False) if without_lists and column is COLUMNS[1] else column
+        for column in COLUMNS
     ]
     for line, row in read_rows(data, columns, faults, MAX_LISTS_BYTES):
         try:
             name = _find_question(draft, row["contest"])
-            if name in alone and not row["list"]:  # a candidate who stands alone
+            if name in without_lists and not row["list"]:  # a candidate who stands alone
                 row["list"] = f"{row['first_name']} {row['candidate']}".strip()
-            _enter(found.setdefault(name, {}), line, row, clock)
+            _add_row(found.setdefault(name, {}), line, row, clock)
             cells[line] = row["born"] or row["age"]
         except BadLine as fault:
             faults.add(line, fault)
@@ -285,72 +302,74 @@ def _read(
 
 def _find_question(draft: Draft, cell: str) -> str:
     """Return the name of the question that a cell means: `contest.question`, or a contest that has only one."""
-    contest, dot, question = cell.rpartition(".")
-    if dot and (name := f"{id_from(contest)}.{id_from(question)}") in draft.questions:
+    prefix, dot, question = cell.rpartition(".")
+    if dot and (name := f"{id_from(prefix)}.{id_from(question)}") in draft.questions:
         return name
     with suppress(ParameterError):
         return draft.question(id_from(cell))[0]
-    for one in draft.contests:
-        if one.id == id_from(contest or cell) and len(one.questions) > 1:
+    for contest in draft.contests:
+        if contest.id == id_from(prefix or cell) and len(contest.questions) > 1:
             raise BadLine(
                 "{cell!r} names no single question; write one of {names}",
                 cell=cell.strip(),
-                names=", ".join(one.by_name),
+                names=", ".join(contest.by_name),
             )
     raise UnknownName(Phrase("contest"), cell.strip(), list(draft.questions))
 
 
-def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str], clock: Clock) -> None:
+def _add_row(lists: dict[str, _ParsedList], line: int, row: dict[str, str], clock: Clock) -> None:
+    """Add one row's candidate to their list, or raise `BadLine`."""
     row.setdefault("name", row["list"])
     list_id, name = id_from(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
-    one = lists.setdefault(list_id, _Entered(line, {column: row[column] for column in _OF_A_LIST}))
-    for column, before in one.texts.items():
+    entered = lists.setdefault(list_id, _ParsedList(line, {column: row[column] for column in _LIST_COLUMNS}))
+    for column, before in entered.texts.items():
         if row[column].casefold() not in ("", before.casefold()):
             raise BadLine(
                 "the {column} of list {list} differs from line {line}",
                 column=column,
                 list=list_id,
-                line=one.line,
+                line=entered.line,
             )
     if contains_date(name, clock) or any(
         parse_birth_date(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
     ):
         raise BadLine("a name contains a date, which would be published; dates belong in the age column")
-    one.people[line] = name
-    if row["position"] and whole_number(row["position"]) != len(one.people):
+    entered.people[line] = name
+    if row["position"] and whole_number(row["position"]) != len(entered.people):
         raise BadLine(
             "this is candidate {place} of list {list}, but its position says {position!r}; sort the lines by position",
-            place=len(one.people),
+            place=len(entered.people),
             list=list_id,
             position=row["position"],
         )
 
 
-def _built(
-    question: Question, lists: Mapping[str, _Entered], ranks: Mapping[int, int], faults: Faults
+def _build_lists(
+    question: Question, lists: Mapping[str, _ParsedList], ranks: Mapping[int, int], faults: Faults
 ) -> Iterator[CandidateList]:
-    professions = {one.id: one.professions for one in question.options}
-    for list_id, one in lists.items():
-        _, name, affiliation, unions = one.texts.values()
+    """Yield the file's lists as manifest objects, keeping their campaign statements; add errors to `faults`."""
+    professions = {option.id: option.professions for option in question.options}
+    for list_id, entered in lists.items():
+        _, name, affiliation, unions = entered.texts.values()
         try:
             yield CandidateList.make(
                 id=list_id,
                 name=name,
                 affiliation=affiliation or name,
-                unions=_unions(unions),
+                unions=_parse_unions(unions),
                 candidates=tuple(
-                    Candidate.make(name=who, age_rank=ranks[line]) for line, who in one.people.items()
+                    Candidate.make(name=who, age_rank=ranks[line]) for line, who in entered.people.items()
                 ),
                 professions=professions.get(list_id, ()),
             )
         except EncodingError as error:
-            faults.add(one.line, BadLine("list {list}: {problem}", list=list_id, problem=error))
+            faults.add(entered.line, BadLine("list {list}: {problem}", list=list_id, problem=error))
         except BadLine as fault:
-            faults.add(one.line, fault)
+            faults.add(entered.line, fault)
 
 
-def _unions(text: str) -> tuple[Partner, ...]:
-    """Read `name[:parts]` items separated by semicolons; without parts they share equally."""
+def _parse_unions(text: str) -> tuple[Partner, ...]:
+    """Parse a list's trade unions, written `name[:parts]` between semicolons; the default is one part each."""
     if not text:
         return ()
     found = []
@@ -365,10 +384,10 @@ def _unions(text: str) -> tuple[Partner, ...]:
     return tuple(found)
 
 
-def _replaced(question: Question, lists: Sequence[Option]) -> Question:
+def _replace_lists(question: Question, lists: Sequence[Option]) -> Question:
     """Return the question with these lists, keeping the drawn order if their ids are unchanged."""
     changed = with_options(question, tuple(lists))
     for drawing in question.drawing:
-        if sorted(one.id for one in lists) == list(drawing.subject.items):
+        if sorted(option.id for option in lists) == list(drawing.subject.items):
             return in_drawn_order(changed, drawing)
     return changed

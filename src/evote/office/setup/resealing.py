@@ -48,8 +48,8 @@ def pending_resealing(private: Location, record: RecordFolder) -> Resealing | No
     return None
 
 
-def set_aside(directory: Location, election: bytes) -> None:
-    """Move the superseded record, its log's state and its service keys away; one key signs one history.
+def set_aside_record(directory: Location, election: bytes) -> None:
+    """Move a superseded record, its log state and its signing keys to folders named after its election id.
 
     Spec: BOX-12
     """
@@ -67,8 +67,8 @@ def set_aside(directory: Location, election: bytes) -> None:
         raise storage_error(error, "The old record cannot be set aside: {reason}.", check="BOX-12") from None
 
 
-def place_proposed_keys(private: Location) -> None:
-    """Install the service keys named by a new seal. Safe to repeat after an interruption.
+def install_proposed_keys(private: Location) -> None:
+    """Install the signing keys that a new seal names. Safe to repeat after an interruption.
 
     Spec: BOX-12
     """

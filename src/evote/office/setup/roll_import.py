@@ -49,7 +49,7 @@ COLUMNS: Final = (
 
 
 def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Roll:
-    """Read a roll: `voter_id,name,contests`, with items `contest[:section[:weight]]` separated by `;`.
+    """Parse an electoral roll with columns `voter_id,name,contests`; `;` separates `contest[:section[:weight]]`.
 
     Args:
         data: CSV or `.xlsx`, at most 256 MiB; untrusted.
@@ -70,7 +70,7 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
         ),
     ]
     if verbatim:
-        columns = [replace(one, tidy=lambda cell: Verbatim(cell.strip())) for one in columns]
+        columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in columns]
     for line, row in read_rows(data, columns, faults, MAX_ROLL_BYTES):
         try:
             voter = read_voter(row, election)
@@ -87,14 +87,14 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
 
 
 def read_voter(row: Mapping[str, str], election: Election) -> RegisteredVoter:
-    """Return the voter of one line, given by column name; raise `BadLine`."""
+    """Parse one row of the roll, given by column name, into a voter; raise `BadLine` if it is invalid."""
     voter = read_id(row["voter_id"], "voter_id", MAX_VOTER)
     name = f"{row['first_name']} {row['name']}".strip()
     if len(name) > _MAX_NAME:
         raise BadLine("the name has more than {most} characters", most=_MAX_NAME)
     slots: dict[str, Slot] = {}
     for item in filter(str.strip, _BETWEEN_ITEMS.split(row["contests"] or election.contests[0].id)):
-        slot = _read_item(item, row, election)
+        slot = _read_slot(item, row, election)
         if slot.contest in slots:
             raise BadLine("contest {contest} appears twice", contest=slot.contest)
         slots[slot.contest] = slot
@@ -103,7 +103,8 @@ def read_voter(row: Mapping[str, str], election: Election) -> RegisteredVoter:
     return RegisteredVoter(voter, name, tuple(slots.values()))
 
 
-def _read_item(item: str, row: Mapping[str, str], election: Election) -> Slot:
+def _read_slot(item: str, row: Mapping[str, str], election: Election) -> Slot:
+    """Parse a voter's right to vote in one contest, written `contest[:section[:weight]]`."""
     if item.count(":") > 2:
         raise BadLine("{item!r} is not contest[:section[:weight]]", item=item)
     name, section, weight = [*item.split(":"), "", ""][:3]
@@ -119,7 +120,7 @@ def _read_item(item: str, row: Mapping[str, str], election: Election) -> Slot:
         unit = election.unit_of(contest.id, section)
     except ParameterError:
         kind = Phrase("section of {contest}", contest=contest.id)
-        raise UnknownName(kind, section, [one.id for one in contest.sections]) from None
+        raise UnknownName(kind, section, [known.id for known in contest.sections]) from None
     return Slot(contest.id, section, unit.id, _read_weight(weight.strip() or row["weight"] or "1"))
 
 
@@ -131,13 +132,15 @@ def _read_weight(text: str) -> int:
 
 
 def find_contest(election: Election, cell: str) -> AnyContest:
-    """Return the contest that a cell names, or raise `BadLine`."""
+    """Return the contest that a spreadsheet cell names, or raise `BadLine`."""
     try:
         return election.contest(id_from(cell))
     except ParameterError:
-        raise UnknownName(Phrase("contest"), cell.strip(), [one.id for one in election.contests]) from None
+        raise UnknownName(
+            Phrase("contest"), cell.strip(), [contest.id for contest in election.contests]
+        ) from None
 
 
 def id_from(cell: str) -> str:
-    """Turn a cell into an id: "Comité A" becomes `comite-a`."""
+    """Turn a spreadsheet cell into an identifier: "Comité A" becomes `comite-a`."""
     return cell.strip() if _ID.fullmatch(cell.strip()) else "-".join(plain_words(cell))

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sealing an election. Every step is safe to repeat after an interruption.
+"""Sealing an election: freezing its manifest and keys, and starting its public log.
+
+Every step is safe to repeat after an interruption.
 
 Spec: BOX-12, ACT-1, ACT-8
 """
@@ -30,17 +32,17 @@ from evote.office.setup.resealing import (
     PROPOSED_KEYS,
     RESEALING_FILE,
     Resealing,
+    install_proposed_keys,
     pending_resealing,
-    place_proposed_keys,
-    set_aside,
+    set_aside_record,
 )
 from evote.office.setup.validation import (
     build_manifest,
+    read_attachments,
     read_ceremony,
-    read_professions,
-    verify_hours,
-    verify_two_roles,
-    verify_untouched,
+    verify_closing_time,
+    verify_no_votes,
+    verify_separate_database_users,
 )
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
@@ -55,8 +57,8 @@ from evote.storage.location import LocationLike, as_location
 
 
 @dataclass(frozen=True, slots=True)
-class Prepared:
-    """The verified set-up to seal; `professions` is keyed by path in the record."""
+class _VerifiedSetup:
+    """The verified documents that a seal will cover; `professions` holds the attachments by path in the record."""
 
     manifest: Manifest
     keys: KeyRecord
@@ -66,7 +68,7 @@ class Prepared:
 
     @property
     def documents(self) -> dict[str, Document]:
-        """The files that the seal binds, by name."""
+        """The documents whose digests go into the seal, by file name."""
         found = dict[str, Document](
             zip(layout.SET_UP_FILES, (self.manifest, self.keys, self.drill), strict=True)
         )
@@ -74,8 +76,8 @@ class Prepared:
 
     @property
     def digests(self) -> dict[str, bytes]:
-        """Their digests, by field of the seal."""
-        return {name.removesuffix(".json"): one.digest() for name, one in self.documents.items()}
+        """The digests of the sealed documents, by field name in `Seal`."""
+        return {name.removesuffix(".json"): document.digest() for name, document in self.documents.items()}
 
 
 def seal_election(
@@ -116,7 +118,7 @@ def seal_election(
         with locks.all_locks(context.private):
             verify_not_opened(context)
             election = _seal(context, reason, actor, signed=signed)
-        with suppress(StorageError):  # otherwise they are built on demand
+        with suppress(StorageError):  # only a cache: the roll's Merkle trees are also built on demand
             cache_missing_trees(context)
         return election
 
@@ -128,42 +130,44 @@ def verify_not_opened(context: BoxContext) -> None:
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
 
 
-def _prepare(context: BoxContext) -> Prepared:
+def _verify_setup(context: BoxContext) -> _VerifiedSetup:
+    """Build the manifest, and verify the keys, drill, attachments, databases and closing time."""
     directory, manifest = context.directory, build_manifest(context)
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)
     verify_same_trustees(directory, keys, manifest)
     verify_key_record(keys, manifest)
     verify_drill(keys, drill, trusting=True)
-    professions = read_professions(directory, manifest)
-    verify_untouched(context)
-    verify_two_roles(context)
-    verify_hours(context, manifest)
-    return Prepared(manifest, keys, drill, professions, read_circle(directory, keys))
+    professions = read_attachments(directory, manifest)
+    verify_no_votes(context)
+    verify_separate_database_users(context)
+    verify_closing_time(context, manifest)
+    return _VerifiedSetup(manifest, keys, drill, professions, read_circle(directory, keys))
 
 
 def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> PublicElection:
+    """Write the record and start the log, superseding an earlier seal if needed. The caller holds the lock."""
     directory, private, record = context.directory, context.private, context.record
-    prepared, folder = _prepare(context), ActsFolder(directory)
-    resealing, home = pending_resealing(private, record), private
-    if resealing is not None:  # interrupted
-        _replace_history(context, resealing)
+    prepared, folder = _verify_setup(context), ActsFolder(directory)
+    resealing, key_folder = pending_resealing(private, record), private
+    if resealing is not None:  # an earlier resealing was interrupted
+        _supersede_record(context, resealing)
     elif log_phase(private) == LogPhase.SEALED:
-        present = record.election()
-        if _same_seal(present.seal, prepared):
-            _finish_sealed(context)
-            return present
-        resealing = _resealing(present, folder, reason)
-        home = private / PROPOSED_KEYS  # a key never signs two histories
-    signers = create_service_keys(home, prepared.manifest.origin)
+        current = record.election()
+        if _seal_matches(current.seal, prepared):
+            _finish_interrupted_sealing(context)
+            return current
+        resealing = _resealing_marker(current, folder, reason)
+        key_folder = private / PROPOSED_KEYS  # new keys, since a key must never sign two logs
+    signers = create_service_keys(key_folder, prepared.manifest.origin)
     replaced, why = (resealing.election, resealing.reason) if resealing else (b"", "")
     seal = make_seal(prepared.digests, signers, supersedes=replaced, reason=why)
     if prepared.manifest.mode == "REAL" or signed or folder.has(SEAL):
         seal = _signed_by_bureau(context, folder, seal, prepared)
-    if resealing is not None and home != private:
+    if resealing is not None and key_folder != private:
         write_durably(private / RESEALING_FILE, resealing.to_bytes(), mode=0o600)
-        _replace_history(context, resealing)
-    _write(record, prepared)
+        _supersede_record(context, resealing)
+    _write_setup(record, prepared)
     context.register.assign_units(prepared.manifest.counting.units)
     if resealing is not None:
         context.ballots.begin_anew()
@@ -173,34 +177,35 @@ def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> Publ
     return record.election()
 
 
-def _replace_history(context: BoxContext, resealing: Resealing) -> None:
-    set_aside(context.directory, resealing.election)
-    place_proposed_keys(context.private)
+def _supersede_record(context: BoxContext, resealing: Resealing) -> None:
+    """Move the superseded record and its signing keys aside, and install the new keys."""
+    set_aside_record(context.directory, resealing.election)
+    install_proposed_keys(context.private)
 
 
-def _finish_sealed(context: BoxContext) -> None:
+def _finish_interrupted_sealing(context: BoxContext) -> None:
     """Finish a sealing that was interrupted after its seal came into force."""
     publish_operations(context)
     if not context.acts.has(SEAL) or context.acts.is_in_force(SEAL):
         context.acts.clear(SEAL)
 
 
-def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Resealing:
-    """Return the resealing marker, with the given reason or else that of the pending seal."""
+def _resealing_marker(current: PublicElection, folder: ActsFolder, reason: str) -> Resealing:
+    """Return the marker of a resealing, with the given reason or else that of the proposed seal."""
     if not reason and folder.has(SEAL):
         waiting = folder.read(SEAL, Seal)
-        if waiting.supersedes == (present.id,):
+        if waiting.supersedes == (current.id,):
             reason = waiting.reason
     if not reason:
         raise StateError(
             'Already sealed as {id}, but something has changed since; to seal again, add --reason "why".',
-            id=present.id.hex()[:8],
+            id=current.id.hex()[:8],
             check="ACT-1",
         )
-    return Resealing.make(election=present.id, reason=reason)
+    return Resealing.make(election=current.id, reason=reason)
 
 
-def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepared: Prepared) -> Seal:
+def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepared: _VerifiedSetup) -> Seal:
     """Propose a seal unless it is already pending, and return it once a lawful quorum has signed it.
 
     Spec: ACT-8
@@ -212,9 +217,9 @@ def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepa
     return cast("Seal", folder.require(SEAL, prepared.keys))
 
 
-def _write(record: RecordFolder, prepared: Prepared) -> None:
-    """Write all of the set-up but the seal."""
-    _clear_professions(record, prepared.professions)
+def _write_setup(record: RecordFolder, prepared: _VerifiedSetup) -> None:
+    """Write the manifest, keys, drill and attachments to the record; the seal follows separately."""
+    _remove_outdated_attachments(record, prepared.professions)
     for name, data in prepared.professions.items():
         write_durably(record.path / name, data)
     write_durably(record.path / layout.README, layout.README_TEXT)
@@ -224,19 +229,21 @@ def _write(record: RecordFolder, prepared: Prepared) -> None:
         remove_file(record.path / layout.CIRCLE)  # of an interrupted sealing with another key
 
 
-def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> None:
-    """Remove outdated professions de foi left by an interrupted sealing."""
+def _remove_outdated_attachments(record: RecordFolder, professions: dict[str, bytes]) -> None:
+    """Remove from the record any outdated attachments that an interrupted sealing left."""
     if is_folder(record.path / "professions"):
         for name in record.names_in("professions"):
             if name not in professions:
                 remove_file(record.path / name)
 
 
-def _same_seal(seal: Seal, prepared: Prepared) -> bool:
+def _seal_matches(seal: Seal, prepared: _VerifiedSetup) -> bool:
+    """Tell whether a seal covers exactly the prepared documents."""
     return all(getattr(seal, name) == digest for name, digest in prepared.digests.items())
 
 
 def _start_log(context: BoxContext, signers: ServiceKeys, seal: bytes, actor: str = SERVICE) -> None:
+    """Create the public log, with the seal as its first entry and then the journal's pending events."""
     journal, document = Journal(context.private), Seal.from_bytes(seal)
     detail, reason = election_detail(document.digest()), document.reason
     journal.record("sealed", actor=actor, now=context.clock(), reason=reason, detail=detail, once=True)

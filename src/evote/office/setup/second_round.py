@@ -10,7 +10,6 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from pathlib import Path
 from typing import Final
 
 from evote.board.draft_file import DRAFT_FILE, read_draft
@@ -40,12 +39,12 @@ from evote.office.setup.first_round_winners import (
     FIRST_ROUND_FILE,
     NO_FURTHER_ROUND,
     FirstRound,
-    Seated,
+    FirstRoundWinner,
     follows_first_round,
     standing_again,
 )
 from evote.office.setup.folder import count_roll, create_election_folder, import_roll
-from evote.office.setup.vacancies import Filled, fill_seats, proclaimed_twice
+from evote.office.setup.vacancies import FilledSeats, double_seat_warnings, fill_seats
 from evote.phrases import Joined, Phrase, printable
 from evote.record.tally import AnyOutcome
 from evote.storage.files import exists, write_durably
@@ -54,8 +53,8 @@ from evote.verify.options import VerifyOptions
 from evote.verify.parallel.cache import VerificationCache
 from evote.verify.report import no_progress, raise_first_finding
 
-_LATER: Final = timedelta(days=14)  # a works council's second round is due within fifteen days
-_ROUND: Final = re.compile(
+_DELAY: Final = timedelta(days=14)  # a works council's second round is due within fifteen days
+_ROUND_SUFFIX: Final = re.compile(
     r"(?:,? [-–] |, )(?:(?:first|second|further) round|(?:premier|1er|second) tour|tour supplémentaire)$",
     re.IGNORECASE,
 )
@@ -63,23 +62,24 @@ _ROUND: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class SecondRound:
-    """A second round that is due.
+    """The plan of a second round, computed from the first round's results.
 
     Attributes:
-        remarks: Sentences that the office must read: who holds which seat, and who already has one and stands again.
-        seated: Those whose seat from the first round matters to one of its questions.
+        draft: The second round's manifest, to be edited.
+        remarks: Warnings for the organiser: corrected seats, and first-round winners who stand again.
+        seated: The first-round winners whose seats bear on a question of the second round.
     """
 
     draft: Draft
     remarks: tuple[Phrase, ...]
-    seated: tuple[Seated, ...]
+    seated: tuple[FirstRoundWinner, ...]
 
 
 def plan_second_round(first: Location) -> SecondRound:
-    """Return the second round that follows from a counted election's folder; nothing is written.
+    """Compute the second round from the folder of a counted first round, without writing anything.
 
-    It asks again every question that left seats vacant, without quorum or majority, and without those who were elected.
-    Its times are two weeks later.
+    Every question that left seats vacant is asked again two weeks later, without a quorum or majority requirement and
+    without the candidates who were elected.
 
     Raises:
         StateError: The first round is not counted (DOC-4), or it left no seat vacant (BOX-21).
@@ -88,15 +88,13 @@ def plan_second_round(first: Location) -> SecondRound:
     Spec: BOX-21
     """
     record = ElectionFolder(first).record.path
-    # The user's verification cache is on disk, so an election in another storage does without it.
-    means = VerifyOptions(
-        certificates=VerificationCache.of_user() if isinstance(first, Path) else None, trusting=True
-    )
-    reading = read_record(record, verify_so_far(record, no_progress, means))
+    options = VerifyOptions(certificates=VerificationCache.of_user(), trusting=True)
+    reading = read_record(record, verify_so_far(record, no_progress, options))
     raise_first_finding(reading.report)
-    sealed, outcomes = reading.election.manifest, {one.contest.id: one.outcome for one in reading.contests}
+    sealed = reading.election.manifest
+    outcomes = {counted.contest.id: counted.outcome for counted in reading.contests}
     filled = fill_seats(sealed, outcomes)
-    remarks = tuple(proclaimed_twice(sealed, outcomes, filled))
+    remarks = tuple(double_seat_warnings(sealed, outcomes, filled))
     further = follows_first_round(first, sealed)
     draft = second_draft(sealed, outcomes, reading.election.timetable, further=further)
     if draft is None:
@@ -105,13 +103,13 @@ def plan_second_round(first: Location) -> SecondRound:
         )
         raise StateError("{reason}", reason=Joined(" ", (none, *remarks)), check="BOX-21")
     verify_election(draft)
-    seated = tuple(_seated(sealed, filled))
-    warnings = (Phrase("{doubt}.", doubt=one) for one in standing_again(seated, draft))
+    seated = tuple(_relevant_winners(sealed, filled))
+    warnings = (Phrase("{doubt}.", doubt=warning) for warning in standing_again(seated, draft))
     return SecondRound(draft, (*(NO_FURTHER_ROUND,) * further, *remarks, *warnings), seated)
 
 
 def create_second_round(directory: Location, first: Location) -> Draft:
-    """Create the folder of `plan_second_round`, with the first round's roll, and return its draft.
+    """Create the second round's election folder, with the first round's roll, and return its draft.
 
     The plan's remarks are given as notices. The second round needs its own key, drawings and seal.
 
@@ -123,7 +121,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
     """
     plan = plan_second_round(first)
     draft = plan.draft
-    roll = list(_roll(first, draft))
+    roll = list(_roll_rows(first, draft))
     if _lacks_roll(directory, draft.origin):
         draft = read_draft(directory)
     else:
@@ -136,7 +134,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
 
 
 def _lacks_roll(directory: Location, origin: str) -> bool:
-    """Tell whether this second round was begun here, and was interrupted or has since got other databases."""
+    """Tell whether a folder holds this second round without a roll: interrupted, or moved to other databases."""
     return (
         exists(directory / DRAFT_FILE)
         and read_draft(directory).origin == origin
@@ -144,15 +142,15 @@ def _lacks_roll(directory: Location, origin: str) -> bool:
     )
 
 
-def _seated(sealed: Election, filled: Mapping[str, Filled]) -> Iterator[Seated]:
-    """Yield, for each question that is asked again, those elected in it or in the other contest of its pair."""
+def _relevant_winners(sealed: Election, filled: Mapping[str, FilledSeats]) -> Iterator[FirstRoundWinner]:
+    """Yield the winners of each question that has vacant seats, and of its paired full or substitute contest."""
     related = [(name, name, False) for name in filled]
     for pair in sealed.pairs.items():
-        substitutes, full = (sealed.question(one)[0] for one in pair)
+        substitutes, full = (sealed.question(contest_id)[0] for contest_id in pair)
         related += [(substitutes, full, False), (full, substitutes, True)]
     for question, source, substitute in related:
         for name in filled[source].elected if filled[question].vacant else ():
-            yield Seated.make(question=question, name=name, substitute=substitute)
+            yield FirstRoundWinner.make(question=question, name=name, substitute=substitute)
 
 
 def second_draft(
@@ -165,14 +163,16 @@ def second_draft(
     """Return the draft of the second round, or None if no seat is vacant.
 
     Args:
-        outcomes: The first round's, by contest id.
-        hours: The first round's, if they were amended.
+        outcomes: The first round's outcomes, by contest id.
+        hours: The first round's timetable, if it was amended.
         further: Whether `sealed` is itself a second round.
     """
     filled, language = fill_seats(sealed, outcomes), sealed.languages[0]
     to_fill_in = say_in(language, Phrase("To be filled in"))
     contests = {
-        one.id: again for one in sealed.contests if (again := _contest_again(one, filled, to_fill_in))
+        contest.id: again
+        for contest in sealed.contests
+        if (again := _second_round_contest(contest, filled, to_fill_in))
     }
     if not contests:
         return None
@@ -180,43 +180,51 @@ def second_draft(
         "version": 1,  # of every draft; the sealing chooses that of the manifest
         "origin": sealed.origin[:198] + SECOND_ROUND,
         **{
-            name: say_in(language, _titled(getattr(sealed, name), further=further))
+            name: say_in(language, _round_title(getattr(sealed, name), further=further))
             for name in ("event", "title")
         },
-        "timetable": {name: _later(time) for name, time in hours or sealed.timetable},
-        "publication": sealed.publication.replace(times=list(map(_later, sealed.publication.times))),
+        "timetable": {name: _two_weeks_later(time) for name, time in hours or sealed.timetable},
+        "publication": sealed.publication.replace(
+            times=list(map(_two_weeks_later, sealed.publication.times))
+        ),
         "contests": [
-            one if one.substitutes_of in contests else one.replace(substitutes_of=None)
-            for one in contests.values()
+            contest if contest.substitutes_of in contests else contest.replace(substitutes_of=None)
+            for contest in contests.values()
         ],
         "counting": sealed.counting.replace(
-            units=[one for one in sealed.counting.units if one.contest in contests]
+            units=[unit for unit in sealed.counting.units if unit.contest in contests]
         ),
     }
     return Draft.make(**{name: getattr(sealed, name) for name in Election.model_fields} | changes)
 
 
-def _titled(title: str, *, further: bool) -> Phrase:
+def _round_title(title: str, *, further: bool) -> Phrase:
     """Return the title with the new round's name in place of the previous round's."""
-    title = (_ROUND.sub("", title) or title)[:900]
+    title = (_ROUND_SUFFIX.sub("", title) or title)[:900]
     return Phrase("{title}, further round" if further else "{title}, second round", title=title)
 
 
-def _contest_again(contest: AnyContest, filled: Mapping[str, Filled], to_fill_in: str) -> AnyContest | None:
-    again = [_again(filled[name], to_fill_in) for name in contest.by_name if filled[name].vacant]
+def _second_round_contest(
+    contest: AnyContest, filled: Mapping[str, FilledSeats], to_fill_in: str
+) -> AnyContest | None:
+    """Return a contest reduced to its questions with vacant seats, or None if it has none."""
+    again = [
+        _second_round_question(filled[name], to_fill_in) for name in contest.by_name if filled[name].vacant
+    ]
     if again and isinstance(contest, Contest):
         return contest.with_question(again[0]).replace(seats=again[0].seats)
     return contest.replace(questions=again) if again else None
 
 
-def _later(time: int) -> int:
-    return int((datetime.fromtimestamp(time, own_zone()) + _LATER).timestamp())
+def _two_weeks_later(time: int) -> int:
+    """Return the same local time two weeks later, in POSIX seconds."""
+    return int((datetime.fromtimestamp(time, own_zone()) + _DELAY).timestamp())
 
 
-def _again(first: Filled, to_fill_in: str) -> Question:
-    """Return a question for the vacant seats; if nobody is left to stand, it has one option to be filled in."""
+def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:
+    """Return the second-round question for the vacant seats, with a placeholder option if no candidate is left."""
     question = first.question
-    options = tuple(_not_elected(first)) or (
+    options = tuple(_remaining_options(first)) or (
         Option.make(
             id=PLACEHOLDER, name=to_fill_in, candidates=[Candidate.make(name=to_fill_in, age_rank=1)]
         ),
@@ -226,20 +234,23 @@ def _again(first: Filled, to_fill_in: str) -> Question:
     return with_options(question.replace(result=result, most=min(question.most, first.vacant)), options)
 
 
-def _not_elected(first: Filled) -> Iterator[Option]:
-    for one in first.question.options:
-        if (leaving := first.leaving.get(one.id)) is not None:
-            left = [candidate for place, candidate in enumerate(one.candidates) if place not in leaving]
+def _remaining_options(first: FilledSeats) -> Iterator[Option]:
+    """Yield a question's options without the candidates who were elected in the first round."""
+    for option in first.question.options:
+        if (leaving := first.leaving.get(option.id)) is not None:
+            left = [candidate for place, candidate in enumerate(option.candidates) if place not in leaving]
             if left or not leaving:
-                yield one.replace(candidates=left)
+                yield option.replace(candidates=left)
 
 
-def _roll(first: Location, draft: Draft) -> Iterator[dict[str, str]]:
-    """Yield the first round's voters who have a contest in the second."""
-    contests = {one.id for one in draft.contests}
+def _roll_rows(first: Location, draft: Draft) -> Iterator[dict[str, str]]:
+    """Yield a row of the roll for each first-round voter who can vote in the second round."""
+    contests = {contest.id for contest in draft.contests}
     with BoxContext.open(first) as context:
         for voter in context.register.voters():
             if items := [
-                f"{one.contest}:{one.section}:{one.weight}" for one in voter.slots if one.contest in contests
+                f"{slot.contest}:{slot.section}:{slot.weight}"
+                for slot in voter.slots
+                if slot.contest in contests
             ]:
                 yield {"voter_id": voter.id, "name": voter.name, "contests": ";".join(items)}

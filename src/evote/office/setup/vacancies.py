@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who holds which seat after a first round, and which seats are vacant, whatever the version of its record.
+"""Working out who was elected in a first round and which seats stay vacant, for any record version.
 
 Spec: BOX-21
 """
@@ -18,12 +18,13 @@ from evote.seats.strike_outs import order_names
 
 
 @dataclass(frozen=True, slots=True)
-class Filled:
-    """A question of the first round, with one seat for each person.
+class FilledSeats:
+    """The seats of one first-round question, allocated so that nobody holds two.
 
     Attributes:
-        elected: Who fills its seats.
-        leaving: For each option that has not won as a whole, the places of those who do not stand again.
+        elected: The names of the winners.
+        leaving: Option id -> positions of its candidates who do not stand again. Options that won whole are absent.
+        vacant: The number of seats left vacant.
     """
 
     question: Question
@@ -32,40 +33,46 @@ class Filled:
     vacant: int
 
 
-def fill_seats(sealed: Election, outcomes: Mapping[str, AnyOutcome]) -> dict[str, Filled]:
-    """Return every question by name, as SEA-19 fills it; records of versions 1 and 2 did not apply that rule."""
+def fill_seats(sealed: Election, outcomes: Mapping[str, AnyOutcome]) -> dict[str, FilledSeats]:
+    """Allocate the seats of every question, by question name, under the one-seat-per-person rule (SEA-19).
+
+    Records of versions 1 and 2 did not apply that rule.
+    """
     pairs, found = sealed.pairs, {}
     for contest in sealed.contests:
         members = elected_names(outcomes[pairs[contest.id]]) if contest.id in pairs else []
         for (name, question), outcome in zip(
             contest.by_name.items(), outcomes[contest.id].questions, strict=True
         ):
-            found[name] = _filled(question, outcome, set(map(person, members)))
+            found[name] = _fill_question(question, outcome, set(map(person, members)))
     return found
 
 
-def _filled(question: Question, outcome: QuestionOutcome, members: set[tuple[str, ...]]) -> Filled:
+def _fill_question(
+    question: Question, outcome: QuestionOutcome, members: set[tuple[str, ...]]
+) -> FilledSeats:
+    """Allocate one question's seats, skipping `members`: the people who already won a full seat."""
     rule, elected, leaving = question.result, list[str](), {}
-    for index, one in enumerate(question.options):
-        names = [each.name for each in one.candidates]
-        if one.id in outcome.winners:
+    for index, option in enumerate(question.options):
+        names = [candidate.name for candidate in option.candidates]
+        if option.id in outcome.winners:
             elected += names
             continue
-        leaving[one.id] = {place for place, name in enumerate(names) if person(name) in members}
+        leaving[option.id] = {position for position, name in enumerate(names) if person(name) in members}
         if isinstance(rule, SeatsRule):
             struck, won = outcome.struck[index] if outcome.struck else [0] * len(names), outcome.lists[index]
             order = order_names(struck, won.votes, rule.struck)
-            places = [place for place in order if place not in leaving[one.id]][: won.won]
-            elected += [names[place] for place in places]
-            leaving[one.id].update(places)
+            positions = [position for position in order if position not in leaving[option.id]][: won.won]
+            elected += [names[position] for position in positions]
+            leaving[option.id].update(positions)
     vacant = rule.seats - len(elected) if isinstance(rule, SeatsRule) else outcome.vacant
-    return Filled(question, tuple(elected), leaving, vacant)
+    return FilledSeats(question, tuple(elected), leaving, vacant)
 
 
-def proclaimed_twice(
-    sealed: Election, outcomes: Mapping[str, AnyOutcome], filled: Mapping[str, Filled]
+def double_seat_warnings(
+    sealed: Election, outcomes: Mapping[str, AnyOutcome], filled: Mapping[str, FilledSeats]
 ) -> Iterator[Phrase]:
-    """Say where the lawful seats differ from those of the record."""
+    """Yield a warning for each person whom the record gives two seats, and for each who gains one as a result."""
     pairs = sealed.pairs
     for contest in map(sealed.contest, pairs):
         lawful = filled[sealed.question(contest.id)[0]].elected

@@ -28,7 +28,7 @@ from evote.storage.location import Location
 
 
 def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Manifest:
-    """Complete the draft, add the roll's commitments and the software's digest, and check the whole."""
+    """Build and verify the manifest to seal: the completed draft, the roll's commitments and the software digest."""
     planned, roll = plan_with_roll(context)
     draft = complete_draft(planned)
     if check_candidates:
@@ -49,7 +49,7 @@ def plan_with_roll(context: BoxContext) -> tuple[Draft, tuple[RollCommitment, ..
 
 
 def read_ceremony(directory: Location, name: str, kind: type[AnyDocument]) -> AnyDocument:
-    """Read a ceremony document; raise `StateError` if it is missing.
+    """Read a document from the key ceremony's folder; raise `StateError` if it is missing.
 
     Spec: ACT-1
     """
@@ -64,8 +64,8 @@ def read_ceremony(directory: Location, name: str, kind: type[AnyDocument]) -> An
     return read_document(path, kind)
 
 
-def read_professions(directory: Location, manifest: Election) -> dict[str, bytes]:
-    """Return the professions de foi and attached texts by their path in the record, checked by their digests."""
+def read_attachments(directory: Location, manifest: Election) -> dict[str, bytes]:
+    """Read the campaign statements and attached texts, check their digests, and return them by path in the record."""
     found: dict[str, bytes] = {}
     for profession in manifest.attachments:
         data = read_bounded(ElectionFolder(directory).professions / profession.file, MAX_PROFESSION_BYTES)
@@ -82,8 +82,8 @@ def read_professions(directory: Location, manifest: Election) -> dict[str, bytes
     return found
 
 
-def verify_two_roles(context: BoxContext) -> None:
-    """Raise `StateError` if the register and the box share a database user.
+def verify_separate_database_users(context: BoxContext) -> None:
+    """Raise `StateError` if the voter and ballot databases share a database user.
 
     Spec: BOX-2
     """
@@ -96,8 +96,8 @@ def verify_two_roles(context: BoxContext) -> None:
         )
 
 
-def verify_untouched(context: BoxContext) -> None:
-    """Raise `StateError` unless the box and the attendance list are empty.
+def verify_no_votes(context: BoxContext) -> None:
+    """Raise `StateError` if a ballot is stored or a voter is marked as having voted.
 
     Spec: ACT-1
     """
@@ -105,7 +105,7 @@ def verify_untouched(context: BoxContext) -> None:
         raise StateError("The box and attendance list are not empty.", check="ACT-1")
 
 
-def verify_hours(context: BoxContext, election: Election) -> None:
+def verify_closing_time(context: BoxContext, election: Election) -> None:
     """Raise `StateError` if a real election's closing time has already passed.
 
     Spec: ACT-1
