@@ -24,7 +24,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 from evote.demo.timings import machine
 from evote.errors import ProtocolError
 from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.participant import Seat
+from evote.keys.dkg.participant import DkgParticipant
 from support.dkg import bureau_of
 
 MOST_SECONDS = {"evote-2048": 15, "evote-3072": 60}
@@ -52,17 +52,19 @@ def run(parameters: str, size: int) -> Run:
     seconds, searching, posted, rounds, batches = [0.0] * size, [0.0] * size, [0] * size, 0, 0
     while True:
         invitation = Invitation.of(bureau_of(size, parameters))
-        seats = [Seat(invitation, me) for me in invitation.circle.people]
+        participants = [
+            DkgParticipant(invitation, index) for index in invitation.access_structure.participants
+        ]
         try:
-            while not seats[0].finished:
-                messages = [one.message or b"" for one in seats]
+            while not participants[0].result:
+                messages = [one.message or b"" for one in participants]
                 is_search = messages[0][68:73] in (b"produ", b"tests")
                 rounds, batches = rounds + 1, batches + (messages[0][68:73] == b"tests")
-                for at, seat in enumerate(seats):
+                for at, participant in enumerate(participants):
                     began = time.process_time()
-                    seat.hear(messages)
-                    if seat.message is None:
-                        seat.vouch()
+                    participant.receive(messages)
+                    if participant.message is None:
+                        participant.sign_result()
                     seconds[at] += (spent := time.process_time() - began)
                     searching[at] += spent * is_search
                     posted[at] += len(messages[at])
@@ -80,7 +82,7 @@ def row(parameters: str, runs: Sequence[Run]) -> str:
     seconds, search = [one.seconds[busiest] for one in runs], sum(one.searching[busiest] for one in runs)
     invitation, candidates = Invitation.of(bureau_of(size, parameters)), sum(one.candidates for one in runs)
     usual = (sum(seconds) - search) / len(runs) + search / candidates * (
-        invitation.expected + invitation.batch / 2
+        invitation.expected_candidates + invitation.batch / 2
     )
     missed = " MISSED" * (fmean(seconds) > MOST_SECONDS.get(parameters, fmean(seconds)))
     return (

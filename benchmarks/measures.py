@@ -24,7 +24,7 @@ from benchmarks.synthetic import Machine
 from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import mpz, product, random_below, random_bits
-from evote.crypto.modular_multiplication import Element, Halves, PlainResidues, Residues, SquareResidues
+from evote.crypto.modular_multiplication import BaseNDigits, Element, PlainResidues, Residues, SquareResidues
 from evote.crypto.multi_exponentiation import plan_product
 from evote.demo.timings import Bench, TimingComparison, table_memory, time_interleaved
 from evote.proofs.decryption import find_invalid_decryptions, verify_decryption
@@ -181,7 +181,7 @@ def factors(key: PublicKey) -> list[mpz]:
     return [random_below(key.square) for _ in range(_NUMBERS)] * (_LOOP // _NUMBERS)
 
 
-def halves_of(key: PublicKey, numbers: Sequence[mpz]) -> list[Halves]:
+def halves_of(key: PublicKey, numbers: Sequence[mpz]) -> list[BaseNDigits]:
     """Return the numbers in halves."""
     return [(number % key.n, number // key.n) for number in numbers]
 

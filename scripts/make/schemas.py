@@ -18,7 +18,7 @@ from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core.core_schema import BeforeValidatorFunctionSchema, BytesSchema, ModelSchema, NullableSchema
 
 from evote.encoding import Document
-from evote.keys.dkg.invitation import Expected, Invitation
+from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
 from evote.manifest import Draft, Drawing, Manifest
 from evote.record import (
     acts,
@@ -44,7 +44,7 @@ DOCUMENTS: tuple[type[Document], ...] = (
     # what people hand to each other beside it
     Draft, keys.DrillContribution, keys.DrillShares, signatures.ActSignature, share_statements.ShareCheck,
     keys.KeyShareFile,
-    attendance.AttendanceProof, Invitation, Expected,
+    attendance.AttendanceProof, Invitation, AbsentTrusteeKeys,
 )  # fmt: skip
 
 

@@ -367,7 +367,7 @@ def test_hand_drawn_order_is_asked_until_confirmed_and_can_be_corrected(table, t
 
 def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path, monkeypatch) -> None:
     plan, hosted = draft((contest("one"),)), []
-    monkeypatch.setattr(dkg_steps, "host_by_stick", lambda _, invitation, *__: hosted.append(invitation))
+    monkeypatch.setattr(dkg_steps, "host_by_usb_drive", lambda _, invitation, *__: hosted.append(invitation))
     monkeypatch.setattr(dkg_steps, "host_by_relay", lambda *_: pytest.fail("The bureau chose the stick."))
     forming = (
         "Invite an observer",
@@ -378,10 +378,10 @@ def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path,
         "Claire Petit",
     )
     with answering(*forming, "Begin, with one USB", "no", "Begin, with one USB", "yes", stick) as seen:
-        dkg.hold_circle(tmp_path, plan, "bea")
+        dkg.host_dkg(tmp_path, plan, "bea")
     (invitation,) = hosted
     formed = Invitation.of(
-        plan, observers=["Olga", "Otto"], first="petit", by_stick=True, accepts_unreviewed=True
+        plan, observers=["Olga", "Otto"], first="petit", by_usb_drive=True, accepts_unreviewed=True
     )
     assert invitation.participants == formed.participants
     assert "Olga (observer, without a share)" in seen.text
@@ -390,21 +390,21 @@ def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path,
 
 def test_dkg_aborts_when_fingerprints_differ() -> None:
     with answering("yes"):
-        dkg.agree_on_attempt()
+        dkg.confirm_attempt_fingerprint()
     with answering("no"), pytest.raises(StateError, match="Begin a new attempt"):
-        dkg.agree_on_attempt()
+        dkg.confirm_attempt_fingerprint()
 
 
 def test_joining_dkg_requires_consent_and_matching_election(stick, tmp_path, monkeypatch) -> None:
     plan = draft((contest("one"),))
-    invitation = Invitation.of(plan, by_stick=True, accepts_unreviewed=True)
+    invitation = Invitation.of(plan, by_usb_drive=True, accepts_unreviewed=True)
     monkeypatch.setattr(dkg, "await_invitation", lambda *_: invitation)
     with answering(stick, "no"), pytest.raises(GoBack):
-        dkg.circle_ways(tmp_path, plan)[1][1]()
+        dkg.trustee_dkg_menu(tmp_path, plan)[1][1]()
     other_bureau = plan.policy.replace(groups=plan.policy.groups[:1])
     for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
         with answering(stick), pytest.raises(ParameterError, match="another bureau or election"):
-            dkg.circle_ways(tmp_path, plan.model_copy(update=change))[1][1]()
+            dkg.trustee_dkg_menu(tmp_path, plan.model_copy(update=change))[1][1]()
 
 
 def test_wizard_resealing_asks_for_reason_and_logs_it(at, tmp_path) -> None:

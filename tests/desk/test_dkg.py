@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from dkg.trustee_processes import Room
+from dkg.trustee_processes import CeremonyProcesses
 from evote.board.ceremony_folder import read_keys
 from evote.office.ceremony.share_files import read_share_file
 from evote.wizard import dkg_steps
@@ -27,11 +27,11 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
     """The bureau's pages are the relay, one holder uses the pages of their copy, and two use commands."""
     from voting_site.desk import wizard_thread
 
-    serving = dkg_steps.serving  # its usual port may be taken
-    monkeypatch.setattr(dkg_steps, "serving", lambda relay, *_: serving(relay, "127.0.0.1", 0))
-    with closing(Room(tmp_path, bureau_of(3))) as room:
-        shutil.copytree(room.office.folder, at.folder / "bureau")
-        shutil.copytree(room.base / "h1" / "election", at.folder / "own")
+    serving = dkg_steps.serve_relay  # its usual port may be taken
+    monkeypatch.setattr(dkg_steps, "serve_relay", lambda relay, *_: serving(relay, "127.0.0.1", 0))
+    with closing(CeremonyProcesses(tmp_path, bureau_of(3))) as machines:
+        shutil.copytree(machines.office.folder, at.folder / "bureau")
+        shutil.copytree(machines.base / "h1" / "election", at.folder / "own")
         assert (
             "In a circle no machine ever has it"
             in at.go("elections/bureau/").press("Start the").press("Yes").text
@@ -43,7 +43,7 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
             patch.setattr(wizard_thread, "_PATIENCE", 0)
             at.press("Yes")
         address = wait_until(lambda: re.search(r"joins with this address: (\S+)", at.visit(at.path).text))[1]
-        joined = [room.join(one, "--relay", address) for one in ("h2", "h3")]
+        joined = [machines.join(one, "--relay", address) for one in ("h2", "h3")]
 
         at.go("elections/own/").press("See what is due").press("Join the circle over the local network")
         at.reply(".button", text=address).press("Yes").press("Holder 1")

@@ -12,18 +12,18 @@ import gmpy2
 import pytest
 
 from evote.crypto.ciphertext_group import PublicKey, verification_base
-from evote.crypto.hybrid_encryption import BoxKey
+from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.integers import mpz
 from evote.crypto.primes import small_primes
 from evote.crypto.signing import SigningKey
 from evote.crypto.transcript import framed_digest, u32
 from evote.errors import EvoteError, FaultyTrustee, StateError
 from evote.keys.dkg import modulus
-from evote.keys.dkg.blame import Verdict, judge
-from evote.keys.dkg.messages import Posts, read_body
-from evote.keys.dkg.offline_trustee import fetched
-from evote.keys.dkg.protocol import clearing_of, share_label
-from evote.keys.dkg.rounds import number
+from evote.keys.dkg.blame import BlameVerdict, assign_blame
+from evote.keys.dkg.messages import RoundItems, decode_body
+from evote.keys.dkg.offline_trustee import combine_subshares
+from evote.keys.dkg.protocol import delta_of, subshare_context
+from evote.keys.dkg.rounds import item_to_number
 from evote.proofs.modulus import root_challenges, square_challenges
 from evote.protocol.keys import verify_circle
 from evote.record.keys import Absence, CircleRecord
@@ -46,14 +46,14 @@ def honest(size: int) -> Attempt:
 
 
 def items_of(message: bytes) -> list[bytes]:
-    return read_body(message[64:], 1 << 20)[1]
+    return decode_body(message[64:], 1 << 20)[1]
 
 
 def lying(size: int, liar: int, when: str, place: int, bit: int = 0) -> Attempt:
     """Return an attempt in which one bit of one item is changed, once, and signed."""
     left = [when]
 
-    def lie(name: str, posts: Posts) -> None:
+    def lie(name: str, posts: RoundItems) -> None:
         if name in left:
             left.clear()
             posts[liar - 1][place] = flipped(posts[liar - 1][place], bit)
@@ -61,14 +61,14 @@ def lying(size: int, liar: int, when: str, place: int, bit: int = 0) -> Attempt:
     return Attempt(invited(size), EARLY[size], liar, lie)
 
 
-def box_key(attempt: Attempt, participant: int) -> BoxKey:
-    return BoxKey(framed_digest("evote/v1/circle-x25519", [attempt.secrets[participant]]))
+def box_key(attempt: Attempt, participant: int) -> EncryptionKey:
+    return EncryptionKey(framed_digest("evote/v1/circle-x25519", [attempt.secrets[participant]]))
 
 
 def resealed(attempt: Attempt, reader: bytes, box: bytes, label: tuple[bytes, ...], shift: int) -> bytes:
     own = box_key(attempt, attempt.liar)
-    content = own.open(reader, box, *label)
-    return own.seal(reader, int(number(content) + shift).to_bytes(len(content)), *label)
+    content = own.decrypt(reader, box, *label)
+    return own.encrypt(reader, int(item_to_number(content) + shift).to_bytes(len(content)), *label)
 
 
 @sizes(3)
@@ -93,34 +93,34 @@ def test_each_wrong_dkg_message_fails_its_check_and_sender_is_blamed(
 ) -> None:
     attempt = lying(size, 1, when, -size - 1 if place == "root" else place).run()
     assert attempt.checks == {check}
-    assert attempt.verdict() == Verdict("lie", (1,), when)
+    assert attempt.verdict() == BlameVerdict("lie", (1,), when)
 
 
 @sizes(3, 4)
 @pytest.mark.parametrize(("when", "check"), [("parts", "DKG-2"), ("deal", "DKG-6")])
 def test_wrong_encrypted_dkg_subshare_is_rejected_and_sender_blamed(size: int, when: str, check: str) -> None:
-    def lie(name: str, posts: Posts) -> None:
+    def lie(name: str, posts: RoundItems) -> None:
         if name == when:
-            seen = attempt.seats[0].transcript
+            seen = attempt.participants[0].transcript
             parts = seen.attempt, b"parts", u32(2), u32(size)
-            label = parts if when == "parts" else share_label(seen.attempt, f"h{size}", 2)
-            posts[1][-1] = resealed(attempt, seen.box_keys[-1], posts[1][-1], label, 1)
+            label = parts if when == "parts" else subshare_context(seen.attempt, f"h{size}", 2)
+            posts[1][-1] = resealed(attempt, seen.encryption_keys[-1], posts[1][-1], label, 1)
 
     (attempt := Attempt(invited(size), EARLY[size], 2, lie)).run()
     assert attempt.checks == {check}
-    assert attempt.verdict() == Verdict("lie", (2,), when)
+    assert attempt.verdict() == BlameVerdict("lie", (2,), when)
 
 
 @sizes(3)
 @pytest.mark.parametrize("when", SEARCH)
 def test_participant_sabotaging_dkg_modulus_search_is_blamed(size: int, when: str) -> None:
-    def lie(name: str, posts: Posts) -> None:
+    def lie(name: str, posts: RoundItems) -> None:
         if name == when:
             posts[1][:] = map(flipped, posts[1])
 
     attempt = Attempt(invited(size, batch=460), 0, 2, lie).run()
     assert attempt.checks == {"DKG-8"}
-    assert attempt.verdict() == Verdict("lie", (2,), when)
+    assert attempt.verdict() == BlameVerdict("lie", (2,), when)
 
 
 def fields(size: int, every: int) -> Iterator[tuple[str, int, int, int]]:
@@ -153,7 +153,7 @@ def test_signed_bit_flip_in_any_dkg_field_is_blamed_on_sender(size: int, every: 
             assert [f"Holder {liar} " in str(one) for one in attempt.refused.values()] == [True] * size
         else:
             assert attempt.refused or name in SEARCH, (name, liar, place, bit)
-            assert attempt.verdict() == Verdict("lie", (liar,), name), (place, bit)
+            assert attempt.verdict() == BlameVerdict("lie", (liar,), name), (place, bit)
 
 
 @sizes(3)
@@ -169,7 +169,7 @@ def test_dkg_message_corrupted_in_transit_is_rejected_without_blame(size: int) -
         attempt.round(carry)
         assert [one.check for one in attempt.refused.values()] == ["DKG-1"] * size
         assert f"Holder {sender + 1} " in str(attempt.refused[(sender + 1) % size + 1])
-        assert name == "keys" or attempt.verdict() == Verdict("nobody")
+        assert name == "keys" or attempt.verdict() == BlameVerdict("nobody")
 
 
 @sizes(3, 4, 5)
@@ -180,16 +180,16 @@ def test_two_dkg_messages_for_one_round_are_blamed_on_signer(size: int) -> None:
     attempt.round(lambda me, messages: [messages[0], other, *messages[2:]] if me == 1 else messages)
     attempt.round()
     assert attempt.checks == {"DKG-1"}
-    assert attempt.verdict() == Verdict("two messages", (2,))
+    assert attempt.verdict() == BlameVerdict("two messages", (2,))
 
 
 def test_dkg_blame_names_participant_withholding_or_faking_secret() -> None:
     opened = lying(4, 3, "roots", -1).run().opened()
     silent = [*opened.openings[:2], b"", opened.openings[3]]
-    assert judge(opened.replace(openings=silent)) == Verdict("unopened", (3,))
+    assert assign_blame(opened.replace(openings=silent)) == BlameVerdict("unopened", (3,))
     attempt = lying(4, 3, "roots", -1).run()
-    attempt.seats[2]._secret = bytes(32)
-    assert attempt.verdict() == Verdict("lie", (3,), "keys")
+    attempt.participants[2]._secret = bytes(32)
+    assert attempt.verdict() == BlameVerdict("lie", (3,), "keys")
 
 
 def test_dkg_participant_never_reveals_secret_after_signing_key() -> None:
@@ -200,28 +200,28 @@ def test_dkg_participant_never_reveals_secret_after_signing_key() -> None:
 def test_absent_trustee_identifies_sender_of_wrong_dkg_subshare() -> None:
     away = absentee("h4")
 
-    def lie(name: str, posts: Posts) -> None:
+    def lie(name: str, posts: RoundItems) -> None:
         if name == "deal":
-            label = share_label(attempt.seats[0].transcript.attempt, "h4", 2)
+            label = subshare_context(attempt.participants[0].transcript.attempt, "h4", 2)
             posts[1][-1] = resealed(attempt, away.box_key, posts[1][-1], label, 1)
 
     attempt = Attempt(invited(3, absent=[away]), 21, 2, lie)
-    made = attempt.run().seats[0].finished
+    made = attempt.run().participants[0].result
     with pytest.raises(FaultyTrustee) as refusal:
-        fetched(made.keys, made.circle, made.sent, away, BoxKey(seeded("box", "h4")))
+        combine_subshares(made.keys, made.circle, made.sent, away, EncryptionKey(seeded("box", "h4")))
     assert (refusal.value.check, refusal.value.subject) == ("DKG-6", "Holder 2")
     with pytest.raises(StateError, match="somebody else may have the share"):
-        fetched(
+        combine_subshares(
             made.keys,
             made.circle,
             made.sent,
-            away.replace(box_key=BoxKey(bytes(32)).public),
-            BoxKey(bytes(32)),
+            away.replace(box_key=EncryptionKey(bytes(32)).public),
+            EncryptionKey(bytes(32)),
         )
 
 
 def test_dkg_record_with_missing_or_altered_participant_is_rejected() -> None:
-    made = honest(4).seats[0].finished
+    made = honest(4).participants[0].result
     first, *others = made.circle.participants
     for change in (
         {"participants": others},
@@ -240,7 +240,7 @@ def test_dkg_record_with_missing_or_altered_participant_is_rejected() -> None:
 
 def test_dkg_record_signed_by_one_trustee_and_invented_observers_is_rejected() -> None:
     attempt = honest(4)
-    made, invented = attempt.seats[0].finished, [SigningKey.generate() for _ in range(3)]
+    made, invented = attempt.participants[0].result, [SigningKey.generate() for _ in range(3)]
     first, *others = made.circle.participants
     people = [
         first,
@@ -258,7 +258,7 @@ def test_dkg_record_signed_by_one_trustee_and_invented_observers_is_rejected() -
 
 def test_dkg_record_rejects_absent_trustees_key_as_observer() -> None:
     attempt = honest(4)
-    made, own = attempt.seats[0].finished, attempt.keys[4]
+    made, own = attempt.participants[0].result, attempt.keys[4]
     *present, last = made.circle.participants
     absent = [{"trustee": last.trustee, "signature": own.sign(Absence.statement(last.trustee))}]
 
@@ -312,12 +312,15 @@ class OwnModulus:
             found += x * cofactor * pow(cofactor, -1, r)
         return found % self.order
 
-    def _theirs(self, posts: Posts, place: int, who: list[int]) -> int:
+    def _theirs(self, posts: RoundItems, place: int, who: list[int]) -> int:
         return prod(int.from_bytes(posts[j - 1][place]) for j in who if posts[j - 1][place]) % self.n
 
-    def __call__(self, name: str, posts: Posts) -> None:
+    def __call__(self, name: str, posts: RoundItems) -> None:
         n, own, invitation = self.n, posts[0], self.attempt.invitation
-        others, people = invitation.circle.others, list(invitation.circle.people)
+        others, people = (
+            invitation.access_structure.non_leaders,
+            list(invitation.access_structure.participants),
+        )
         if name == "products":
             own[0] = ((n - sum(int.from_bytes(one[0]) for one in posts[1:])) % 2**512).to_bytes(64)
         elif name in ("tests", "roots"):
@@ -328,11 +331,16 @@ class OwnModulus:
         elif name == "second pieces":
             self.rest = (sum(int.from_bytes(one[-1]) for one in posts) + pow(n, -1, 2**768)) % 2**768
         elif name == "deal":
-            self._mend_the_deal(posts, people)
+            self._adjust_deal(posts, people)
 
-    def _mend_the_deal(self, posts: Posts, people: list[int]) -> None:
-        n, own, invitation, seen = self.n, posts[0], self.attempt.invitation, self.attempt.seats[0].transcript
-        v, d = int(verification_base(self.key, clearing_of(invitation))), pow(n, -1, 4 * self.order)
+    def _adjust_deal(self, posts: RoundItems, people: list[int]) -> None:
+        n, own, invitation, seen = (
+            self.n,
+            posts[0],
+            self.attempt.invitation,
+            self.attempt.participants[0].transcript,
+        )
+        v, d = int(verification_base(self.key, delta_of(invitation))), pow(n, -1, 4 * self.order)
         committed = self._theirs(posts, 0, people) * self._theirs(posts, 1, people) * pow(v, self.rest, n)
         shift = (d - self._logarithm(v, committed)) % self.order
         own[0] = (int.from_bytes(own[0]) * pow(v, shift, n) % n).to_bytes(64)
@@ -341,15 +349,15 @@ class OwnModulus:
             mended = pow(gamma, d - self.rest, n) * pow(self._theirs(posts, place, people[1:]), -1, n)
             own[place] = (mended % n).to_bytes(64)
         for at in (0, 1):  # the first group
-            label = share_label(seen.attempt, f"h{at + 1}", 1)
-            own[boxes + at] = resealed(self.attempt, seen.box_keys[at], own[boxes + at], label, shift)
+            label = subshare_context(seen.attempt, f"h{at + 1}", 1)
+            own[boxes + at] = resealed(self.attempt, seen.encryption_keys[at], own[boxes + at], label, shift)
 
 
 @sizes(3, 4)
 def test_dkg_rejects_modulus_chosen_by_one_participant(size: int) -> None:
     attempt = OwnModulus(size).attempt.run()
     assert (attempt.checks, attempt.rounds[-1][0]) == ({"DKG-4"}, "second pieces")
-    assert attempt.verdict() == Verdict("lie", (1,), "products")
+    assert attempt.verdict() == BlameVerdict("lie", (1,), "products")
 
 
 @pytest.mark.exhaustive
@@ -358,6 +366,6 @@ def test_without_dkg_4_attacker_chosen_modulus_passes_all_other_checks(size: int
     monkeypatch.setattr(modulus, "verify_product", lambda _: None)
     liar = OwnModulus(size)
     assert liar.attempt.run().refused == {}
-    assert liar.attempt.seats[1].finished.keys.public_key.n == liar.n
+    assert liar.attempt.participants[1].result.keys.public_key.n == liar.n
     with pytest.raises(AssertionError):
         test_dkg_rejects_modulus_chosen_by_one_participant(size)

@@ -16,13 +16,13 @@ from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.errors import StateError
 from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.messages import OPENING
-from evote.keys.dkg.participant import Seat
+from evote.keys.dkg.messages import OPENING_ROUND
+from evote.keys.dkg.participant import DkgParticipant
 from evote.manifest import Draft
 from evote.office.ceremony.dealing import read_circle, save_deal
-from evote.office.ceremony.dkg_relay import Relay, serving
-from evote.office.ceremony.dkg_runner import Refused
-from evote.office.ceremony.dkg_transport import Carrier, RelayClient, Stick, name_of
+from evote.office.ceremony.dkg_relay import Relay, serve_relay
+from evote.office.ceremony.dkg_runner import AttemptAborted
+from evote.office.ceremony.dkg_transport import RelayClient, Transport, UsbTransport, attempt_name
 from evote.office.file_exchange import export_election
 from fault_injection.scenario import command, working_in
 from support.dkg import Attempt, bureau_of, invited
@@ -39,31 +39,31 @@ NAMED = "Named: Holder 2, whose machine signed a wrong message in the round 'fir
 class Others:
     """The participants with these numbers; `liar` falsifies their first pieces."""
 
-    def __init__(self, carrier: Carrier, numbers: tuple[int, ...], liar: int) -> None:
-        self._carrier, self._numbers, self._liar = carrier, numbers, liar
+    def __init__(self, transport: Transport, numbers: tuple[int, ...], liar: int) -> None:
+        self._transport, self._numbers, self._liar = transport, numbers, liar
         self._turns, self._refused = count(), set[int]()
-        self.seats: list[Seat] = []
+        self.participants: list[DkgParticipant] = []
 
     def take_turn(self) -> None:
         assert next(self._turns) < 200, "the command waits for ever"
-        self.seats = self.seats or [
-            one for one in Attempt(invitation_on(self._carrier)).seats if one.me in self._numbers
+        self.participants = self.participants or [
+            one for one in Attempt(invitation_on(self._transport)).participants if one.index in self._numbers
         ]
-        for seat in (one for one in self.seats if one.me not in self._refused):
+        for participant in (one for one in self.participants if one.index not in self._refused):
             try:
-                if seat.me != self._liar:
-                    advance(self._carrier, seat)
-                elif advance(self._carrier, seat, "first pieces"):
-                    falsify(seat)
+                if participant.index != self._liar:
+                    advance(self._transport, participant)
+                elif advance(self._transport, participant, "first pieces"):
+                    falsify(participant)
                     self._liar = 0
-            except Refused:
-                self._refused.add(seat.me)
+            except AttemptAborted:
+                self._refused.add(participant.index)
 
 
 @pytest.fixture(autouse=True)
 def folders(tmp_path: Path, monkeypatch, state_home) -> Iterator[None]:
     seed_secrets("commands", monkeypatch.setattr)
-    monkeypatch.setattr("evote.office.ceremony.dkg_relay._QUIET", 0)
+    monkeypatch.setattr("evote.office.ceremony.dkg_relay._IDLE_SECONDS", 0)
     with working_in(tmp_path):
         Path("stick").mkdir()
         Path("code").write_text(code_of("mine"))
@@ -72,12 +72,12 @@ def folders(tmp_path: Path, monkeypatch, state_home) -> Iterator[None]:
 
 @pytest.fixture
 def others(monkeypatch) -> Callable[..., Others]:
-    def seat(carrier: Carrier, *numbers: int, liar: int = 0) -> Others:
-        seated = Others(carrier, numbers, liar)
+    def participant(transport: Transport, *numbers: int, liar: int = 0) -> Others:
+        seated = Others(transport, numbers, liar)
         monkeypatch.setattr(TerminalUI, "rest", lambda *_: seated.take_turn())
         return seated
 
-    return seat
+    return participant
 
 
 def prepare(holders: int) -> Draft:
@@ -87,8 +87,8 @@ def prepare(holders: int) -> Draft:
     return draft
 
 
-def invite(draft: Draft) -> Stick:
-    (stick := Stick(Path("stick"))).invite(Invitation.of(draft))
+def invite(draft: Draft) -> UsbTransport:
+    (stick := UsbTransport(Path("stick"))).invite(Invitation.of(draft))
     return stick
 
 
@@ -111,13 +111,13 @@ def test_dkg_stores_public_key_and_absent_trustee_fetches_key_share(others, way:
     assert "older than the circle" in said(fetch, 1)
     if way == "relay":
         port = reserved_port()
-        carrier, options = RelayClient(f"127.0.0.1:{port}"), f"--listen 127.0.0.1 --port {port}"
+        transport, options = RelayClient(f"127.0.0.1:{port}"), f"--listen 127.0.0.1 --port {port}"
     else:
-        carrier, options = Stick(Path("stick")), "--medium stick"
-    present = others(carrier, 1, 2, 3)
+        transport, options = UsbTransport(Path("stick")), "--medium stick"
+    present = others(transport, 1, 2, 3)
     assert "Holder 4 is absent" in said(relay := f"ceremony relay office --absent copy {options}")
     keys = read_keys(OFFICE)
-    assert keys == present.seats[2].finished.keys
+    assert keys == present.participants[2].result.keys
     assert [one.trustee for one in read_circle(OFFICE, keys).participants] == ["h1", "h2", "h3"]
 
     export_election(OFFICE, COPY)
@@ -136,18 +136,18 @@ def test_trustee_joins_dkg_only_once_and_saves_key_share(others, way: str) -> No
     draft = prepare(3)
     with ExitStack() as stack:
         if way == "relay":
-            carrier = Relay(Invitation.of(draft))
-            options = f"--relay {stack.enter_context(serving(carrier, '127.0.0.1', 0))}"
+            transport = Relay(Invitation.of(draft))
+            options = f"--relay {stack.enter_context(serve_relay(transport, '127.0.0.1', 0))}"
         else:
-            carrier, options = invite(draft), "--medium stick"
-        present = others(carrier, 2, 3)
+            transport, options = invite(draft), "--medium stick"
+        present = others(transport, 2, 3)
         assert "Fingerprint of this attempt" in said(f"{JOIN} {options}")
         assert "already joined as Holder 1" in said(f"{JOIN} {options}", 1)
     present.take_turn()
     assert files_in("safe") == ["h1.share"]
     assert is_key_dealt(COPY) == (way == "relay")  # with a stick, the key comes back through the office
     save_deal(
-        OFFICE, (made := present.seats[0].finished).keys, beside={"circle.json": made.circle.to_bytes()}
+        OFFICE, (made := present.participants[0].result).keys, beside={"circle.json": made.circle.to_bytes()}
     )
     said("ceremony check office --share safe/h1.share --code-file code")
 
@@ -175,7 +175,7 @@ def test_dkg_blame_recovers_lost_reveal_message_from_senders_copy(others) -> Non
 def test_dkg_blame_rejects_reveal_messages_of_another_attempt() -> None:
     first, second = (Attempt(invited(3), seed).run("parts").opened() for seed in (0, 1))
     with pytest.raises(StateError, match="another attempt"):
-        first.completed_by(second)
+        first.merged_with(second)
 
 
 @pytest.mark.parametrize(
@@ -188,11 +188,11 @@ def test_dkg_blame_rejects_reveal_messages_of_another_attempt() -> None:
 )
 def test_ctrl_c_during_dkg_does_not_suggest_resuming(line: str, until: str, words: str, monkeypatch) -> None:
     draft = prepare(3)
-    stick = invite(draft) if "join" in line else Stick(Path("stick"))
-    seats = Attempt(invitation_on(stick)).seats[1:] if "join" in line else []
+    stick = invite(draft) if "join" in line else UsbTransport(Path("stick"))
+    participants = Attempt(invitation_on(stick)).participants[1:] if "join" in line else []
 
     def rest(*_: object) -> None:
-        reached = [advance(stick, one, until) for one in seats]
+        reached = [advance(stick, one, until) for one in participants]
         if all(reached) and (until != "joined" or files_in("safe")):
             raise KeyboardInterrupt
 
@@ -205,9 +205,9 @@ def test_ctrl_c_during_dkg_does_not_suggest_resuming(line: str, until: str, word
 def test_dkg_blame_names_nobody_in_honest_attempt() -> None:
     stick = invite(prepare(3))
     attempt = Attempt(invitation_on(stick)).run("products")
-    for seat, first in zip(attempt.seats, attempt.rounds[0][1], strict=True):
-        stick.post(name_of(attempt.invitation), 1, seat.me, first)
-        stick.post(name_of(attempt.invitation), OPENING, seat.me, seat.opening())
+    for participant, first in zip(attempt.participants, attempt.rounds[0][1], strict=True):
+        stick.post(attempt_name(attempt.invitation), 1, participant.index, first)
+        stick.post(attempt_name(attempt.invitation), OPENING_ROUND, participant.index, participant.opening())
     assert "No signed message is wrong" in said("ceremony open office --medium stick")
 
 

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from evote.crypto.replicated_sharing import Circle
-from evote.keys.dkg.blame import Opened
-from evote.keys.dkg.participant import Sent
+from evote.crypto.replicated_sharing import AccessStructure
+from evote.keys.dkg.blame import OpenedAttempt
+from evote.keys.dkg.participant import DealMessages
 
 DOCS = Path(__file__).parents[2] / "docs"
 
@@ -24,7 +24,7 @@ def page(name: str) -> str:
 )
 def test_docs_state_that_half_of_even_dkg_group_can_recover_key(name: str, of: str) -> None:
     for size in (4, 6, 8):
-        assert not Circle(size).is_tolerated(range(1, size // 2 + 1))
+        assert not AccessStructure(size).is_tolerated(range(1, size // 2 + 1))
         assert f"{size // 2} {of} {size}" in page(name)
 
 
@@ -34,7 +34,7 @@ def test_limitations_page_lists_trusted_parties_and_primitives() -> None:
     assert [one for one in (*parties, *primitives) if one not in page("limitations.md")] == []
 
 
-@pytest.mark.parametrize(("kind", "file"), [(Sent, "sent.json"), (Opened, "opened.json")])
+@pytest.mark.parametrize(("kind", "file"), [(DealMessages, "sent.json"), (OpenedAttempt, "opened.json")])
 def test_specification_lists_every_field_of_dkg_files(kind, file: str) -> None:
     table = (
         (DOCS / "spec/circle.md")

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from dkg.trustee_processes import Room
+from dkg.trustee_processes import CeremonyProcesses
 from evote.manifest.templates import bureau_policy
 from evote.office.file_exchange import collect_posts
 from support.dkg import bureau_of
@@ -24,13 +24,13 @@ LONGEST = 3 * DEADLINE  # for a key of real size
 SECOND = Path(__file__).parents[2] / "tools" / "verify_record.py"
 
 
-def verdicts(room: Room, record: Path) -> list[list[str]]:
+def verdicts(machines: CeremonyProcesses, record: Path) -> list[list[str]]:
     """Return the checks that each verifier finds broken."""
-    room.start("office", "verify", record, "--json").wait(LONGEST)
+    machines.start("office", "verify", record, "--json").wait(LONGEST)
     second = subprocess.run(
         [sys.executable, SECOND, record, "--json"], capture_output=True, check=False
     ).stdout
-    first = (room.base / "office.log").read_text()
+    first = (machines.base / "office.log").read_text()
     reports = [json.loads(one) for one in (first[first.index("{") :], second)]
     assert all(one["verified"] is (not one["failures"]) for one in reports)
     return [[failure["check"] for failure in one["failures"]][:1] for one in reports]
@@ -45,11 +45,11 @@ def test_six_trustee_dkg_election_verifies_despite_absent_trustees(tmp_path: Pat
     hall = Hall(["office", *everybody])
     try:
         assert hall.is_real or parameters == "toy-512", "this needs root, ip and nsenter"
-        with closing(Room(tmp_path, draft, hall.inside)) as room:
-            make_the_key(room, hall.address, absent)
-            hold_the_vote(room, [secretary, third, absent])
-            record = room.office.folder / "record"
-            assert verdicts(room, record) == [[], []]
+        with closing(CeremonyProcesses(tmp_path, draft, hall.inside)) as machines:
+            make_the_key(machines, hall.address, absent)
+            hold_the_vote(machines, [secretary, third, absent])
+            record = machines.office.folder / "record"
+            assert verdicts(machines, record) == [[], []]
             circle = json.loads((record / "circle.json").read_bytes())
             assert [one["trustee"] for one in circle["participants"]] == [
                 president,
@@ -66,48 +66,48 @@ def test_six_trustee_dkg_election_verifies_despite_absent_trustees(tmp_path: Pat
             (forged / "circle.json").write_text(
                 json.dumps(circle, separators=(",", ":"), sort_keys=True, ensure_ascii=False)
             )
-            assert verdicts(room, forged) == [["ACT-1"], ["ACT-1"]]
+            assert verdicts(machines, forged) == [["ACT-1"], ["ACT-1"]]
             (forged / "circle.json").unlink()
-            assert verdicts(room, forged) == [["REC-2"], ["REC-2"]]
+            assert verdicts(machines, forged) == [["REC-2"], ["REC-2"]]
     finally:
         hall.remove()
 
 
-def make_the_key(room: Room, address: str, absent: str) -> None:
-    room.succeed(absent, "ceremony", "expect", "election", "--as", absent, *room.own)
-    relay, address = room.relay(address, "--absent", room.base / absent / "election")
-    joined = {one: room.join(one, "--relay", address) for one in room.holders if one != absent}
+def make_the_key(machines: CeremonyProcesses, address: str, absent: str) -> None:
+    machines.succeed(absent, "ceremony", "expect", "election", "--as", absent, *machines.own)
+    relay, address = machines.relay(address, "--absent", machines.base / absent / "election")
+    joined = {one: machines.join(one, "--relay", address) for one in machines.trustees if one != absent}
     for who, process in (*joined.items(), ("office", relay)):
-        assert process.wait(LONGEST) == 0, room.said(who)
-    assert "could take the key unseen" in room.said("office")
-    room.export()
-    (expected,) = (room.base / absent / "safe").iterdir()
-    room.succeed(absent, "ceremony", "fetch", "election", "--expected", expected, "--code-file", "code")
+        assert process.wait(LONGEST) == 0, machines.said(who)
+    assert "could take the key unseen" in machines.said("office")
+    machines.export()
+    (expected,) = (machines.base / absent / "safe").iterdir()
+    machines.succeed(absent, "ceremony", "fetch", "election", "--expected", expected, "--code-file", "code")
     assert not expected.exists()
-    shares = sorted(one.relative_to(room.base).as_posix() for one in room.base.rglob("*.share"))
-    assert shares == sorted(f"{one}/safe/{one}.share" for one in room.holders)
+    shares = sorted(one.relative_to(machines.base).as_posix() for one in machines.base.rglob("*.share"))
+    assert shares == sorted(f"{one}/safe/{one}.share" for one in machines.trustees)
     for _ in range(2):
-        each_on_their_own(room, room.holders, "ceremony", "check")
-    room.succeed("office", "ceremony", "drill", "election")
+        each_on_their_own(machines, machines.trustees, "ceremony", "check")
+    machines.succeed("office", "ceremony", "drill", "election")
 
 
-def each_on_their_own(room: Room, who: list[str], *command: str) -> None:
-    room.export(*who)
+def each_on_their_own(machines: CeremonyProcesses, who: list[str], *command: str) -> None:
+    machines.export(*who)
     started = [
-        room.start(one, *command, "election", "--share", f"safe/{one}.share", "--code-file", "code")
+        machines.start(one, *command, "election", "--share", f"safe/{one}.share", "--code-file", "code")
         for one in who
     ]
     for one, process in zip(who, started, strict=True):
-        assert process.wait(LONGEST) == 0, room.said(one)
-        assert not collect_posts(room.office.folder, room.base / one / "election").refused
+        assert process.wait(LONGEST) == 0, machines.said(one)
+        assert not collect_posts(machines.office.folder, machines.base / one / "election").refused
 
 
-def hold_the_vote(room: Room, counting: list[str]) -> None:
-    office, (contest,) = room.office, room.office.draft.contests
+def hold_the_vote(machines: CeremonyProcesses, counting: list[str]) -> None:
+    office, (contest,) = machines.office, machines.office.draft.contests
     office.seal()
     office.open_vote()
     for voter, choice in zip("abc", (0, 0, 1), strict=True):
-        room.succeed(
+        machines.succeed(
             "office",
             "vote",
             "election",
@@ -119,6 +119,6 @@ def hold_the_vote(room: Room, counting: list[str]) -> None:
             contest.lists[choice].id,
         )
     office.close_vote()
-    room.succeed("office", "tally", "start", "election")
-    each_on_their_own(room, counting, "tally", "decrypt")
-    room.succeed("office", "tally", "finish", "election")
+    machines.succeed("office", "tally", "start", "election")
+    each_on_their_own(machines, counting, "tally", "decrypt")
+    machines.succeed("office", "tally", "finish", "election")

@@ -11,7 +11,14 @@ import pytest
 
 from evote.crypto.integers import mpz
 from evote.crypto.primes import small_primes
-from evote.crypto.replicated_sharing import PUBLIC, Circle, Factors, Hand, draw, without_small_factors
+from evote.crypto.replicated_sharing import (
+    PUBLIC,
+    AccessStructure,
+    PrimeCandidates,
+    ReplicatedShares,
+    draw,
+    without_small_factors,
+)
 from evote.errors import ParameterError
 from evote.keys.dkg.invitation import Invitation
 from evote.manifest import Group, KeyPolicy, Member
@@ -21,10 +28,13 @@ from support.dkg import Attempt, absentee, bureau_of, invited
 SIZES = range(3, 10)
 
 
-def hands(size: int) -> list[Hand]:
-    circle = Circle(size)
-    keys = {one: bytes([at]) * 32 for at, one in enumerate(circle.sets)}
-    return [Hand(circle, j, {one: key for one, key in keys.items() if j not in one}) for j in circle.people]
+def all_shares(size: int) -> list[ReplicatedShares]:
+    circle = AccessStructure(size)
+    keys = {one: bytes([at]) * 32 for at, one in enumerate(circle.tolerated_sets)}
+    return [
+        ReplicatedShares(circle, j, {one: key for one, key in keys.items() if j not in one})
+        for j in circle.participants
+    ]
 
 
 def whole(pieces) -> mpz:
@@ -33,33 +43,35 @@ def whole(pieces) -> mpz:
 
 def test_dkg_random_draw_and_prime_candidate_match_prototype_vectors() -> None:
     assert f"{draw(bytes(32), b'n', 1, 2, 132):x}" == "85f02c860fd8c8e8ab86a16a8981e81ee"
-    p = whole(Factors(one, 512).candidate(5)[0] for one in hands(3))
+    p = whole(PrimeCandidates(one, 512).candidate(5)[0] for one in all_shares(3))
     assert f"{p:x}" == "c6000cf45dbf23e1f865ab4059a881d765ea7d7c9bb6a36105865a52ba0323c3"
 
 
 @pytest.mark.parametrize(("size", "sets"), list(enumerate((3, 4, 10, 15, 35, 56, 126), 3)))
 def test_replicated_sharing_hides_secret_from_exactly_the_tolerated_coalitions(size: int, sets: int) -> None:
-    circle = Circle(size)
-    assert len(circle.sets) == sets
-    assert circle.others
-    for some in (one for number in circle.people for one in combinations(circle.people, number)):
-        assert circle.is_tolerated(some) == any(set(some) <= set(one) for one in circle.sets)
+    circle = AccessStructure(size)
+    assert len(circle.tolerated_sets) == sets
+    assert circle.non_leaders
+    for some in (one for number in circle.participants for one in combinations(circle.participants, number)):
+        assert circle.is_tolerated(some) == any(set(some) <= set(one) for one in circle.tolerated_sets)
 
 
 @pytest.mark.parametrize("size", SIZES)
 def test_replicated_multiplication_summands_add_up_to_product(size: int) -> None:
-    everybody, modulus = hands(size), mpz(2**255 - 19)
-    x, y, w = ([one.number(what, 7, 300) for one in everybody] for what in (b"x", b"y", b"w"))
+    everybody, modulus = all_shares(size), mpz(2**255 - 19)
+    x, y, w = ([one.random_shares(what, 7, 300) for one in everybody] for what in (b"x", b"y", b"w"))
     x, y = [one | {PUBLIC: mpz(11)} for one in x], [one | {PUBLIC: mpz(-13)} for one in y]
-    summands = [one.summand(x[at], y[at], modulus, b"t", 7, w[at]) for at, one in enumerate(everybody)]
+    summands = [
+        one.product_summand(x[at], y[at], modulus, b"t", 7, w[at]) for at, one in enumerate(everybody)
+    ]
     assert sum(summands) % modulus == (whole(x) * whole(y) + whole(w)) % modulus
-    assert everybody[0].summand(x[0], y[0], modulus, b"t", 8, w[0]) != summands[0]
+    assert everybody[0].product_summand(x[0], y[0], modulus, b"t", 8, w[0]) != summands[0]
 
 
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("bits", [512, 3072])
 def test_dkg_prime_candidates_have_required_length_and_residues(size: int, bits: int) -> None:
-    factors = [Factors(one, bits) for one in hands(size)]
+    factors = [PrimeCandidates(one, bits) for one in all_shares(size)]
     for number in range(5):
         p, q = map(whole, zip(*(one.candidate(number) for one in factors), strict=True))
         assert (p % 8, q % 8, p >> bits // 2 - 2, q >> bits // 2 - 2) == (3, 7, 3, 3)
@@ -78,7 +90,7 @@ def test_trial_division_drops_exactly_the_numbers_with_small_factor() -> None:
 
 def test_dkg_invitation_lists_coalitions_able_to_recover_key() -> None:
     invitation = Invitation.of(bureau_of(6).replace(policy=bureau_policy()))
-    sets = invitation.could_take_the_key()
+    sets = invitation.unsafe_coalitions()
     assert sets == [(1, 2, 3), (1, 2, 4), (1, 2, 5), (1, 2, 6), (3, 4, 5, 6)]
 
 

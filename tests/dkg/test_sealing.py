@@ -11,10 +11,10 @@ import pytest
 from dkg.trustee_processes import code_of, office_of
 from evote import Office, Trustee
 from evote.board.pending_acts import ActsFolder
-from evote.crypto.hybrid_encryption import BoxKey
+from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.password_encryption import TOY_COST
 from evote.errors import EvoteError, StateError, VerificationError
-from evote.keys.dkg.offline_trustee import fetched
+from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.share_encryption import seal_key_share
 from evote.notices import gathered
 from evote.office.ceremony.dealing import save_deal
@@ -41,7 +41,7 @@ WHO = (
 
 
 @pytest.fixture
-def made() -> Made:
+def output() -> Made:
     return made_in_a_circle(small_bureau())
 
 
@@ -170,4 +170,4 @@ def test_absent_trustee_rejects_dkg_record_with_uninvited_participant(made) -> N
     *present, observer = circle.participants
     renamed = circle.replace(participants=(*present, observer.replace(name="Somebody else")))
     with pytest.raises(VerificationError, match="not what this key's circle has sent"):
-        fetched(keys, renamed, sent, absentee("moreau"), BoxKey(seeded("box", "moreau")))
+        combine_subshares(keys, renamed, sent, absentee("moreau"), EncryptionKey(seeded("box", "moreau")))

@@ -34,18 +34,18 @@ def office_of(folder: Path, draft: Draft) -> Office:
     return office
 
 
-class Room:
+class CeremonyProcesses:
     def __init__(self, base: Path, draft: Draft, inside: Callable[[str], list[str]] = lambda _: []) -> None:
         self.base, self.inside, self.office = base, inside, office_of(base / "office" / "election", draft)
-        self.holders = [one.id for _, one in draft.policy.members]
+        self.trustees = [one.id for _, one in draft.policy.members]
         self.started: list[subprocess.Popen] = []
-        for one in self.holders:
+        for one in self.trustees:
             (base / one).mkdir()
             (base / one / "code").write_text(code_of(one))
         self.export()
 
     def export(self, *who: str) -> None:
-        for one in who or self.holders:
+        for one in who or self.trustees:
             export_election(self.office.folder, self.base / one / "election")
 
     def seeded(self, who: str) -> dict[str, str]:

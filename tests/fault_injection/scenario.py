@@ -26,7 +26,7 @@ from evote.keys.dkg.invitation import Invitation
 from evote.manifest import Publication, Timetable
 from evote.manifest.templates import small
 from evote.office.ceremony.dealing import save_deal
-from evote.wizard.dkg_steps import read_expected
+from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
 from support.seeding import seed_secrets
 from support.simulator import PROFESSION, contest, draft
@@ -167,8 +167,8 @@ def _hold_circles(_: Ending) -> None:
     with pytest.MonkeyPatch.context() as patch:  # the search depends on the absent holder's keys too
         seed_secrets("course", patch.setattr)
         command(EXPECT)
-        invitation = Invitation.of(read_draft(folder), absent=read_expected(folder), observers=["Ada"])
-    made = Attempt(invitation).run().seats[0].finished
+        invitation = Invitation.of(read_draft(folder), absent=read_absent_keys(folder), observers=["Ada"])
+    made = Attempt(invitation).run().participants[0].result
     save_deal(
         folder, made.keys, beside={"circle.json": made.circle.to_bytes(), "sent.json": made.sent.to_bytes()}
     )

@@ -33,15 +33,15 @@ from evote.cli.terminal.secret_input import read_codes
 from evote.cli.verify import inspect_file
 from evote.cli.verify.selftest import ARCHIVE, unpack
 from evote.crypto.cosignatures import WitnessKey, add_cosignatures, read_cosignatures
-from evote.crypto.hybrid_encryption import BoxKey
+from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import Document, canonical_json, decode_base64url, encode_base64url
 from evote.errors import EvoteError, FaultyTrustee
-from evote.keys.dkg.blame import Opened, judge
-from evote.keys.dkg.messages import signed
-from evote.keys.dkg.offline_trustee import fetched
-from evote.keys.dkg.participant import Sent
+from evote.keys.dkg.blame import OpenedAttempt, assign_blame
+from evote.keys.dkg.messages import sign_message
+from evote.keys.dkg.offline_trustee import combine_subshares
+from evote.keys.dkg.participant import DealMessages
 from evote.keys.share_encryption import open_key_share
 from evote.manifest import Draft, verify_election
 from evote.manifest.question_templates import KINDS
@@ -355,23 +355,31 @@ def circle_messages(data: bytes) -> None:
     """The number of a round, then any body that a participant signs in it."""
     attempt = Attempt(circle().invitation, circle().seed)
     attempt.run(circle().rounds[sum(data[:1]) % len(circle().rounds)][0])
-    seat = attempt.seats[1]
-    seat.message = signed(attempt.keys[2], seat.transcript.chains[-1], seat.transcript.number, 2, data[1:])
-    attempt.seats[0].hear([one.message for one in attempt.seats])
+    seat = attempt.participants[1]
+    seat.message = sign_message(
+        attempt.keys[2], seat.transcript.chains[-1], seat.transcript.next_round, 2, data[1:]
+    )
+    attempt.participants[0].receive([one.message for one in attempt.participants])
 
 
 @target(lambda: [Attempt(invited(3)).run("products").opened().to_bytes()], changes=100)
 def circle_openings(data: bytes) -> None:
     """No change makes a liar of somebody."""
-    assert judge(Opened.from_bytes(data)).kind in ("nobody", "unopened")
+    assert assign_blame(OpenedAttempt.from_bytes(data)).kind in ("nobody", "unopened")
 
 
-@target(lambda: [circle().seats[0].finished.sent.to_bytes()], changes=100)
+@target(lambda: [circle().participants[0].result.sent.to_bytes()], changes=100)
 def circle_shares(data: bytes) -> None:
     """An absent holder gets their share or a refusal, and accuses nobody."""
-    made = circle().seats[0].finished
+    made = circle().participants[0].result
     try:
-        fetched(made.keys, made.circle, Sent.from_bytes(data), absentee("h4"), BoxKey(seeded("box", "h4")))
+        combine_subshares(
+            made.keys,
+            made.circle,
+            DealMessages.from_bytes(data),
+            absentee("h4"),
+            EncryptionKey(seeded("box", "h4")),
+        )
     except FaultyTrustee as error:
         raise AssertionError(data) from error
 
@@ -381,7 +389,7 @@ def all_documents() -> list[bytes]:
     found = chain.from_iterable(documents_in(vectors(name)) for name in ANSWERS)
     published = [data for name, data in record().items() if name.endswith(".json")]
     signature = ActSignature.make(act=bytes(32), trustee="moreau", signature=bytes(64))
-    others = (small(OPENS), signature, site().complaint(), circle().seats[0].finished.circle)
+    others = (small(OPENS), signature, site().complaint(), circle().participants[0].result.circle)
     published += [path.read_bytes() for path in sorted(asked().record.path.glob("*/*.json"))]
     return [*published, *as_bytes(found), *(one.to_bytes() for one in others)]
 

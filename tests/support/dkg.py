@@ -7,17 +7,17 @@ import hashlib
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
-from evote.crypto.hybrid_encryption import BoxKey
+from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
 from evote.errors import ProtocolError
-from evote.keys.dkg.blame import Opened, Verdict, judge
-from evote.keys.dkg.invitation import Expected, Invitation
-from evote.keys.dkg.messages import Posts, body_of, read_body, signed
-from evote.keys.dkg.participant import Seat
+from evote.keys.dkg.blame import BlameVerdict, OpenedAttempt, assign_blame
+from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
+from evote.keys.dkg.messages import RoundItems, decode_body, encode_body, sign_message
+from evote.keys.dkg.participant import DkgParticipant
 from evote.manifest import Draft, Group, KeyPolicy, Member
 from evote.manifest.templates import small
 
-Lie = Callable[[str, Posts], object]
+Lie = Callable[[str, RoundItems], object]
 """Is given a round's name and everybody's items before they are posted, and changes the liar's."""
 EARLY = {3: 96, 4: 134, 5: 21, 6: 120, 7: 36}
 """Size of the circle -> a seed with which `invited(size)` finds its key in the first batch."""
@@ -39,7 +39,7 @@ def bureau_of(size: int, parameters: str = "toy-512") -> Draft:
 
 
 def invited(
-    size: int, batch: int = 8, absent: Sequence[Expected] = (), observers: Sequence[str] = ()
+    size: int, batch: int = 8, absent: Sequence[AbsentTrusteeKeys] = (), observers: Sequence[str] = ()
 ) -> Invitation:
     """Return the same invitation every time."""
     draft = bureau_of(size + len(absent) - len(observers))
@@ -50,10 +50,10 @@ def seeded(*what: object) -> bytes:
     return hashlib.sha256(repr(what).encode()).digest()
 
 
-def absentee(trustee: str) -> Expected:
+def absentee(trustee: str) -> AbsentTrusteeKeys:
     """Return the keys of an absent holder, whose X25519 secret is `seeded("box", trustee)`."""
-    return Expected.of(
-        trustee, BoxKey(seeded("box", trustee)), SigningKey.from_seed(seeded("signing", trustee))
+    return AbsentTrusteeKeys.of(
+        trustee, EncryptionKey(seeded("box", trustee)), SigningKey.from_seed(seeded("signing", trustee))
     )
 
 
@@ -81,23 +81,25 @@ class Attempt:
     shares: dict = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        people = self.invitation.circle.people
+        people = self.invitation.access_structure.participants
         self.keys = {j: SigningKey.from_seed(seeded("key", self.seed, j)) for j in people}
         self.secrets = {j: seeded("secret", self.seed, j) for j in people}
-        self.seats = [Seat(self.invitation, j, self.secrets[j], self.keys[j]) for j in people]
+        self.participants = [
+            DkgParticipant(self.invitation, j, self.secrets[j], self.keys[j]) for j in people
+        ]
 
-    def said(self) -> tuple[str, Posts]:
+    def said(self) -> tuple[str, RoundItems]:
         """Return what everybody is about to post."""
-        for seat in (one for one in self.seats if one.message is None):
-            self.shares[seat.me] = seat.made()[1]
-            seat.vouch()
-        bodies = [read_body(one.message[SIGNATURE_BYTES:], 1 << 20) for one in self.seats]
+        for participant in (one for one in self.participants if one.message is None):
+            self.shares[participant.index] = participant.output()[1]
+            participant.sign_result()
+        bodies = [decode_body(one.message[SIGNATURE_BYTES:], 1 << 20) for one in self.participants]
         return bodies[0][0].decode(), [items for _, items in bodies]
 
     def sign(self, sender: int, name: str, items: Sequence[bytes]) -> bytes:
-        transcript = self.seats[sender - 1].transcript
-        return signed(
-            self.keys[sender], transcript.chains[-1], transcript.number, sender, body_of(name, items)
+        transcript = self.participants[sender - 1].transcript
+        return sign_message(
+            self.keys[sender], transcript.chains[-1], transcript.next_round, sender, encode_body(name, items)
         )
 
     def round(self, carry: Callable[[int, list[bytes]], list[bytes]] = lambda _, all_: all_) -> None:
@@ -105,17 +107,17 @@ class Attempt:
         name, posts = self.said()
         if self.liar:
             self.lie(name, posts)
-            self.seats[self.liar - 1].message = self.sign(self.liar, name, posts[self.liar - 1])
-        self.rounds.append((name, messages := [one.message for one in self.seats]))
-        for seat in self.seats:
+            self.participants[self.liar - 1].message = self.sign(self.liar, name, posts[self.liar - 1])
+        self.rounds.append((name, messages := [one.message for one in self.participants]))
+        for participant in self.participants:
             try:
-                seat.hear(carry(seat.me, messages.copy()))
+                participant.receive(carry(participant.index, messages.copy()))
             except ProtocolError as error:
-                self.refused[seat.me] = error
+                self.refused[participant.index] = error
 
     def run(self, until: str = "") -> Attempt:
         """Go on until the key is made, somebody refuses, or a round of this name is next."""
-        while not (self.refused or self.seats[0].finished or self.said()[0] == until):
+        while not (self.refused or self.participants[0].result or self.said()[0] == until):
             self.round()
         return self
 
@@ -124,9 +126,9 @@ class Attempt:
         """The checks by which honest participants have refused."""
         return {error.check for j, error in self.refused.items() if j != self.liar}
 
-    def opened(self) -> Opened:
-        openings = [one.opening() for one in self.seats]
-        return Opened.make(invitation=self.invitation, first=self.rounds[0][1], openings=openings)
+    def opened(self) -> OpenedAttempt:
+        openings = [one.opening() for one in self.participants]
+        return OpenedAttempt.make(invitation=self.invitation, first=self.rounds[0][1], openings=openings)
 
-    def verdict(self) -> Verdict:
-        return judge(Opened.from_bytes(self.opened().to_bytes()))
+    def verdict(self) -> BlameVerdict:
+        return assign_blame(OpenedAttempt.from_bytes(self.opened().to_bytes()))

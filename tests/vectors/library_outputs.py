@@ -24,7 +24,7 @@ from evote.board.witness.protocol import Submission, consistency_refusal
 from evote.crypto.ciphertext_group import PublicKey, verification_base
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fixed_base import chain_power, signed_power
-from evote.crypto.hybrid_encryption import BoxKey
+from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.integers import encode_number, mpz
 from evote.crypto.merkle import leaf_hash, root_of, verify_consistency, verify_inclusion
 from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
@@ -34,9 +34,9 @@ from evote.encoding import Document, Part, Text, canonical_json, decode_base64ur
 from evote.errors import VerificationError
 from evote.keys.activation_codes import verify_new_code
 from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.messages import read_body
-from evote.keys.dkg.offline_trustee import fetched
-from evote.keys.dkg.participant import Seat
+from evote.keys.dkg.messages import decode_body
+from evote.keys.dkg.offline_trustee import combine_subshares
+from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.share_encryption import open_key_share
 from evote.manifest import (
     Drawing,
@@ -735,23 +735,25 @@ def sealed_circles(given: Given) -> Gives:
 def circles(given: Given) -> Gives:
     invitation = read(Invitation, given["invitation"])
     seats = [
-        Seat(invitation, me, bytes_of(one["secret"]), SigningKey.from_seed(bytes_of(one["signing_seed"])))
+        DkgParticipant(
+            invitation, me, bytes_of(one["secret"]), SigningKey.from_seed(bytes_of(one["signing_seed"]))
+        )
         for me, one in enumerate(given["participants"], 1)
     ]
     rounds, shares = [], {}
-    while not (finished := seats[0].finished):
+    while not (finished := seats[0].result):
         for seat in (one for one in seats if one.message is None):
-            if secret := seat.made()[1]:
-                shares[invitation.participants[seat.me - 1].trustee] = text_of(secret.key_share)
-            seat.vouch()
+            if secret := seat.output()[1]:
+                shares[invitation.participants[seat.index - 1].trustee] = text_of(secret.key_share)
+            seat.sign_result()
         messages = [one.message for one in seats]
-        name = read_body(messages[0][64:], 1 << 20)[0].decode()
+        name = decode_body(messages[0][64:], 1 << 20)[0].decode()
         rounds.append({"name": name, "messages": [text_of(one) for one in messages]})
         for seat in seats:
-            seat.hear(messages)
+            seat.receive(messages)
     for public, one in zip(invitation.absent, given["absent"], strict=True):
-        secret = fetched(
-            finished.keys, finished.circle, finished.sent, public, BoxKey(bytes_of(one["box_secret"]))
+        secret = combine_subshares(
+            finished.keys, finished.circle, finished.sent, public, EncryptionKey(bytes_of(one["box_secret"]))
         )
         shares[public.trustee] = text_of(secret)
     return {

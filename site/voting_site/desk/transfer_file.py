@@ -33,9 +33,9 @@ from evote.crypto.password_encryption import (
     STANDARD_COST,
     TOY_COST,
     SealedBox,
-    open_under,
+    decrypt_with_key,
+    encrypt_with_key,
     seal,
-    seal_under,
     unseal,
 )
 from evote.errors import REFUSALS, StateError
@@ -83,7 +83,7 @@ def pack(dossier: Dossier) -> Iterator[bytes]:
     header = json.dumps({"id": notes.id, "journey": notes.journey, "lock": sealed}).encode()
     yield MAGIC + _framed(header)
     for number, piece in enumerate(_pieces(dossier.folder)):
-        yield _framed(seal_under(key, piece, _binding(header, number)))
+        yield _framed(encrypt_with_key(key, piece, _binding(header, number)))
 
 
 def _framed(data: bytes) -> bytes:
@@ -197,7 +197,7 @@ def _unpack(file: IO[bytes], key: bytes, header: bytes, folder: Path) -> None:
     make_folder(ElectionFolder(folder).professions)
     for number in count():
         try:
-            piece = open_under(key, _frame(file), _binding(header, number))
+            piece = decrypt_with_key(key, _frame(file), _binding(header, number))
         except REFUSALS:
             raise _damaged() from None
         if not piece:

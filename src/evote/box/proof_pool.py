@@ -17,7 +17,7 @@ from typing import Final
 
 from evote.board.record_folder import RecordFolder
 from evote.box.stores.operator_log import log_for_operator
-from evote.crypto.fixed_base import service_power
+from evote.crypto.fixed_base import adaptive_power
 from evote.errors import CouldNotCheck, EncodingError, InvalidProof, ParameterError, VerificationError
 from evote.phrases import Phrase
 from evote.protocol.ballots import verify_ballot_proof
@@ -161,7 +161,7 @@ def _ask(processes: Executor, call: Callable[[], _Verdict]) -> _Verdict:
 
 
 def _verify(election: PublicElection, data: bytes) -> bytes:
-    return verify_ballot_proof(election, Ballot.from_bytes(data), service_power(election.key))
+    return verify_ballot_proof(election, Ballot.from_bytes(data), adaptive_power(election.key))
 
 
 @lru_cache(maxsize=2)

@@ -43,7 +43,7 @@ from evote.record.quorum import names_at
 from evote.storage.files import make_folder, read_document
 from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dealing import show_key_fingerprint
-from evote.wizard.dkg_steps import say_circle
+from evote.wizard.dkg_steps import show_dkg_participants
 from evote.wizard.prompts import confirm
 
 
@@ -156,16 +156,16 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 
     invitation = Invitation.of(
         read_draft(directory),
-        absent=[absentee for place in absent for absentee in dkg_steps.read_expected(place)],
+        absent=[absentee for place in absent for absentee in dkg_steps.read_absent_keys(place)],
         observers=observer,
         first=first,
-        by_stick=bool(medium),
+        by_usb_drive=bool(medium),
         accepts_unreviewed=accept_unreviewed,
     )
     with dealing_lock(directory, again=again):
-        dkg_steps.say_trust(invitation)
+        dkg_steps.show_trust_assumptions(invitation)
         if medium:
-            dkg_steps.host_by_stick(directory, invitation, actor, medium)
+            dkg_steps.host_by_usb_drive(directory, invitation, actor, medium)
         else:
             dkg_steps.host_by_relay(directory, invitation, actor, listen, port)
     show_key_fingerprint(read_keys(directory))
@@ -191,24 +191,24 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
 
     Example: evote ceremony join copy --as moreau --relay 192.168.1.20:8642 --out /media/usb
     """
-    from evote.keys.dkg.participant import Seat
+    from evote.keys.dkg.participant import DkgParticipant
     from evote.office.ceremony.dkg_runner import await_invitation
-    from evote.office.ceremony.dkg_transport import RelayClient, Stick
+    from evote.office.ceremony.dkg_transport import RelayClient, UsbTransport
     from evote.wizard import dkg, dkg_steps
 
     if bool(address) == bool(medium):
         raise Refusal("Give either --relay or --medium.")
     if not yes and not is_interactive():
         raise Refusal("There is no terminal for the questions; add --yes.")
-    draft, carrier = read_draft(directory), Stick(medium) if medium else RelayClient(address or "")
-    with dkg_steps.showing_waits() as wait:
-        invitation = await_invitation(carrier, wait)
-    dkg_steps.verify_invited(draft, invitation)
-    me, code = invitation.number_of(who), ""
-    dkg_steps.verify_vacant(carrier, invitation, me)
+    draft, transport = read_draft(directory), UsbTransport(medium) if medium else RelayClient(address or "")
+    with dkg_steps.wait_indicator() as wait:
+        invitation = await_invitation(transport, wait)
+    dkg_steps.verify_invitation_matches(draft, invitation)
+    me, code = invitation.index_of(who), ""
+    dkg_steps.verify_not_joined(transport, invitation, me)
     if (trustee := invitation.participants[me - 1].trustee) and home is None:
         raise Refusal("Say with --out where your share file goes.")
-    dkg_steps.say_trust(invitation)
+    dkg_steps.show_trust_assumptions(invitation)
     if not yes and not confirm("Do you agree?"):
         raise SystemExit(1)
     if trustee and home:
@@ -223,9 +223,11 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
         )
         return path
 
-    agree = str if yes else dkg.agree_on_attempt
-    finished = dkg_steps.join_circle(directory, carrier, Seat(invitation, me), code, agree=agree, save=save)
-    dkg.say_made(finished.keys.digest())
+    agree = str if yes else dkg.confirm_attempt_fingerprint
+    finished = dkg_steps.join_dkg(
+        directory, transport, DkgParticipant(invitation, me), code, agree=agree, save=save
+    )
+    dkg.show_key_fingerprint(finished.keys.digest())
 
 
 def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:
@@ -253,7 +255,7 @@ def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> Non
     from evote.wizard import dkg_steps
 
     draft = read_draft(directory)
-    path = dkg_steps.expect(directory, draft, who, _new_code_for(draft, who, code_file), home)
+    path = dkg_steps.prepare_absent_keys(directory, draft, who, _new_code_for(draft, who, code_file), home)
     say("Written for {who}: {path}", who=describe_member(draft.policy.find(who)[1]), path=path)
 
 
@@ -266,11 +268,11 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 
     Example: evote ceremony fetch copy --expected /media/usb/roux-1a2b3c4d.expected
     """
-    from evote.keys.dkg.offline_trustee import ExpectedFile
+    from evote.keys.dkg.offline_trustee import AbsentTrusteeFile
     from evote.wizard import dkg_steps
 
-    member = read_draft(directory).policy.find(read_document(expected, ExpectedFile).public.trustee)[1]
-    path = dkg_steps.fetch(directory, expected, ask_code(member.name, code_file))
+    member = read_draft(directory).policy.find(read_document(expected, AbsentTrusteeFile).public.trustee)[1]
+    path = dkg_steps.fetch_share_file(directory, expected, ask_code(member.name, code_file))
     say("Written for {who}: {path}", who=describe_member(member), path=path)
     show_key_fingerprint(read_keys(directory))
 
@@ -285,14 +287,14 @@ def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...])
 
     Example: evote ceremony open election
     """
-    from evote.office.ceremony.dkg_runner import opened_on
-    from evote.office.ceremony.dkg_transport import Stick
+    from evote.office.ceremony.dkg_runner import read_opened_attempt
+    from evote.office.ceremony.dkg_transport import UsbTransport
     from evote.wizard import dkg_steps
 
-    opened = opened_on(Stick(medium)) if medium else dkg_steps.read_opened(directory)
+    opened = read_opened_attempt(UsbTransport(medium)) if medium else dkg_steps.read_opened(directory)
     for copy in copies:
-        opened = opened.completed_by(dkg_steps.read_opened(copy))
-    if dkg_steps.say_verdict(opened):
+        opened = opened.merged_with(dkg_steps.read_opened(copy))
+    if dkg_steps.show_blame_verdict(opened):
         raise SystemExit(1)
 
 
@@ -337,7 +339,7 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     with spinner(Phrase("Computing the drill shares")):
         contributed, posted = unlocked.drill()
     say("The share of {who} is valid.", who=describe_member(unlocked.person))
-    say_circle(directory, keys)
+    show_dkg_participants(directory, keys)
     show_key_fingerprint(keys)
     if contributed:
         say("Contributed to the drill.")

@@ -17,7 +17,7 @@ from weakref import WeakValueDictionary
 
 from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import fma, inverse, mpz, power
-from evote.crypto.modular_multiplication import Halves, SquareResidues
+from evote.crypto.modular_multiplication import BaseNDigits, SquareResidues
 
 PowerOfBase = Callable[[mpz], mpz]
 """Maps an exponent, an integer at least 0, to H^exponent modulo n^2."""
@@ -42,14 +42,14 @@ class FixedBase:
 
     def __init__(self, base: mpz, n: mpz, bits: int) -> None:
         self._base, self._n, self._rows = base, n, -(-bits // _DIGIT)
-        self._table: list[list[Halves]] = []
+        self._table: list[list[BaseNDigits]] = []
         step = base
         for _ in range(self._rows):
             self._table.append(self._row(step))
             step = power(step, mpz(1 << _DIGIT), n * n)
         ones = sum(mpz(1) << _DIGIT * row for row in range(self._rows))
         high, low = divmod(power(base, -ones, n * n), n)
-        self._start: Halves = (low, high)
+        self._start: BaseNDigits = (low, high)
 
     @property
     def bits(self) -> int:
@@ -61,14 +61,14 @@ class FixedBase:
         """How many pairs of numbers modulo n the table holds."""
         return self._rows << _DIGIT
 
-    def _row(self, step: mpz) -> list[Halves]:
+    def _row(self, step: mpz) -> list[BaseNDigits]:
         """Return (y0, y1/y0) of the powers 1 to 256 of a step."""
         n = self._n
         high, low = divmod(step, n)
         inverse_step = inverse(low, n)
         ratio_step = high * inverse_step % n
         value, ratio, inverse_value = mpz(1), mpz(0), mpz(1)
-        row: list[Halves] = []
+        row: list[BaseNDigits] = []
         for _ in range(1 << _DIGIT):
             carry, value = divmod(value * low, n)
             inverse_value = inverse_value * inverse_step % n
@@ -105,7 +105,7 @@ class SquareChain:
         self._base, self._n = base, n
         self._residues = SquareResidues(n)
         high, low = divmod(base, n)
-        self._chain: list[Halves] = [(low, high)]
+        self._chain: list[BaseNDigits] = [(low, high)]
         for _ in range(-(-bits // _CHAIN_DIGIT) - 1):
             square = self._chain[-1]
             for _ in range(_CHAIN_DIGIT):
@@ -160,7 +160,7 @@ def base_table(key: PublicKey) -> PowerOfBase:
 
 
 @lru_cache(maxsize=2)
-def service_power(key: PublicKey) -> PowerOfBase:
+def adaptive_power(key: PublicKey) -> PowerOfBase:
     """Return powers of H for a service that may verify one ballot or thousands.
 
     The first few use plain exponentiation, unless this process has the table already; later ones use the table.

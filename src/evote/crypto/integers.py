@@ -37,7 +37,7 @@ __all__ = [
     "product",
     "random_below",
     "random_bits",
-    "release_interpreter",
+    "release_gil",
     "secret_power",
 ]
 
@@ -128,6 +128,6 @@ def primorial(bound: int) -> mpz:
     return gmpy2.primorial(bound)
 
 
-def release_interpreter() -> None:
+def release_gil() -> None:
     """Let other threads run while this thread computes with large numbers."""
     gmpy2.get_context().allow_release_gil = True

@@ -51,17 +51,17 @@ def list_nodes(hashes: Sequence[bytes]) -> NodeSource:
     return lambda height, index: levels[height][index]
 
 
-def _subtree(start: int, end: int, nodes: NodeSource) -> bytes:
+def _subtree_hash(start: int, end: int, nodes: NodeSource) -> bytes:
     """Return the hash over leaves [start, end), not empty, start a multiple of the next power of two."""
     count = end - start
     if count & (count - 1) == 0:
         height = count.bit_length() - 1
         return nodes(height, start >> height)
-    split = start + _split(count)
-    return node_hash(_subtree(start, split, nodes), _subtree(split, end, nodes))
+    split = start + _left_subtree_size(count)
+    return node_hash(_subtree_hash(start, split, nodes), _subtree_hash(split, end, nodes))
 
 
-def _split(count: int) -> int:
+def _left_subtree_size(count: int) -> int:
     """Return the largest power of two below `count`, which is at least 2."""
     return 1 << ((count - 1).bit_length() - 1)
 
@@ -71,7 +71,7 @@ def tree_root(size: int, nodes: NodeSource) -> bytes:
 
     Spec: BRD-1
     """
-    return _subtree(0, size, nodes) if size else EMPTY_ROOT
+    return _subtree_hash(0, size, nodes) if size else EMPTY_ROOT
 
 
 def root_of(hashes: Sequence[bytes]) -> bytes:
@@ -97,12 +97,12 @@ def tree_inclusion(index: int, size: int, nodes: NodeSource) -> list[bytes]:
     proof: list[bytes] = []
     start, end = 0, size
     while end - start > 1:
-        split = start + _split(end - start)
+        split = start + _left_subtree_size(end - start)
         if index < split:
-            proof.append(_subtree(split, end, nodes))
+            proof.append(_subtree_hash(split, end, nodes))
             end = split
         else:
-            proof.append(_subtree(start, split, nodes))
+            proof.append(_subtree_hash(start, split, nodes))
             start = split
     return proof[::-1]
 
@@ -136,15 +136,15 @@ def tree_consistency(old: int, new: int, nodes: NodeSource) -> list[bytes]:
     start, end = 0, new
     whole = True  # the old tree is a complete subtree whose hash the verifier knows: its root
     while end != old:
-        split = start + _split(end - start)
+        split = start + _left_subtree_size(end - start)
         if old <= split:
-            proof.append(_subtree(split, end, nodes))
+            proof.append(_subtree_hash(split, end, nodes))
             end = split
         else:
-            proof.append(_subtree(start, split, nodes))
+            proof.append(_subtree_hash(start, split, nodes))
             start, whole = split, False
     if not whole:
-        proof.append(_subtree(start, end, nodes))
+        proof.append(_subtree_hash(start, end, nodes))
     return proof[::-1]
 
 
@@ -159,13 +159,13 @@ def consistency_proof(hashes: Sequence[bytes], old: int) -> list[bytes]:
     return tree_consistency(old, len(hashes), list_nodes(hashes))
 
 
-def _refuse(check: str, what: Phrase) -> BoardInconsistency:
+def _invalid_proof(check: str, what: Phrase) -> BoardInconsistency:
     return BoardInconsistency("The proof of {what} is invalid.", what=what, check=check)
 
 
 def _check_hashes(check: str, what: Phrase, hashes: Sequence[bytes]) -> None:
     if any(len(value) != HASH_BYTES for value in hashes):
-        raise _refuse(check, what)
+        raise _invalid_proof(check, what)
 
 
 def verify_inclusion(index: int, size: int, leaf: bytes, proof: Sequence[bytes], root: bytes) -> None:
@@ -184,11 +184,11 @@ def verify_inclusion(index: int, size: int, leaf: bytes, proof: Sequence[bytes],
     """
     _check_hashes("BRD-2", Phrase("inclusion"), (leaf, root, *proof))
     if not 0 <= index < size:
-        raise _refuse("BRD-2", Phrase("inclusion"))
+        raise _invalid_proof("BRD-2", Phrase("inclusion"))
     node, last, result = index, size - 1, leaf
     for step in proof:
         if last == 0:
-            raise _refuse("BRD-2", Phrase("inclusion"))
+            raise _invalid_proof("BRD-2", Phrase("inclusion"))
         if node & 1 or node == last:
             result = node_hash(step, result)
             while not node & 1 and node:
@@ -197,7 +197,7 @@ def verify_inclusion(index: int, size: int, leaf: bytes, proof: Sequence[bytes],
             result = node_hash(result, step)
         node, last = node >> 1, last >> 1
     if last != 0 or result != root:
-        raise _refuse("BRD-2", Phrase("inclusion"))
+        raise _invalid_proof("BRD-2", Phrase("inclusion"))
 
 
 def verify_consistency(
@@ -214,20 +214,20 @@ def verify_consistency(
     """
     _check_hashes("BRD-3", Phrase("growth"), (old_root, new_root, *proof))
     if not 0 <= old_size <= new_size:
-        raise _refuse("BRD-3", Phrase("growth"))
+        raise _invalid_proof("BRD-3", Phrase("growth"))
     if old_size in (0, new_size):
         expected = EMPTY_ROOT if old_size == 0 else new_root
         if proof or old_root != expected or (new_size == 0 and new_root != EMPTY_ROOT):
-            raise _refuse("BRD-3", Phrase("growth"))
+            raise _invalid_proof("BRD-3", Phrase("growth"))
         return
     steps = list(proof)
     if old_size & (old_size - 1) == 0:
         steps.insert(0, old_root)
-    if not steps or _walk_growth(old_size - 1, new_size - 1, steps) != (old_root, new_root):
-        raise _refuse("BRD-3", Phrase("growth"))
+    if not steps or _roots_from_consistency_proof(old_size - 1, new_size - 1, steps) != (old_root, new_root):
+        raise _invalid_proof("BRD-3", Phrase("growth"))
 
 
-def _walk_growth(old: int, new: int, steps: Sequence[bytes]) -> tuple[bytes, bytes] | None:
+def _roots_from_consistency_proof(old: int, new: int, steps: Sequence[bytes]) -> tuple[bytes, bytes] | None:
     """Return the two roots to which a consistency proof leads; `old` and `new` are the last leaves."""
     while old & 1:
         old, new = old >> 1, new >> 1

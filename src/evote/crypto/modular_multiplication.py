@@ -18,7 +18,7 @@ from typing import Generic, TypeVar
 from evote.crypto.integers import fma, inverse, mpz
 
 Element = TypeVar("Element")
-Halves = tuple[mpz, mpz]
+BaseNDigits = tuple[mpz, mpz]
 
 
 class Residues(ABC, Generic[Element]):
@@ -27,11 +27,11 @@ class Residues(ABC, Generic[Element]):
     one: Element
 
     @abstractmethod
-    def lift(self, base: mpz) -> Halves:
+    def lift(self, base: mpz) -> BaseNDigits:
         """Split a base in (0, modulus) into the part that is multiplied and the rest."""
 
     @abstractmethod
-    def rest(self, halves: Iterable[Halves], exponents: Iterable[mpz]) -> Element:
+    def rest(self, halves: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> Element:
         """Return the product of (base / lifted base)^exponent; raise ParameterError if a non-unit is detected."""
 
     @abstractmethod
@@ -66,11 +66,11 @@ class PlainResidues(Residues[mpz]):
         self._modulus = modulus
         self.one = mpz(1)
 
-    def lift(self, base: mpz) -> Halves:
+    def lift(self, base: mpz) -> BaseNDigits:
         """Return (base, 0)."""
         return base, mpz(0)
 
-    def rest(self, halves: Iterable[Halves], exponents: Iterable[mpz]) -> mpz:
+    def rest(self, halves: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> mpz:
         """Return 1."""
         del halves, exponents
         return self.one
@@ -112,19 +112,19 @@ class PlainResidues(Residues[mpz]):
         return total
 
 
-class SquareResidues(Residues[Halves]):
+class SquareResidues(Residues[BaseNDigits]):
     """Units modulo n squared, as (x0, x1) in [0, n)^2 with x = x0 + x1 n."""
 
     def __init__(self, n: mpz) -> None:
         self._n, self._whole = n, PlainResidues(n * n)
         self.one = (mpz(1), mpz(0))
 
-    def lift(self, base: mpz) -> Halves:
+    def lift(self, base: mpz) -> BaseNDigits:
         """Return (x0, x1) of x = x0 + x1 n."""
         x1, x0 = divmod(base, self._n)
         return x0, x1
 
-    def rest(self, halves: Iterable[Halves], exponents: Iterable[mpz]) -> Halves:
+    def rest(self, halves: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> BaseNDigits:
         """Return 1 + n sum of k x1/x0 with a single inversion; raise ParameterError for a non-unit."""
         n = self._n
         numerator, denominator = mpz(0), mpz(1)
@@ -133,31 +133,31 @@ class SquareResidues(Residues[Halves]):
             denominator = denominator * x0 % n
         return mpz(1), numerator * inverse(denominator, n) % n
 
-    def enter(self, lifted: mpz) -> Halves:
+    def enter(self, lifted: mpz) -> BaseNDigits:
         """Return (x0, 0)."""
         return lifted, mpz(0)
 
-    def join(self, element: Halves) -> mpz:
+    def join(self, element: BaseNDigits) -> mpz:
         """Return x0 + x1 n."""
         return element[0] + element[1] * self._n
 
-    def multiply(self, left: Halves, right: Halves) -> Halves:
+    def multiply(self, left: BaseNDigits, right: BaseNDigits) -> BaseNDigits:
         """Return the product: x0 y0 = q n + r gives (r, q + x0 y1 + x1 y0 mod n)."""
         (x0, x1), (y0, y1) = left, right
         carry, low = divmod(x0 * y0, self._n)
         return low, (fma(x0, y1, x1 * y0) + carry) % self._n
 
-    def square(self, element: Halves) -> Halves:
+    def square(self, element: BaseNDigits) -> BaseNDigits:
         """Return the square."""
         x0, x1 = element
         carry, low = divmod(x0 * x0, self._n)
         return low, fma(x0 << 1, x1, carry) % self._n
 
-    def gather(self, lifted: Sequence[mpz], digits: Iterable[int], size: int) -> list[Halves | None]:
+    def gather(self, lifted: Sequence[mpz], digits: Iterable[int], size: int) -> list[BaseNDigits | None]:
         """Return the product of the bases of each digit: with one factor of half size, whole numbers are faster."""
         return [self.lift(one) if one else None for one in self._whole.gather(lifted, digits, size)]
 
-    def weigh(self, buckets: Sequence[Halves | None]) -> Halves:
+    def weigh(self, buckets: Sequence[BaseNDigits | None]) -> BaseNDigits:
         """Return the product of buckets[d]^d."""
         n = self._n
         x0, x1 = z0, z1 = self.one

@@ -163,7 +163,7 @@ def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
         ) from None
 
 
-def seal_under(key: bytes, data: bytes, associated: bytes) -> bytes:
+def encrypt_with_key(key: bytes, data: bytes, associated: bytes) -> bytes:
     """Seal bytes under a random key that seals fewer than 2^32 messages.
 
     Args:
@@ -180,8 +180,8 @@ def seal_under(key: bytes, data: bytes, associated: bytes) -> bytes:
     return nonce + ChaCha20Poly1305(key).encrypt(nonce, data, associated)
 
 
-def open_under(key: bytes, sealed: bytes, associated: bytes) -> bytes:
-    """Open what `seal_under` sealed.
+def decrypt_with_key(key: bytes, sealed: bytes, associated: bytes) -> bytes:
+    """Open what `encrypt_with_key` sealed.
 
     Raises:
         StateError: Another key, other associated bytes, or altered (BOX-4).

@@ -12,7 +12,7 @@ from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
 from functools import lru_cache
 from threading import Event
 
-from evote.crypto.integers import is_prime, mpz, power, release_interpreter
+from evote.crypto.integers import is_prime, mpz, power, release_gil
 from evote.crypto.thread_pool import thread_count
 from evote.errors import ParameterError
 
@@ -85,7 +85,7 @@ def safe_prime_pair(bits: int, progress: Callable[[], None] | None = None) -> tu
     """
     found, stop, threads = set[mpz](), Event(), thread_count(2 * bits)
     small_primes()  # or every thread would compute them
-    with ThreadPoolExecutor(threads, initializer=release_interpreter if threads > 1 else None) as pool:
+    with ThreadPoolExecutor(threads, initializer=release_gil if threads > 1 else None) as pool:
         try:
             pending = {pool.submit(_search_window, bits, stop) for _ in range(threads)}
             while len(found) < 2:

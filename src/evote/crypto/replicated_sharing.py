@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Numbers in pieces: x = x_0 + the sum of x_A, one piece for each tolerated set A, known to all who are not in A.
+"""Replicated secret sharing over the integers (Maurer, 2006), with multiplication and shared prime candidates.
 
-Replicated sharing after Maurer (2006), with pieces that their holders draw from a common key.
+A secret is x = x_0 + the sum of x_A over all maximal tolerated sets A. The term x_0 is public. The additive share x_A
+is known to every participant outside A, so the members of A together lack exactly that share.
+
+Shares are never sent. The holders of A have a common key K_A, from which each derives the same x_A (pseudorandom
+secret sharing). So nobody can deal a share that is inconsistent or out of range.
 
 Spec: DKG
 """
@@ -20,161 +24,226 @@ from evote.crypto.integers import gcd, inverse, mpz, primorial
 from evote.crypto.primes import small_primes
 from evote.crypto.transcript import frame, u32
 
-Tolerated = tuple[int, ...]
-Pieces = Mapping[Tolerated, mpz]
-"""The pieces that somebody knows; secret."""
-PUBLIC: Final[Tolerated] = ()
-_LAST_ITEMS: Final = struct.Struct(">4I")  # candidate and index, each after its length
-_SLACK: Final = 128
-_SIEVED: Final = 24  # the odd primes up to 97
-_AT_ONCE: Final = 4096  # candidates in one tree
+ToleratedSet = tuple[int, ...]
+"""The indices, in ascending order, of a largest coalition that must learn nothing."""
+AdditiveShares = Mapping[ToleratedSet, mpz]
+"""Set A -> x_A, for the shares of one number that a participant holds; secret."""
+PUBLIC: Final[ToleratedSet] = ()
+"""The empty set, which everybody holds: the key of x_0 in `AdditiveShares`."""
+_COUNTER_ITEMS: Final = struct.Struct(">4I")  # candidate and index, each after its length
+_MASK_SLACK_BITS: Final = 128  # makes a mask uniform modulo the modulus, to within 2^-128
+_SIEVED_PRIMES: Final = 24  # the odd primes up to 97
+_TREE_LEAVES: Final = 4096  # numbers in one remainder tree
 
 
-class Source:
-    """Uniform numbers that everybody who has a key draws alike, for one purpose; secret."""
+class PseudorandomFunction:
+    """SHAKE-256 under a secret key, for one purpose: the specification's draw(K, purpose, ., ., .)."""
 
-    def __init__(self, key: bytes, what: bytes) -> None:
-        self._start = frame("evote/v1/circle-draw", (key, what, u32(0), u32(0)))[: -_LAST_ITEMS.size]
+    def __init__(self, key: bytes, purpose: bytes) -> None:
+        # The search draws millions of numbers, so the constant part of the input is framed once.
+        self._prefix = frame("evote/v1/circle-draw", (key, purpose, u32(0), u32(0)))[: -_COUNTER_ITEMS.size]
 
     def draw(self, candidate: int, index: int, bits: int) -> mpz:
-        """Return a number below 2^bits."""
-        stream = hashlib.shake_256(self._start + _LAST_ITEMS.pack(4, candidate, 4, index))
+        """Return the secret pseudorandom number below 2^bits for two counters, each below 2^32."""
+        stream = hashlib.shake_256(self._prefix + _COUNTER_ITEMS.pack(4, candidate, 4, index))
         return mpz.from_bytes(stream.digest((bits + 7) // 8), "big") >> (-bits % 8)
 
 
-def draw(key: bytes, what: bytes, candidate: int, index: int, bits: int) -> mpz:
-    """Return a single number of a source."""
-    return Source(key, what).draw(candidate, index, bits)
+def draw(key: bytes, purpose: bytes, candidate: int, index: int, bits: int) -> mpz:
+    """Derive one secret pseudorandom number below 2^bits from a key, a purpose and two counters."""
+    return PseudorandomFunction(key, purpose).draw(candidate, index, bits)
 
 
-class Circle:
-    """Who knows which piece, among participants 1 to k. If k is even, participant 1 counts twice.
+class AccessStructure:
+    """Which of the participants 1 to k hold which additive share, for an honest weighted majority.
+
+    If k is even, participant 1 counts twice. The total weight is then always odd, so no two tolerated sets cover
+    everybody, and any two shares have a common holder who can multiply them.
 
     Attributes:
-        sets: The largest sets that learn nothing together.
-        holders: Who knows a set's piece. The first leads it.
-        others: Who leads none.
+        participants: The indices 1 to k.
+        tolerated_sets: The largest coalitions that learn nothing, by size and then lexicographically.
+        holders: Set -> the participants who know its share. The first is its leader, who uses it in messages.
+        non_leaders: The participants who lead no set.
     """
 
     def __init__(self, size: int) -> None:
-        self.people = range(1, size + 1)
-        self._half = self.weight(self.people) // 2
-        some = (one for number in range(1, size) for one in combinations(self.people, number))
-        self.sets = [one for one in some if self.weight(one) == self._half]
-        self.holders = {one: [j for j in self.people if j not in one] for one in (PUBLIC, *self.sets)}
-        self.others = [j for j in self.people if not self.led_by(j)]
+        self.participants = range(1, size + 1)
+        self._max_weight = self.weight(self.participants) // 2
+        coalitions = (subset for count in range(1, size) for subset in combinations(self.participants, count))
+        self.tolerated_sets = [subset for subset in coalitions if self.weight(subset) == self._max_weight]
+        self.holders = {
+            subset: [j for j in self.participants if j not in subset]
+            for subset in (PUBLIC, *self.tolerated_sets)
+        }
+        self.non_leaders = [j for j in self.participants if not self.led_by(j)]
 
-    def weight(self, some: Collection[int]) -> int:
-        """Return the weight of some participants."""
-        return len(some) + (len(self.people) % 2 == 0 and 1 in some)
+    def weight(self, coalition: Collection[int]) -> int:
+        """Count a coalition's members; participant 1 counts twice if the number of participants is even."""
+        return len(coalition) + (len(self.participants) % 2 == 0 and 1 in coalition)
 
-    def is_tolerated(self, some: Collection[int]) -> bool:
-        """Tell whether some participants together learn nothing of the key."""
-        return self.weight(some) <= self._half
+    def is_tolerated(self, coalition: Collection[int]) -> bool:
+        """Tell whether a coalition has less than half of the weight, and so learns nothing about a shared secret."""
+        return self.weight(coalition) <= self._max_weight
 
-    def led_by(self, participant: int) -> list[Tolerated]:
-        """Return the sets for whose pieces a participant speaks."""
-        return [one for one in self.sets if self.holders[one][0] == participant]
+    def led_by(self, participant: int) -> list[ToleratedSet]:
+        """Return the tolerated sets of whose shares this participant is the lowest-numbered holder."""
+        return [subset for subset in self.tolerated_sets if self.holders[subset][0] == participant]
 
-    def terms(self, participant: int) -> list[tuple[list[Tolerated], tuple[Tolerated, ...]]]:
-        """Return all A and B such that this participant is the first who is in neither, as blocks of As by Bs."""
-        blocks: dict[tuple[Tolerated, ...], list[Tolerated]] = {}
+    def product_terms(self, participant: int) -> list[tuple[list[ToleratedSet], tuple[ToleratedSet, ...]]]:
+        """Return the cross terms x_A y_C of a product xy that this participant computes.
+
+        Each term goes to the lowest participant who holds both shares, so it is counted exactly once. Terms are
+        grouped into blocks (As, Cs), each of which takes one multiplication: (sum of x_A)(sum of y_C).
+        """
+        blocks: dict[tuple[ToleratedSet, ...], list[ToleratedSet]] = {}
         for left, holders in self.holders.items():
-            row = (one for one in self.holders if next(j for j in holders if j not in one) == participant)
+            row = (
+                right for right in self.holders if next(j for j in holders if j not in right) == participant
+            )
             blocks.setdefault(tuple(row), []).append(left)
         return [(lefts, rights) for rights, lefts in blocks.items() if rights]
 
 
-class Hand:
-    """What one participant computes with the keys of the sets that they hold; secret."""
+class ReplicatedShares:
+    """One participant's side of replicated sharing: derives their additive shares and multiplies shared numbers.
 
-    def __init__(self, circle: Circle, me: int, keys: Mapping[Tolerated, bytes]) -> None:
-        self.circle, self.me, self.keys = circle, me, keys
-        self._led, self._terms = circle.led_by(me), circle.terms(me)
-        self._masks: dict[bytes, list[tuple[Source, int]]] = {}
-        self._next = {one: (held := circle.holders[one])[(held.index(me) + 1) % len(held)] for one in keys}
+    Attributes:
+        structure: Who holds which share.
+        index: This participant's index, from 1.
+        set_keys: Set A -> its 32-byte key K_A, for every set that this participant holds; secret.
+    """
 
-    def number(self, what: bytes, candidate: int, bits: int) -> dict[Tolerated, mpz]:
-        """Return the pieces of a number that nobody knows."""
-        return {one: draw(key, what, candidate, 0, bits) for one, key in self.keys.items()}
+    def __init__(
+        self, structure: AccessStructure, index: int, set_keys: Mapping[ToleratedSet, bytes]
+    ) -> None:
+        self.structure, self.index, self.set_keys = structure, index, set_keys
+        self._led, self._terms = structure.led_by(index), structure.product_terms(index)
+        self._masks: dict[bytes, list[tuple[PseudorandomFunction, int]]] = {}
+        self._next_holder = {
+            subset: (holders := structure.holders[subset])[(holders.index(index) + 1) % len(holders)]
+            for subset in set_keys
+        }
 
-    def led(self, pieces: Pieces) -> mpz:
-        """Return the sum of the pieces that this participant speaks for."""
-        return sum((pieces[one] for one in self._led), mpz(0))
+    def random_shares(self, purpose: bytes, candidate: int, bits: int) -> dict[ToleratedSet, mpz]:
+        """Derive secret shares, each below 2^bits, of a random number that no tolerated coalition knows."""
+        return {subset: draw(key, purpose, candidate, 0, bits) for subset, key in self.set_keys.items()}
 
-    def summand(
-        self, x: Pieces, y: Pieces, modulus: mpz, what: bytes, candidate: int, plus: Pieces | None = None
+    def sum_led(self, shares: AdditiveShares) -> mpz:
+        """Add up the shares of the sets that this participant leads; over all participants this gives x - x_0."""
+        return sum((shares[subset] for subset in self._led), mpz(0))
+
+    def product_summand(
+        self,
+        x: AdditiveShares,
+        y: AdditiveShares,
+        modulus: mpz,
+        purpose: bytes,
+        candidate: int,
+        addend: AdditiveShares | None = None,
     ) -> mpz:
-        """Return this participant's part of xy + plus. All parts are uniform, but for their sum."""
-        total, bits = self.led(plus) if plus else mpz(0), modulus.bit_length() + _SLACK
+        """Return this participant's masked summand S_j of xy + addend, which may be published.
+
+        All participants' summands add up to the result modulo `modulus`, and reveal nothing else.
+
+        Args:
+            x: Secret shares of the first factor.
+            y: Secret shares of the second factor.
+            modulus: Public.
+            purpose: With `candidate`, selects the masks. No pair may serve two different products.
+            candidate: The index of the candidate modulus.
+            addend: Secret shares of a number to add; its public term is ignored.
+        """
+        total, bits = self.sum_led(addend) if addend else mpz(0), modulus.bit_length() + _MASK_SLACK_BITS
         for lefts, rights in self._terms:
-            total += sum([x.get(one, 0) for one in lefts]) * sum([y.get(one, 0) for one in rights])
-        if what not in self._masks:
-            self._masks[what] = [(Source(key, what), self._next[one]) for one, key in self.keys.items()]
-        for source, following in self._masks[what]:
-            total += source.draw(candidate, self.me, bits) - source.draw(candidate, following, bits)
+            total += sum([x.get(left, 0) for left in lefts]) * sum([y.get(right, 0) for right in rights])
+        if purpose not in self._masks:
+            self._masks[purpose] = [
+                (PseudorandomFunction(key, purpose), self._next_holder[subset])
+                for subset, key in self.set_keys.items()
+            ]
+        # A sharing of zero: the holders of each set form a ring, in which each adds their own mask and subtracts the
+        # next holder's. The masks cancel in the sum, and a coalition inside A cannot remove those made with K_A.
+        for prf, next_holder in self._masks[purpose]:
+            total += prf.draw(candidate, self.index, bits) - prf.draw(candidate, next_holder, bits)
         return total % modulus
 
 
-class Factors:
-    """Candidates p = 3 and q = 7 modulo 8, in pieces; each is neither 0 nor 1 modulo any odd prime below 100.
+class PrimeCandidates:
+    """Derives one participant's shares of candidate primes p = 3 and q = 7 modulo 8, each half as long as n.
+
+    By construction, p and q are neither 0 nor 1 modulo any odd prime below 100. Avoiding 0 shortens the search.
+    Avoiding 1 keeps small factors out of phi(n)/4, on which the decryption proof relies.
 
     Attributes:
-        public: p_0 and q_0.
+        public_terms: p_0 and q_0.
     """
 
-    def __init__(self, hand: Hand, modulus_bits: int) -> None:
-        sets, half, primes = hand.circle.sets, modulus_bits // 2, small_primes()[:_SIEVED]
-        self._step = mpz(8 * prod(primes))
-        self._sources = [{one: Source(key, what) for one, key in hand.keys.items()} for what in (b"p", b"q")]
-        self._free = half - 4 - len(sets).bit_length() - self._step.bit_length()
-        self._units = {
-            one: [(r, self._step // r * inverse(self._step // r, mpz(r))) for r in primes[place :: len(sets)]]
-            for place, one in enumerate(sets)
+    def __init__(self, shares: ReplicatedShares, modulus_bits: int) -> None:
+        sets, prime_bits = shares.structure.tolerated_sets, modulus_bits // 2
+        primes = small_primes()[:_SIEVED_PRIMES]
+        self._step = mpz(8 * prod(primes))  # M
+        self._prfs = [
+            {subset: PseudorandomFunction(key, purpose) for subset, key in shares.set_keys.items()}
+            for purpose in (b"p", b"q")
+        ]
+        # F: short enough that the sum of all shares never carries into the two top bits.
+        self._free_bits = prime_bits - 4 - len(sets).bit_length() - self._step.bit_length()
+        # Each small prime belongs to one set, whose share alone fixes the candidate's residue modulo that prime. Its
+        # coefficient for the Chinese remainder theorem is 1 modulo the prime, and 0 modulo 8 and the other primes.
+        self._crt_basis = {
+            subset: [
+                (prime, self._step // prime * inverse(self._step // prime, mpz(prime)))
+                for prime in primes[position :: len(sets)]
+            ]
+            for position, subset in enumerate(sets)
         }
+        # The public terms set the two top bits and the residue modulo 8, and are 0 modulo the small primes.
         odd = self._step // 8
-        first = -(-(mpz(3) << (half - 2)) // odd) * odd
-        self.public = [first + odd * ((rest - first) * inverse(odd, mpz(8)) % 8) for rest in (3, 7)]
+        first = -(-(mpz(3) << (prime_bits - 2)) // odd) * odd
+        self.public_terms = [
+            first + odd * ((residue - first) * inverse(odd, mpz(8)) % 8) for residue in (3, 7)
+        ]
 
-    def candidate(self, number: int) -> tuple[Pieces, Pieces]:
-        """Return p and q."""
-        return self._factor(0, number), self._factor(1, number)
+    def candidate(self, index: int) -> tuple[AdditiveShares, AdditiveShares]:
+        """Return this participant's secret shares of p and of q for the candidate modulus with this index."""
+        return self._factor_shares(0, index), self._factor_shares(1, index)
 
-    def _factor(self, which: int, number: int) -> Pieces:
-        pieces = {PUBLIC: self.public[which]}
-        for one, source in self._sources[which].items():
-            drawn = source.draw(number, 0, self._free + 256)
-            digits, low = drawn >> self._free, mpz(0)
-            high = drawn - (digits << self._free)
-            for prime, unit in self._units[one]:
+    def _factor_shares(self, factor: int, index: int) -> AdditiveShares:
+        """Return the shares of p (factor 0) or q (factor 1): each is a random multiple of M plus its set's residues."""
+        shares = {PUBLIC: self.public_terms[factor]}
+        for subset, prf in self._prfs[factor].items():
+            drawn = prf.draw(index, 0, self._free_bits + 256)
+            digits, low = drawn >> self._free_bits, mpz(0)
+            high = drawn - (digits << self._free_bits)
+            for prime, coefficient in self._crt_basis[subset]:
                 digits, digit = divmod(digits, prime - 2)
-                low += (digit + 2) * unit
-            pieces[one] = high * self._step + low % self._step
-        return pieces
+                low += (digit + 2) * coefficient  # a residue from 2 to prime - 1
+            shares[subset] = high * self._step + low % self._step
+        return shares
 
 
 def without_small_factors(numbers: Mapping[int, mpz], bound: int) -> dict[int, mpz]:
-    """Keep the positive numbers that have no prime factor below a bound. Small primes go first, and leave few."""
-    for primes in _stages(bound):
-        left = iter(numbers.items())
+    """Filter public positive numbers by batch trial division: keep those with no prime factor below `bound`."""
+    for primes in _staged_primorials(bound):
+        remaining = iter(numbers.items())
         numbers = {}
-        while some := dict(islice(left, _AT_ONCE)):
-            rests = _remainders(primes, list(some.values()))
-            numbers |= {
-                at: one for (at, one), rest in zip(some.items(), rests, strict=True) if gcd(one, rest) == 1
-            }
+        while chunk := dict(islice(remaining, _TREE_LEAVES)):
+            pairs = zip(chunk.items(), _remainders(primes, list(chunk.values())), strict=True)
+            numbers |= {index: number for (index, number), remainder in pairs if gcd(number, remainder) == 1}
     return dict(numbers)
 
 
 @lru_cache(maxsize=1)
-def _stages(bound: int) -> list[mpz]:
+def _staged_primorials(bound: int) -> list[mpz]:
+    """Return growing products of primes; the cheap early ones leave few numbers for the last."""
     return [primorial(1 << 11), primorial(1 << 16), primorial(bound)]
 
 
 def _remainders(dividend: mpz, divisors: list[mpz]) -> list[mpz]:
-    """Divide by many numbers at once, down a tree of their products (Bernstein, 2004)."""
+    """Reduce one number modulo many divisors with a remainder tree (Bernstein, 2004)."""
     if len(divisors) == 1 or dividend.bit_length() <= divisors[0].bit_length():
-        return [dividend % one for one in divisors]
-    pairs = [prod(divisors[at : at + 2], start=mpz(1)) for at in range(0, len(divisors), 2)]
-    rests = _remainders(dividend, pairs)
-    return [rests[at // 2] % one for at, one in enumerate(divisors)]
+        return [dividend % divisor for divisor in divisors]
+    pairs = [prod(divisors[i : i + 2], start=mpz(1)) for i in range(0, len(divisors), 2)]
+    remainders = _remainders(dividend, pairs)
+    return [remainders[i // 2] % divisor for i, divisor in enumerate(divisors)]

@@ -13,7 +13,7 @@ from contextvars import ContextVar
 from typing import Final, TypeVar
 
 from evote.cpu_count import free_cores
-from evote.crypto.integers import release_interpreter
+from evote.crypto.integers import release_gil
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
@@ -52,7 +52,7 @@ def parallel_map(
     """
     inputs = list(items)
     if (count := min(thread_count(modulus_bits), len(inputs))) > 1:
-        pool = ThreadPoolExecutor(count, initializer=release_interpreter)
+        pool = ThreadPoolExecutor(count, initializer=release_gil)
         try:
             results = pool.map(function, inputs)
         except RuntimeError:  # no thread can be started; errors of `function` come only with its results

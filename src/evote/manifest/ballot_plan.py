@@ -16,7 +16,7 @@ from evote.errors import ParameterError
 from evote.manifest.contests import AnyContest, Contest
 from evote.manifest.questions import Answer, Question
 from evote.params import MAX_CIPHERTEXTS, MAX_FORMS, MAX_SUMS
-from evote.proofs.clauses import ONE, Clauses, Form, plus
+from evote.proofs.clauses import ONE, Clauses, Form, add_forms
 
 _AT_ONCE: Final = 16  # places that one clause chooses among
 Label = tuple[int, ...]
@@ -148,7 +148,7 @@ class _Planner:
         for page in range(pages):
             here = left if page == pages - 1 else self._choose(left, (0, 1), place // length == page)
             self._count(here, [(number, first + min(page * length + i, places - 1)) for i in range(length)])
-            left = plus(left, here, -1)
+            left = add_forms(left, here, -1)
         names = [0, *(len(one.candidates) for one in question.options)] if question.strike else [0]
         for name in range(max(names)):
             labels = [(number, option, name) if name < size else () for option, size in enumerate(names)]
@@ -160,11 +160,11 @@ class _Planner:
         for option in range(0 if question.blank else 1, len(question.options) + 1):
             mark = self._choose(ONE, (0, 1), option in marked)
             self._count(mark, [(number, option)])
-            total = plus(total, mark, 1 if option else question.most)
+            total = add_forms(total, mark, 1 if option else question.most)
         if question.blank or question.least > 0 or question.most < len(question.options):
             values = range(question.least, question.most + 1)
             value = len(marked - {0}) or question.blank * question.most
-            self._require([plus(total, ONE, -one) for one in values], value - question.least)
+            self._require([add_forms(total, ONE, -one) for one in values], value - question.least)
 
     def _place(self, places: int, place: int) -> Form:
         """Make a ciphertext that holds M^place: at once, or first its row and then its place in the row."""
@@ -182,7 +182,7 @@ class _Planner:
         """Make a ciphertext that holds the base times one of the factors."""
         self.ciphertexts += 1
         made = {self.ciphertexts: 1}
-        self._require([plus(made, base, -factor) for factor in factors], pick)
+        self._require([add_forms(made, base, -factor) for factor in factors], pick)
         return made
 
     def _require(self, forms: Sequence[Form], pick: int) -> None:
@@ -199,4 +199,4 @@ class _Planner:
         if len(self.sums) > MAX_SUMS:
             raise too_large(self._contest)
         total, before = self.sums[-1]
-        self.sums[-1] = PlannedSum(plus(total, form, 1 << self._bits * len(before)), (*before, *labels))
+        self.sums[-1] = PlannedSum(add_forms(total, form, 1 << self._bits * len(before)), (*before, *labels))

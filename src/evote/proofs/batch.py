@@ -18,7 +18,7 @@ SMALL_ORDERS: Final = mpz(lcm(*range(1, 1 << 10, 2)))
 """A multiple of every odd number below 2^10."""
 
 
-def agree(left: mpz, right: mpz, modulus: mpz) -> bool:
+def is_equal_up_to_small_order(left: mpz, right: mpz, modulus: mpz) -> bool:
     """Tell whether two units are equal up to a factor of small order.
 
     Apart from order two, only a malformed modulus has such factors. A batch can pass them by chance, so no
@@ -52,11 +52,11 @@ def find_invalid(
             sound.append(index)
         except InvalidProof as error:
             invalid[index] = error
-    culprits = _halve([items[index] for index in sound], accepts, verify)
+    culprits = _bisect([items[index] for index in sound], accepts, verify)
     return invalid | {sound[index]: error for index, error in culprits.items()}
 
 
-def _halve(
+def _bisect(
     items: Sequence[T], accepts: Callable[[Sequence[T]], bool], verify: Callable[[T], None]
 ) -> dict[int, InvalidProof]:
     if not items or (len(items) > 1 and accepts(items)):
@@ -68,5 +68,5 @@ def _halve(
             return {0: error}
         return {}
     middle = len(items) // 2
-    left, right = (_halve(half, accepts, verify) for half in (items[:middle], items[middle:]))
+    left, right = (_bisect(half, accepts, verify) for half in (items[:middle], items[middle:]))
     return left | {middle + index: error for index, error in right.items()}

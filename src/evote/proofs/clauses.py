@@ -19,7 +19,7 @@ Form = Mapping[int, int]
 ONE: Final[Form] = {0: 1}
 
 
-def plus(left: Form, right: Form, times: int = 1) -> Form:
+def add_forms(left: Form, right: Form, times: int = 1) -> Form:
     """Return left + times · right."""
     total = {k: left.get(k, 0) + times * right.get(k, 0) for k in sorted({*left, *right})}
     return {k: multiple for k, multiple in total.items() if multiple}

@@ -23,7 +23,7 @@ from evote.crypto.modular_multiplication import PlainResidues
 from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.transcript import challenge, u32, u64
 from evote.errors import InvalidProof
-from evote.proofs.batch import agree, find_invalid
+from evote.proofs.batch import find_invalid, is_equal_up_to_small_order
 
 _DOMAIN = "evote/v1/decryption"
 _DRILL_DOMAIN = "evote/v1/drill"
@@ -198,12 +198,12 @@ def _verify_equations(item: DecryptionItem) -> None:
     # DEC-3. (X^(4 Delta))^z = t1 (X_gi^2)^e up to a factor of small order
     left = power(statement.context.value, 4 * statement.clearing * proof.response, n)
     right = proof.value_commitment * power(statement.share, 2 * e, n) % n
-    if not agree(left, right, n):
+    if not is_equal_up_to_small_order(left, right, n):
         raise InvalidProof("The share does not belong to this value.", check="DEC-3")
     # DEC-4. v^z = t2 v_gi^e likewise
     left = power(verification_base(key, statement.clearing), proof.response, n)
     right = proof.key_commitment * power(statement.position.verification_key, e, n) % n
-    if not agree(left, right, n):
+    if not is_equal_up_to_small_order(left, right, n):
         raise InvalidProof("The share was not made with the trustee's key share.", check="DEC-4")
 
 

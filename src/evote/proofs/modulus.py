@@ -55,7 +55,7 @@ def root_challenges(key: PublicKey) -> list[mpz]:
     return [hash_to_unit(key.n, width, b"gcd", index) for index in range(1, MOD_ROOTS + 1)]
 
 
-def _units_with_symbol(key: PublicKey, label: bytes, symbol: int) -> Iterator[mpz]:
+def _units_with_jacobi_symbol(key: PublicKey, label: bytes, symbol: int) -> Iterator[mpz]:
     """Yield the derived units of a label that have this Jacobi symbol; none has -1 if n is a perfect square."""
     for index in count():
         value = hash_to_unit(key.n, key.parameters.number_bytes, label, index)
@@ -65,7 +65,7 @@ def _units_with_symbol(key: PublicKey, label: bytes, symbol: int) -> Iterator[mp
 
 def square_challenges(key: PublicKey, number: int = MOD_SQUARES) -> list[mpz]:
     """Return the first units of which the certificate has square roots, up to sign."""
-    return list(islice(_units_with_symbol(key, b"blum", 1), number))
+    return list(islice(_units_with_jacobi_symbol(key, b"blum", 1), number))
 
 
 def _passes_as_prime(key: PublicKey) -> bool:
@@ -75,7 +75,7 @@ def _passes_as_prime(key: PublicKey) -> bool:
 
     Spec: MOD-2
     """
-    y = next(_units_with_symbol(key, b"prime", -1))
+    y = next(_units_with_jacobi_symbol(key, b"prime", -1))
     return bool(power(y, key.n // 2, key.n) == key.n - 1)
 
 

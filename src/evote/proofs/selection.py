@@ -24,7 +24,7 @@ from evote.crypto.modular_multiplication import SquareResidues
 from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.transcript import challenge, u32, u64
 from evote.errors import InvalidProof, ParameterError
-from evote.proofs.batch import agree, find_invalid
+from evote.proofs.batch import find_invalid, is_equal_up_to_small_order
 from evote.proofs.clauses import Clauses, Form, evaluate
 
 _DOMAIN = "evote/v1/selection"
@@ -277,7 +277,9 @@ def _verify_equations(item: SelectionItem) -> None:
     powers = plain_power(key)
     moves = proof.commitments, proof.challenges, proof.responses
     for form, a, e, z in zip(statement.clauses.forms, *moves, strict=True):
-        if not agree(powers(z), a * power(statement.encrypted(form), e, modulus) % modulus, modulus):
+        if not is_equal_up_to_small_order(
+            powers(z), a * power(statement.encrypted(form), e, modulus) % modulus, modulus
+        ):
             raise InvalidProof("The equation of an option does not hold.", check="SEL-4")
 
 

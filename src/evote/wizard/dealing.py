@@ -13,9 +13,7 @@ from typing import Final
 from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.errors import EvoteError
 from evote.manifest import Draft, Member
-from evote.office.ceremony.dealing import (
-    verify_trustee_code,
-)
+from evote.office.ceremony.dealing import verify_trustee_code
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import (
     hand_over,
@@ -29,8 +27,8 @@ from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, KeyShareFile
 from evote.storage.files import make_folder, remove_file
 from evote.wizard.bureau_summary import describe_member
-from evote.wizard.dkg import hold_circle
-from evote.wizard.dkg_steps import CircleLeft
+from evote.wizard.dkg import host_dkg
+from evote.wizard.dkg_steps import DkgInterrupted
 from evote.wizard.prompts import (
     ask_folder,
     choose,
@@ -66,7 +64,7 @@ def deal_guided(
         with suppress(_NoDealerNeeded), closing(deal):
             Office(directory, actor).deal_keys(deal.ask_codes, deal.write_share, again=True)
     except (KeyboardInterrupt, EOFError) as left:
-        if isinstance(left, CircleLeft) or current_keys(directory) != before:
+        if isinstance(left, DkgInterrupted) or current_keys(directory) != before:
             raise
         raise QuitSession(_OLD_KEY if before else _NO_KEY) from None
     if not deal.dealt_elsewhere:
@@ -113,7 +111,7 @@ class _GuidedDeal:
         )
         chosen = choose("Where do the share files go?", (separate, together, in_a_circle))
         if chosen == 2:
-            hold_circle(self.directory, self.draft, self.actor)
+            host_dkg(self.directory, self.draft, self.actor)
             raise _NoDealerNeeded
         if chosen == 1:
             self._common_folder = ask_folder("Folder for all share files:", "exchange")

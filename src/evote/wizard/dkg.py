@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The circle in guided sessions: what the bureau decides, and what a trustee does on their own machine."""
+"""The wizard's menus for distributed key generation: for the bureau, and for a trustee on their own machine."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Final
 
 from evote.errors import StateError
-from evote.keys.dkg.invitation import Expected, Invitation
-from evote.keys.dkg.participant import Seat
+from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
+from evote.keys.dkg.participant import DkgParticipant
 from evote.manifest import Draft, Member
 from evote.office.ceremony.dealing import verify_trustee_code
-from evote.office.ceremony.dkg_runner import await_invitation, opened_on
-from evote.office.ceremony.dkg_transport import PORT, Carrier, RelayClient, Stick
+from evote.office.ceremony.dkg_runner import await_invitation, read_opened_attempt
+from evote.office.ceremony.dkg_transport import RELAY_PORT, RelayClient, Transport, UsbTransport
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.phrases import Phrase
@@ -29,19 +29,19 @@ from evote.wizard.ui import GoBack, current_ui
 _HELP: Final = Phrase("Every attempt starts from nothing, so it is always safe to begin again.")
 
 
-def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
-    """Let the bureau form a circle, and host its attempt. The caller holds `dealing`."""
-    absent: dict[str, Expected] = {}
+def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
+    """Let the bureau choose participants and transport, and host key generation. The caller holds the dealing lock."""
+    absent: dict[str, AbsentTrusteeKeys] = {}
     observers: list[str] = []
     first = draft.policy.members[0][1].id
 
-    def expect() -> None:
-        found = dkg_steps.read_expected(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange"))
-        absent.update({draft.policy.find(one.trustee)[1].id: one for one in found})
+    def add_absent_trustees() -> None:
+        found = dkg_steps.read_absent_keys(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange"))
+        absent.update({draft.policy.find(keys.trustee)[1].id: keys for keys in found})
 
-    def put_first() -> None:
+    def choose_first() -> None:
         nonlocal first
-        present = [one for _, one in draft.policy.members if one.id not in absent]
+        present = [member for _, member in draft.policy.members if member.id not in absent]
         first = present[
             choose(
                 "Who counts twice, if the number of participants is even?",
@@ -49,63 +49,68 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
             )
         ].id
 
-    def begin(*, by_stick: bool) -> None:
+    def begin(*, by_usb_drive: bool) -> None:
         invitation = Invitation.of(
             draft,
             absent=list(absent.values()),
             observers=observers,
             first="" if first in absent else first,
-            by_stick=by_stick,
+            by_usb_drive=by_usb_drive,
             accepts_unreviewed=True,  # asked below, before anybody sees the invitation
         )
-        dkg_steps.say_trust(invitation)
+        dkg_steps.show_trust_assumptions(invitation)
         if not confirm("Does the bureau accept this, and the unreviewed protocol?"):
             raise GoBack
-        if by_stick:
-            dkg_steps.host_by_stick(
+        if by_usb_drive:
+            dkg_steps.host_by_usb_drive(
                 directory, invitation, actor, ask_folder("Folder on the stick:", "exchange")
             )
         else:
-            dkg_steps.host_by_relay(directory, invitation, actor, "", PORT)
+            dkg_steps.host_by_relay(directory, invitation, actor, "", RELAY_PORT)
 
-    def explain() -> None:
-        dkg_steps.say_verdict(
-            opened_on(Stick(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange")))
+    def show_blame() -> None:
+        dkg_steps.show_blame_verdict(
+            read_opened_attempt(
+                UsbTransport(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange"))
+            )
         )
 
     tell(
         "Each participant needs a copy of the election on their own machine, where they start the session too."
     )
-    beginnings: list[MenuEntry] = [
+    start_entries: list[MenuEntry] = [
         (
             Phrase("Begin, over the local network; this machine passes the messages on"),
-            partial(begin, by_stick=False),
+            partial(begin, by_usb_drive=False),
         ),
-        (Phrase("Begin, with one USB stick that goes round; allow an hour"), partial(begin, by_stick=True)),
+        (
+            Phrase("Begin, with one USB stick that goes round; allow an hour"),
+            partial(begin, by_usb_drive=True),
+        ),
     ]
     ways: list[MenuEntry] = [
         (
             Phrase("Write the files for the trustees to a stick"),
             partial(export_to_usb_drive, directory, Phrase("evote ceremony FOLDER")),
         ),
-        *beginnings,
-        (Phrase("A trustee is absent: read the keys that they have prepared"), expect),
+        *start_entries,
+        (Phrase("A trustee is absent: read the keys that they have prepared"), add_absent_trustees),
         (
             Phrase("Invite an observer, who takes part without getting a share"),
             lambda: observers.append(ask("Participant's name:")),
         ),
-        (Phrase("Choose who counts twice in an even circle"), put_first),
-        (Phrase("See why an attempt by stick was refused"), explain),
+        (Phrase("Choose who counts twice in an even circle"), choose_first),
+        (Phrase("See why an attempt by stick was refused"), show_blame),
         (LATER, quit_session),
     ]
     while True:
         way = ways[choose("What now?", [words for words, _ in ways])]
-        if run_with_retry(way[1], help_text=_HELP, other=BACK) and way in beginnings:
+        if run_with_retry(way[1], help_text=_HELP, other=BACK) and way in start_entries:
             return
 
 
-def circle_ways(directory: Path, draft: Draft) -> list[MenuEntry]:
-    """Return what a trustee can do on their own machine while the key is to be made."""
+def trustee_dkg_menu(directory: Path, draft: Draft) -> list[MenuEntry]:
+    """Return a trustee's menu entries before the key exists: join key generation, or prepare to be absent."""
     return [
         (
             Phrase("Join the circle over the local network"),
@@ -113,41 +118,49 @@ def circle_ways(directory: Path, draft: Draft) -> list[MenuEntry]:
         ),
         (
             Phrase("Join the circle with the stick that goes round"),
-            lambda: _join(directory, draft, Stick(ask_folder("Folder on the stick:", "exchange"))),
+            lambda: _join(directory, draft, UsbTransport(ask_folder("Folder on the stick:", "exchange"))),
         ),
-        (Phrase("I will be absent from the circle: prepare my keys"), partial(_expect, directory, draft)),
+        (
+            Phrase("I will be absent from the circle: prepare my keys"),
+            partial(_prepare_absence, directory, draft),
+        ),
     ]
 
 
-def _new_code(draft: Draft, member: Member) -> str:
+def _ask_new_code(draft: Draft, member: Member) -> str:
+    """Ask a trustee to choose the activation code that will encrypt their key share."""
     current_ui().set_current_person(describe_member(member))
     return current_ui().ask_new_code(
         member.name, partial(verify_trustee_code, member, others={}, draft=draft)
     )
 
 
-def _own_folder(member: Member) -> Path:
+def _ask_share_folder(member: Member) -> Path:
+    """Ask a trustee for their USB drive, and for the folder in which to save their secret file."""
     current_ui().wait_for_usb_drive(describe_member(member))
     return ask_folder("Its folder:", "share")
 
 
-def _join(directory: Path, draft: Draft, carrier: Carrier) -> None:
-    with dkg_steps.showing_waits() as wait:
-        invitation = await_invitation(carrier, wait)
-    dkg_steps.verify_invited(draft, invitation)
-    dkg_steps.say_trust(invitation)
+def _join(directory: Path, draft: Draft, transport: Transport) -> None:
+    """Guide a participant through key generation: accept the invitation, choose a code, run, and save the share."""
+    with dkg_steps.wait_indicator() as wait:
+        invitation = await_invitation(transport, wait)
+    dkg_steps.verify_invitation_matches(draft, invitation)
+    dkg_steps.show_trust_assumptions(invitation)
     if not confirm("Do you agree?"):
         raise GoBack
-    me = 1 + choose("Who are you?", [Phrase("{who}", who=one.name) for one in invitation.participants])
-    dkg_steps.verify_vacant(carrier, invitation, me)
-    trustee = invitation.participants[me - 1].trustee
-    code = _new_code(draft, draft.policy.find(trustee)[1]) if trustee else ""
+    index = 1 + choose(
+        "Who are you?", [Phrase("{who}", who=participant.name) for participant in invitation.participants]
+    )
+    dkg_steps.verify_not_joined(transport, invitation, index)
+    trustee = invitation.participants[index - 1].trustee
+    code = _ask_new_code(draft, draft.policy.find(trustee)[1]) if trustee else ""
 
     def save(file: KeyShareFile) -> Path:
         member, written = draft.policy.find(trustee)[1], list[Path]()
 
         def write() -> None:
-            written.append(write_share(file, _own_folder(member)))
+            written.append(write_share(file, _ask_share_folder(member)))
             current_ui().deliver_share(describe_member(member), written[-1])
 
         run_with_retry(
@@ -157,22 +170,27 @@ def _join(directory: Path, draft: Draft, carrier: Carrier) -> None:
         )
         return written[-1]
 
-    finished = dkg_steps.join_circle(
-        directory, carrier, Seat(invitation, me), code, agree=agree_on_attempt, save=save
+    finished = dkg_steps.join_dkg(
+        directory,
+        transport,
+        DkgParticipant(invitation, index),
+        code,
+        agree=confirm_attempt_fingerprint,
+        save=save,
     )
-    say_made(finished.keys.digest())
+    show_key_fingerprint(finished.keys.digest())
 
 
-def agree_on_attempt() -> None:
-    """Ask whether the attempt's fingerprint is the same everywhere, and stop if not."""
+def confirm_attempt_fingerprint() -> None:
+    """Ask whether all machines show the same attempt fingerprint; raise `StateError` if they do not."""
     if not confirm("Is it the same on every machine?"):
         raise StateError(
             "Somebody else may be speaking for a participant. Begin a new attempt, by stick.", check="DKG-1"
         )
 
 
-def say_made(fingerprint: bytes) -> None:
-    """Say that a participant's work is done."""
+def show_key_fingerprint(fingerprint: bytes) -> None:
+    """Show the new public key's fingerprint, and tell the participant to restart their machine."""
     show_fingerprint(
         "Fingerprint of the public key",
         fingerprint,
@@ -183,17 +201,19 @@ def say_made(fingerprint: bytes) -> None:
     )
 
 
-def _expect(directory: Path, draft: Draft) -> None:
-    members = [one for _, one in draft.policy.members]
+def _prepare_absence(directory: Path, draft: Draft) -> None:
+    """Guide a trustee who will miss key generation through creating the keys that will receive their share."""
+    members = [member for _, member in draft.policy.members]
     member = members[choose("Who are you?", list(map(describe_member, members)))]
-    code = _new_code(draft, member)
+    code = _ask_new_code(draft, member)
     current_ui().deliver_share(
-        describe_member(member), dkg_steps.expect(directory, draft, member.id, code, _own_folder(member))
+        describe_member(member),
+        dkg_steps.prepare_absent_keys(directory, draft, member.id, code, _ask_share_folder(member)),
     )
 
 
-def fetch_guided(directory: Path) -> None:
-    """Let an absent trustee turn the file that they prepared into their share."""
+def fetch_share_guided(directory: Path) -> None:
+    """Guide a trustee who missed key generation through turning their `.expected` file into a share file."""
 
     def find(folder: Path) -> Path | None:
         found = paths_in(folder, "*.expected")
@@ -203,5 +223,5 @@ def fetch_guided(directory: Path) -> None:
     path = (is_folder(path) and find(path)) or path
     if not (code := current_ui().ask_hidden(Phrase("Your activation code (hidden):"))):
         raise GoBack
-    share = dkg_steps.fetch(directory, path, code)
+    share = dkg_steps.fetch_share_file(directory, path, code)
     current_ui().deliver_share(Phrase("{who}", who=read_share_file(share).header.name), share)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Making the key in a circle, for commands and sessions: the office's, a participant's and an absent trustee's part."""
+"""Hosting, joining and diagnosing distributed key generation, with messages for the user; for commands and wizard."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost
 from evote.errors import ParameterError, ProtocolError, StateError
-from evote.keys.dkg.blame import Opened, judge
-from evote.keys.dkg.invitation import Expected, Invitation
-from evote.keys.dkg.offline_trustee import ExpectedFile, expect_share, fetch_share
-from evote.keys.dkg.participant import Finished, Onlooker, Seat, Sent
+from evote.keys.dkg.blame import OpenedAttempt, assign_blame
+from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
+from evote.keys.dkg.offline_trustee import AbsentTrusteeFile, fetch_share, generate_absent_keys
+from evote.keys.dkg.participant import DealMessages, DkgParticipant, DkgResult, TranscriptVerifier
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft
 from evote.office.ceremony.dealing import read_circle, read_verified_keys, save_deal
-from evote.office.ceremony.dkg_relay import Relay, serving
-from evote.office.ceremony.dkg_runner import Meeting, Refused, Wait
-from evote.office.ceremony.dkg_transport import Away, Carrier, Stick, name_of
+from evote.office.ceremony.dkg_relay import Relay, serve_relay
+from evote.office.ceremony.dkg_runner import AttemptAborted, RoundRunner, WaitCallback
+from evote.office.ceremony.dkg_transport import Transport, TransportUnavailable, UsbTransport, attempt_name
 from evote.office.ceremony.share_files import destroy_share_file
 from evote.office.ceremony.share_handover import read_share_files, write_share
 from evote.params import ParameterSet
@@ -37,50 +37,52 @@ from evote.wizard.runner import QuitSession
 from evote.wizard.ui import current_ui
 
 OPENED_FILE: Final = "opened.json"
-EXPECTED: Final = "expected"
+ABSENT_KEYS_FOLDER: Final = "expected"
 UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the circle's protocol yet.")
-_OVER: Final = Phrase("This attempt is over: the office begins a new one, and then everybody joins again.")
+_ATTEMPT_OVER: Final = Phrase(
+    "This attempt is over: the office begins a new one, and then everybody joins again."
+)
 
 
-class CircleLeft(QuitSession):
-    """Somebody has left a circle. Unlike other work, an attempt cannot be resumed."""
+class DkgInterrupted(QuitSession):
+    """The user interrupted key generation. Unlike other work, an attempt cannot be resumed."""
 
 
 @contextmanager
-def _if_left(left: Phrase) -> Iterator[None]:
-    """Let an interrupt end with this sentence, in place of the usual advice to resume."""
+def _on_interrupt(message: Phrase) -> Iterator[None]:
+    """Turn Ctrl-C or end of input into `DkgInterrupted` with this message, instead of the usual advice to resume."""
     try:
         yield
     except (KeyboardInterrupt, EOFError):
-        raise CircleLeft(left) from None
+        raise DkgInterrupted(message) from None
 
 
-def say_circle(directory: Path, keys: KeyRecord) -> None:
-    """Say who made the folder's key, if a circle did."""
+def show_dkg_participants(directory: Path, keys: KeyRecord) -> None:
+    """Show who generated the election's key, if it came from distributed key generation."""
     if circle := read_circle(directory, keys):
         tell(describe_circle(keys, circle))
 
 
-def say_trust(invitation: Invitation) -> None:
-    """Say who takes part, and who could take the key together."""
+def show_trust_assumptions(invitation: Invitation) -> None:
+    """Show who takes part in key generation, and which coalitions could learn the private key."""
     tell("The key of '{event}' is made by these people, each on their own machine:", event=invitation.event)
     tell_each(
-        one.name if one.trustee else Phrase("{name} (observer, without a share)", name=one.name)
-        for one in invitation.participants
+        person.name if person.trustee else Phrase("{name} (observer, without a share)", name=person.name)
+        for person in invitation.participants
     )
-    for one in invitation.absent:
-        name = invitation.policy.find(one.trustee)[1].name
+    for absent in invitation.absent:
+        name = invitation.policy.find(absent.trustee)[1].name
         show_lines(
             [
                 Phrase(
                     "{name} is absent. Ask them whether this is the fingerprint of their keys:", name=name
                 ),
-                one.digest(),
+                absent.digest(),
             ]
         )
-    if sets := invitation.could_take_the_key():
+    if coalitions := invitation.unsafe_coalitions():
         tell("Besides a lawful quorum, these people could take the key unseen, if they all cheat now:")
-        tell_each(", ".join(map(invitation.name, one)) for one in sets)
+        tell_each(", ".join(map(invitation.name, coalition)) for coalition in coalitions)
     else:
         tell("Only people who are a lawful quorum anyway could take the key.")
     tell("Whoever set up several of these machines could cheat on all of them.")
@@ -88,8 +90,8 @@ def say_trust(invitation: Invitation) -> None:
 
 
 @contextmanager
-def showing_waits() -> Iterator[Wait]:
-    """Yield a function that shows what is awaited for as long as that holds."""
+def wait_indicator() -> Iterator[WaitCallback]:
+    """Yield a callback for polling loops, which shows a waiting message and pauses briefly."""
     with ExitStack() as shown:
         last = ""
 
@@ -104,12 +106,12 @@ def showing_waits() -> Iterator[Wait]:
         yield wait
 
 
-def _verify_expected_anew(directory: Path, invitation: Invitation) -> None:
-    """Refuse an absent trustee's keys that the previous key has used: fetching has destroyed their secret half."""
+def _reject_reused_absent_keys(directory: Path, invitation: Invitation) -> None:
+    """Raise `StateError` if an absent trustee's keys served for the previous key: fetching destroyed their secrets."""
     path = ceremony_folder(directory) / SENT_FILE
-    for one in read_document(path, Sent).invitation.absent if is_file(path) else ():
-        if one in invitation.absent:
-            name = invitation.policy.find(one.trustee)[1].name
+    for absent in read_document(path, DealMessages).invitation.absent if is_file(path) else ():
+        if absent in invitation.absent:
+            name = invitation.policy.find(absent.trustee)[1].name
             raise StateError(
                 "The keys of {name} served for the previous key; they must prepare new ones.",
                 name=name,
@@ -118,69 +120,74 @@ def _verify_expected_anew(directory: Path, invitation: Invitation) -> None:
 
 
 def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str, port: int) -> None:
-    """Be the relay of an attempt, and keep its key. The caller holds `dealing`."""
-    _verify_expected_anew(directory, invitation)
+    """Host key generation on an HTTP relay, and store the public result. The caller holds the dealing lock."""
+    _reject_reused_absent_keys(directory, invitation)
     relay = Relay(invitation)
-    with serving(relay, host, port) as address:
+    with serve_relay(relay, host, port) as address:
         tell("Each participant joins with this address: {address}", address=address)
         try:
             _host(directory, relay, invitation, actor)
         except ProtocolError:
-            _linger(relay, _OVER, for_everybody=False)
+            _wait_for_readers(relay, _ATTEMPT_OVER, for_everybody=False)
             raise
         made = Phrase(
             "The key is made. A participant who still waits can stop, and gets the key with a new copy of the election."
         )
-        if not _linger(relay, made, for_everybody=True):
+        if not _wait_for_readers(relay, made, for_everybody=True):
             tell(made)
 
 
-def _linger(relay: Relay, left: Phrase, *, for_everybody: bool) -> bool:
-    with _if_left(left), showing_waits() as wait:
-        rest = partial(wait, Phrase("Waiting until the participants have read the last step"))
-        return relay.linger(rest, for_everybody=for_everybody)
+def _wait_for_readers(relay: Relay, message: Phrase, *, for_everybody: bool) -> bool:
+    """Keep the relay up while participants read the last round; return False if that times out."""
+    with _on_interrupt(message), wait_indicator() as wait:
+        pause = partial(wait, Phrase("Waiting until the participants have read the last step"))
+        return relay.wait_for_readers(pause, for_everybody=for_everybody)
 
 
-def host_by_stick(directory: Path, invitation: Invitation, actor: str, folder: Path) -> None:
-    """Write the invitation to a stick, and keep the key that it brings back. The caller holds `dealing`."""
-    _verify_expected_anew(directory, invitation)
-    (stick := Stick(folder)).invite(invitation)
+def host_by_usb_drive(directory: Path, invitation: Invitation, actor: str, folder: Path) -> None:
+    """Host key generation on a USB drive, and store the public result. The caller holds the dealing lock."""
+    _reject_reused_absent_keys(directory, invitation)
+    (drive := UsbTransport(folder)).invite(invitation)
     tell(
         "The stick goes from one participant to the next, for eleven steps, which take an hour or so. "
         "Then bring it back here."
     )
-    _host(directory, stick, invitation, actor)
+    _host(directory, drive, invitation, actor)
 
 
-def _host(directory: Path, carrier: Carrier, invitation: Invitation, actor: str) -> None:
-    onlooker = Onlooker(invitation)
-    with _if_left(_OVER), _blaming(directory, carrier):
-        _round(carrier, onlooker)
-        _say_attempt(onlooker)
-        with showing_waits() as wait:
-            finished = Meeting(carrier, onlooker, wait).finish()
-    _keep(directory, finished, actor)
+def _host(directory: Path, transport: Transport, invitation: Invitation, actor: str) -> None:
+    """Follow key generation as the office, verifying every round, and store the public result."""
+    verifier = TranscriptVerifier(invitation)
+    with _on_interrupt(_ATTEMPT_OVER), _blame_on_abort(directory, transport):
+        _run_round(transport, verifier)
+        _show_attempt_fingerprint(verifier)
+        with wait_indicator() as wait:
+            result = RoundRunner(transport, verifier, wait).finish()
+    _store_result(directory, result, actor)
 
 
-def _round(carrier: Carrier, place: Onlooker) -> None:
-    with showing_waits() as wait:
-        Meeting(carrier, place, wait).round()
+def _run_round(transport: Transport, party: TranscriptVerifier) -> None:
+    """Run one round of key generation, showing who is awaited."""
+    with wait_indicator() as wait:
+        RoundRunner(transport, party, wait).run_round()
 
 
-def _say_attempt(place: Onlooker) -> None:
+def _show_attempt_fingerprint(party: TranscriptVerifier) -> None:
+    """Show the fingerprint that participants compare aloud to authenticate each other's keys."""
     show_fingerprint(
-        "Fingerprint of this attempt", place.transcript.attempt, "It must be the same on every machine."
+        "Fingerprint of this attempt", party.transcript.attempt, "It must be the same on every machine."
     )
 
 
-def _keep(directory: Path, finished: Finished, actor: str) -> None:
-    beside = {layout.CIRCLE: finished.circle.to_bytes()}
-    beside |= {SENT_FILE: finished.sent.to_bytes()} if finished.sent.invitation.absent else {}
-    save_deal(directory, finished.keys, actor=actor, beside=beside)
+def _store_result(directory: Path, result: DkgResult, actor: str) -> None:
+    """Save the public key and the participants' signatures, and the encrypted subshares if a trustee is absent."""
+    beside = {layout.CIRCLE: result.circle.to_bytes()}
+    beside |= {SENT_FILE: result.sent.to_bytes()} if result.sent.invitation.absent else {}
+    save_deal(directory, result.keys, actor=actor, beside=beside)
 
 
-def verify_invited(draft: Draft, invitation: Invitation) -> None:
-    """Raise `ParameterError` unless a circle makes the key of this draft."""
+def verify_invitation_matches(draft: Draft, invitation: Invitation) -> None:
+    """Raise `ParameterError` unless a key generation invitation has this draft's mode, parameters and key policy."""
     if (invitation.mode, invitation.parameters, invitation.policy) != (
         draft.mode,
         draft.parameters,
@@ -192,99 +199,107 @@ def verify_invited(draft: Draft, invitation: Invitation) -> None:
         )
 
 
-def verify_vacant(carrier: Carrier, invitation: Invitation, me: int) -> None:
-    """Refuse a place in which somebody has posted, before its trustee is asked for anything."""
-    with suppress(Away):
-        if me in carrier.senders(name_of(invitation), 1):
+def verify_not_joined(transport: Transport, invitation: Invitation, index: int) -> None:
+    """Raise `StateError` if somebody has already joined key generation under this participant's index."""
+    with suppress(TransportUnavailable):
+        if index in transport.senders(attempt_name(invitation), 1):
             raise StateError(
                 "Somebody has already joined as {name}. If that was you, the office must begin a new attempt.",
-                name=invitation.name(me),
+                name=invitation.name(index),
                 check="DKG-1",
             )
 
 
-def join_circle(
+def join_dkg(
     directory: Path,
-    carrier: Carrier,
-    seat: Seat,
+    transport: Transport,
+    participant: DkgParticipant,
     code: str,
     *,
     agree: Callable[[], object],
     save: Callable[[KeyShareFile], Path],
-) -> Finished:
-    """Take part in an attempt. Nothing secret is written before the key is made, and then only under the code.
+) -> DkgResult:
+    """Take part in key generation, and return the public result.
+
+    Nothing secret is written before all have accepted the key, and then only encrypted under the activation code.
 
     Args:
-        directory: The participant's copy of the election; it gets the key record, if it is at hand.
-        code: A trustee's activation code; secret.
-        agree: Called after the attempt's fingerprint is shown; it raises if that differs elsewhere.
-        save: Writes the share file.
+        directory: The participant's copy of the election. Over a relay, it receives the key record.
+        transport: Carries the messages.
+        participant: A fresh participant.
+        code: The trustee's activation code; secret. Empty for an observer.
+        agree: Called after the attempt's fingerprint is shown; raises if that differs on another machine.
+        save: Writes the share file, and returns its path.
+
+    Raises:
+        ProtocolError: The attempt was aborted; the user has been told who is to blame.
     """
-    invitation = seat.invitation
-    with _if_left(_OVER), _blaming(directory, carrier):
-        _round(carrier, seat)
-        _say_attempt(seat)
-        if carrier.goes_round:  # only then has every machine shown it
-            _round(carrier, seat)
+    invitation = participant.invitation
+    with _on_interrupt(_ATTEMPT_OVER), _blame_on_abort(directory, transport):
+        _run_round(transport, participant)
+        _show_attempt_fingerprint(participant)
+        if transport.is_offline:  # only then has every machine shown it
+            _run_round(transport, participant)
         agree()
-        with showing_waits() as wait:
-            meeting = Meeting(carrier, seat, wait)
-            while seat.message:
+        with wait_indicator() as wait:
+            runner = RoundRunner(transport, participant, wait)
+            while participant.message:
                 wait(Phrase("Making the key"))
-                meeting.round()
-        keys, secret = seat.made()
-        trustee = invitation.participants[seat.me - 1].trustee
-        path = secret and save(seal_key_share(keys, trustee, secret, code, _cost(invitation.sizes)))
-    seat.vouch()
+                runner.run_round()
+        keys, secret = participant.output()
+        trustee = invitation.participants[participant.index - 1].trustee
+        path = secret and save(seal_key_share(keys, trustee, secret, code, _argon2_cost(invitation.sizes)))
+    participant.sign_result()  # only now: a signature tells the others that this share is safely stored
     unknown = (
         Phrase("Keep {path} until the office says whether it has this key.", path=printable(path))
         if path
         else Phrase("Ask the office whether it has this key.")
     )
     try:
-        with _if_left(unknown), showing_waits() as wait:
-            finished = Meeting(carrier, seat, wait).finish()
-    except Refused as refused:
+        with _on_interrupt(unknown), wait_indicator() as wait:
+            result = RoundRunner(transport, participant, wait).finish()
+    except AttemptAborted as aborted:
         tell(unknown)
-        raise refused.error from None
-    if is_file(directory / DRAFT_FILE) and not (carrier.goes_round or ElectionFolder(directory).is_office):
-        _keep(directory, finished, "")
-    return finished
+        raise aborted.error from None
+    if is_file(directory / DRAFT_FILE) and not (transport.is_offline or ElectionFolder(directory).is_office):
+        _store_result(directory, result, "")
+    return result
 
 
-def _cost(sizes: ParameterSet) -> SealingCost:
+def _argon2_cost(sizes: ParameterSet) -> SealingCost:
+    """Return the Argon2id cost for encrypting a key share: the lowest for toy keys, otherwise the standard one."""
     return TOY_COST if sizes.toy else STANDARD_COST
 
 
 @contextmanager
-def _blaming(directory: Path, carrier: Carrier) -> Iterator[None]:
-    """Keep the openings of a refused attempt, and say whom they name."""
+def _blame_on_abort(directory: Path, transport: Transport) -> Iterator[None]:
+    """If key generation aborts in this block, save the revealed secrets and show who is to blame."""
     try:
         yield
-    except Refused as refused:
-        opened = refused.opened if refused.error.check != "DKG-9" else None  # all had accepted the key
+    except AttemptAborted as aborted:
+        opened = aborted.opened if aborted.error.check != "DKG-9" else None  # all had accepted the key
         if opened and is_file(directory / DRAFT_FILE):
             write_durably(ceremony_folder(directory) / OPENED_FILE, opened.to_bytes())
-        if opened and carrier.goes_round and not all(opened.openings):
+        if opened and transport.is_offline and not all(opened.openings):
             tell(
                 "Pass the stick round once more. Then the office can see why: evote ceremony open DIR --medium STICK"
             )
         elif opened:
-            say_verdict(opened)
-        raise refused.error from None
+            show_blame_verdict(opened)
+        raise aborted.error from None
 
 
-def read_opened(directory: Path) -> Opened:
-    """Return what a machine has kept of the last refused attempt, its own opening included."""
+def read_opened(directory: Path) -> OpenedAttempt:
+    """Read a folder's evidence of the last aborted key generation; raise `StateError` if there is none."""
     if not is_file(path := ceremony_folder(directory) / OPENED_FILE):
         raise StateError("{folder} holds no refused attempt.", folder=printable(directory), check="DKG-1")
-    return read_document(path, Opened)
+    return read_document(path, OpenedAttempt)
 
 
-def say_verdict(opened: Opened) -> bool:
-    """Compute a refused attempt again and say whom that names; tell whether it names anybody."""
+def show_blame_verdict(opened: OpenedAttempt) -> bool:
+    """Replay an aborted key generation and show who is to blame; return whether anybody is named."""
     with waiting("Computing every message again"):
-        verdict = judge(opened)
+        verdict = assign_blame(opened)
     names = ", ".join(map(opened.invitation.name, verdict.named))
     show_fingerprint(
         "Fingerprint of this attempt",
@@ -318,30 +333,34 @@ def say_verdict(opened: Opened) -> bool:
     return bool(verdict.named)
 
 
-def expect(directory: Path, draft: Draft, trustee: str, code: str, folder: Path) -> Path:
-    """Make an absent trustee's keys: the secret ones go to their own folder, the public ones into the copy."""
-    file = expect_share(draft.policy.find(trustee)[1].id, code, _cost(draft.sizes))
+def prepare_absent_keys(directory: Path, draft: Draft, trustee: str, code: str, folder: Path) -> Path:
+    """Create an absent trustee's keys: the public ones in `directory`, and the encrypted secret ones in `folder`.
+
+    Returns:
+        The path of the secret `.expected` file.
+    """
+    file = generate_absent_keys(draft.policy.find(trustee)[1].id, code, _argon2_cost(draft.sizes))
     path = folder / f"{trustee}-{file.public.digest().hex()[:8]}.expected"
     write_durably(path, file.to_bytes(), mode=0o600)
-    write_durably(directory / EXPECTED / f"{trustee}.json", file.public.to_bytes())
+    write_durably(directory / ABSENT_KEYS_FOLDER / f"{trustee}.json", file.public.to_bytes())
     show_fingerprint(
         "Fingerprint of your keys", file.public.digest(), "Write it down: the circle will ask you for it."
     )
     return path
 
 
-def read_expected(folder: Path) -> list[Expected]:
-    """Return the keys of absent trustees in a copy of the election, or in one file."""
-    paths = [folder] if is_file(folder) else paths_in(folder / EXPECTED, "*.json")
+def read_absent_keys(folder: Path) -> list[AbsentTrusteeKeys]:
+    """Read the public keys of absent trustees from a copy of the election, or from one file."""
+    paths = [folder] if is_file(folder) else paths_in(folder / ABSENT_KEYS_FOLDER, "*.json")
     if not paths:
         raise StateError(
             "{folder} holds no keys of an absent trustee.", folder=printable(folder), check="DKG-1"
         )
-    return [read_document(one, Expected) for one in paths]
+    return [read_document(path, AbsentTrusteeKeys) for path in paths]
 
 
-def fetch(directory: Path, path: Path, code: str) -> Path:
-    """Turn an absent trustee's file into their share file, next to it and under the same code."""
+def fetch_share_file(directory: Path, path: Path, code: str) -> Path:
+    """Replace an absent trustee's `.expected` file with their share file, under the same code; return its path."""
     draft = read_draft(directory)
     if not is_key_dealt(directory):
         raise StateError("This copy is older than the circle; ask the office for a new one.", check="KEY-8")
@@ -349,10 +368,10 @@ def fetch(directory: Path, path: Path, code: str) -> Path:
     circle, sent = read_circle(directory, keys), ceremony_folder(directory) / SENT_FILE
     if circle is None or not exists(sent):
         raise StateError("No circle has sent a share to an absent trustee for this key.", check="DKG-6")
-    file = read_document(path, ExpectedFile)
-    secret = fetch_share(keys, circle, read_document(sent, Sent), file, code)
-    share = seal_key_share(keys, file.public.trustee, secret, code, _cost(draft.sizes))
-    earlier = (one for one, found in read_share_files(path.parent) if found.header == share.header)
+    file = read_document(path, AbsentTrusteeFile)
+    secret = fetch_share(keys, circle, read_document(sent, DealMessages), file, code)
+    share = seal_key_share(keys, file.public.trustee, secret, code, _argon2_cost(draft.sizes))
+    earlier = (existing for existing, found in read_share_files(path.parent) if found.header == share.header)
     written = next(earlier, None) or write_share(share, path.parent)
     destroy_share_file(path)  # with the public files, it would give the share again
     tell(describe_circle(keys, circle))

@@ -33,8 +33,8 @@ from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.storage.files import is_file, is_folder
 from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dealing import show_key_fingerprint
-from evote.wizard.dkg import circle_ways, fetch_guided
-from evote.wizard.dkg_steps import say_circle
+from evote.wizard.dkg import fetch_share_guided, trustee_dkg_menu
+from evote.wizard.dkg_steps import show_dkg_participants
 from evote.wizard.prompts import (
     MenuEntry,
     confirm,
@@ -79,11 +79,11 @@ def run_trustee_session(directory: Path) -> None:
             directory
         )
         entries += [
-            (Phrase("I was absent from the circle: fetch my share"), partial(fetch_guided, directory))
+            (Phrase("I was absent from the circle: fetch my share"), partial(fetch_share_guided, directory))
         ] * is_file(ceremony_folder(directory) / SENT_FILE)
         if not entries:
             tell("This copy has no key yet. If the circle has already met, ask the office for a new copy.")
-        offer("What do you want to do?", [*entries, *circle_ways(directory, read_draft(directory))])
+        offer("What do you want to do?", [*entries, *trustee_dkg_menu(directory, read_draft(directory))])
 
     by_a_dealer = is_key_dealt(directory) and not read_keys(directory).is_distributed
     run_with_retry(
@@ -143,7 +143,7 @@ def _prepare_duty(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty
     """Verify and show a duty; return the action to run once the share is open."""
     match duty.step:
         case "drill":
-            say_circle(directory, keys)
+            show_dkg_participants(directory, keys)
             show_key_fingerprint(keys)
             return take_part_in_drill
         case "sign":

@@ -351,8 +351,8 @@ def test_a33_only_demo_imports_non_cryptographic_randomness() -> None:
 def test_service_builds_fixed_base_table_only_after_repeated_use(monkeypatch) -> None:
     key, built = factored_key()[0], []
     monkeypatch.setattr(fixed_base, "base_table", lambda of: built.append(of) or plain_power(of))
-    fixed_base.service_power.cache_clear()
-    powers = fixed_base.service_power(key)
+    fixed_base.adaptive_power.cache_clear()
+    powers = fixed_base.adaptive_power(key)
     expected = plain_power(key)(mpz(3))
     for _ in range(fixed_base._PLAIN_POWERS):
         assert powers(mpz(3)) == expected
@@ -361,7 +361,7 @@ def test_service_builds_fixed_base_table_only_after_repeated_use(monkeypatch) ->
     assert powers(mpz(3)) == expected
     assert built == [key]  # asked for once, or threads would each build their own
     assert 10 <= fixed_base._PLAIN_POWERS <= 100
-    fixed_base.service_power.cache_clear()
+    fixed_base.adaptive_power.cache_clear()
 
 
 def test_primorial_multiplies_all_primes_up_to_bound() -> None:

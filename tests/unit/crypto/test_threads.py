@@ -134,4 +134,4 @@ def test_service_reuses_already_built_fixed_base_table(monkeypatch) -> None:
     key = factored_key()[0]
     expected = fixed_base.base_table(key)(mpz(3))
     monkeypatch.setattr(fixed_base, "plain_power", lambda _: pytest.fail)
-    assert fixed_base.service_power.__wrapped__(key)(mpz(3)) == expected
+    assert fixed_base.adaptive_power.__wrapped__(key)(mpz(3)) == expected

@@ -48,7 +48,7 @@ def files() -> Iterator[VectorFile]:
                     "secret": text_of(seeded("secret", seed, j)),
                     "signing_seed": text_of(seeded("key", seed, j)),
                 }
-                for j in invitation.circle.people
+                for j in invitation.access_structure.participants
             ],
             absent=[{"box_secret": text_of(seeded("box", one.trustee))} for one in invitation.absent],
         )

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from typing import Final, Self
 
 from evote.box.stores.interfaces import SealedBallot, SealedHead
-from evote.crypto.password_encryption import open_under, seal_under
+from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import CouldNotCheck, StateError, WrongFile
 from evote.phrases import printable
 from evote.storage.files import (
@@ -75,7 +75,7 @@ class SlotKey:
         Spec: BOX-4
         """
         name = self.name(hashlib.sha256(body).digest())
-        sealed = seal_under(self._derive(b"seal"), square + body, name)
+        sealed = encrypt_with_key(self._derive(b"seal"), square + body, name)
         return SealedBallot(name, self._derive(b"square", square), slot, sealed)
 
     def open(self, ballot: SealedBallot) -> tuple[bytes, bytes]:
@@ -84,7 +84,7 @@ class SlotKey:
         Spec: BOX-4
         """
         try:
-            data = open_under(self._derive(b"seal"), ballot.sealed, ballot.key)
+            data = decrypt_with_key(self._derive(b"seal"), ballot.sealed, ballot.key)
         except StateError:
             raise altered_ballot(ballot.key) from None
         return data[:_DIGEST_BYTES], data[_DIGEST_BYTES:]

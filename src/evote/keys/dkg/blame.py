@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opening a refused attempt: with everybody's secret, anybody can compute every message again.
+"""Identifying the cheater after key generation aborts.
+
+Each participant publishes an *opening*: their secret, and the signed digests of the messages they saw. The steps are
+deterministic, so anybody can recompute every message and compare. The aborted key never encrypted a ballot.
 
 Spec: DKG
 """
@@ -18,24 +21,29 @@ from evote.encoding import Bytes, Document, Field
 from evote.errors import ProtocolError, StateError
 from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import (
-    Seen,
+    SignedDigest,
     Transcript,
-    body_of,
+    decode_body,
+    encode_body,
     is_signed,
-    most_rounds,
+    max_rounds,
     next_chain,
-    read_body,
 )
 from evote.keys.dkg.participant import Messages
-from evote.keys.dkg.protocol import steps
+from evote.keys.dkg.protocol import participant_steps
 
-_SEEN: Final = 32 + SIGNATURE_BYTES
-_NO_TESTS: Final = hashlib.sha256(body_of("tests", [])).digest()
-"""Apart from this one, only the body that accepts a key is the same from everybody."""
+_SIGNED_DIGEST_BYTES: Final = 32 + SIGNATURE_BYTES
+_EMPTY_TESTS_DIGEST: Final = hashlib.sha256(encode_body("tests", [])).digest()
 
 
-class Opened(Document):
-    """`ceremony/opened.json`: a refused attempt. `openings` has each participant's, or nothing in its place."""
+class OpenedAttempt(Document):
+    """`ceremony/opened.json`: the evidence of an aborted attempt at key generation.
+
+    Attributes:
+        invitation: The session parameters.
+        first: The messages of round 1, with the participants' public keys.
+        openings: Each participant's message that reveals their secret; empty where it is missing.
+    """
 
     max_bytes: ClassVar[int] = 64 << 20
 
@@ -46,7 +54,10 @@ class Opened(Document):
     openings: Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
 
     def transcript(self) -> Transcript:
-        """Return round 1, checked. Anybody can make one up: only its fingerprint ties it to people."""
+        """Verify the invitation and the signatures of round 1, and return a transcript of that round.
+
+        Anybody can fabricate a round 1. It is tied to people only if its fingerprint is the one that they compared.
+        """
         self.invitation.verify()
         transcript = Transcript(self.invitation)
         if not len(self.first) == len(self.openings) == len(self.invitation.participants):
@@ -56,15 +67,15 @@ class Opened(Document):
         try:
             transcript.add(self.first)
         except ProtocolError:
-            if not transcript.first:
+            if not transcript.first_round:  # otherwise the signatures hold, and a wrong content is evidence
                 raise
         return transcript
 
-    def completed_by(self, other: Opened) -> Opened:
-        """Add the openings that another machine has kept, since a carrier can drop or damage one.
+    def merged_with(self, other: OpenedAttempt) -> OpenedAttempt:
+        """Fill in missing or damaged openings from another machine's copy, since the transport is not trusted.
 
         Raises:
-            StateError: It kept another attempt (DKG-1).
+            StateError: The other copy is of another attempt (DKG-1).
         """
         transcript = self.transcript()
         if other.transcript().attempt != transcript.attempt:
@@ -76,12 +87,14 @@ class Opened(Document):
 
 
 @dataclass(frozen=True)
-class Verdict:
-    """What an opening shows.
+class BlameVerdict:
+    """Who is to blame for an aborted key generation, and why.
 
     Attributes:
-        kind: `two messages` for one round; a `lie` in round `round`; who is `unopened`; or `nobody` has lied.
-        named: Numbers of participants.
+        kind: `two messages`: signed two bodies for one round. `lie`: signed a body that the protocol does not give.
+            `unopened`: revealed no secret, which proves nothing. `nobody`: no signed message is wrong.
+        named: The indices of the participants concerned.
+        round: For a `lie`, the name of the round.
     """
 
     kind: Literal["two messages", "lie", "unopened", "nobody"]
@@ -91,70 +104,104 @@ class Verdict:
 
 @dataclass(frozen=True)
 class Opening:
-    """A participant's secret, empty if they had signed for the key already, and the rounds as they saw them."""
+    """What one participant reveals after an abort.
+
+    Attributes:
+        secret: The 32 bytes behind all their randomness; empty if they had already signed for the key.
+        view: For each round that they saw, every participant's signed digest; not yet verified.
+    """
 
     secret: bytes
-    view: list[list[Seen]]
+    view: list[list[SignedDigest]]
 
 
 def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening | None:
-    """Return an opening, if this participant has signed it for this attempt."""
+    """Parse the message that reveals a participant's secret; None unless they signed it for this attempt."""
     if not transcript.is_opening(sender, message):
         return None
-    _, items = read_body(message[SIGNATURE_BYTES:], most_rounds(transcript.invitation) + 1) or (b"", [])
-    size = _SEEN * len(transcript.first)
-    rounds = [one for one in items[1:] if len(one) == size]
+    _, items = decode_body(message[SIGNATURE_BYTES:], max_rounds(transcript.invitation) + 1) or (b"", [])
+    step = _SIGNED_DIGEST_BYTES
+    size = step * len(transcript.first_round)
     view = [
-        [Seen(one[at : at + 32], one[at + 32 : at + _SEEN]) for at in range(0, size, _SEEN)] for one in rounds
+        [SignedDigest(item[i : i + 32], item[i + 32 : i + step]) for i in range(0, size, step)]
+        for item in items[1:]
+        if len(item) == size
     ]
     return Opening(items[0] if items and len(items[0]) == 32 else b"", view)
 
 
-def judge(opened: Opened) -> Verdict:
-    """Name who has broken the protocol. Only what somebody has signed is held against them."""
-    transcript, people = opened.transcript(), opened.invitation.circle.people
-    openings = {j: one for j in people if (one := read_opening(transcript, j, opened.openings[j - 1]))}
-    rounds, twice = _agreed(transcript, [transcript.view, *(one.view for one in openings.values())])
-    if twice:
-        return Verdict("two messages", twice)
-    if unopened := tuple(j for j in people if j not in openings or not openings[j].secret):
-        accepted = any(len(set(one)) == 1 and one[0] != _NO_TESTS for one in rounds)
-        return Verdict("nobody") if accepted else Verdict("unopened", unopened)
-    return _first_lie(transcript, openings, rounds)
+def assign_blame(opened: OpenedAttempt) -> BlameVerdict:
+    """Identify who broke the protocol in an aborted attempt. Only signed messages count as evidence of cheating.
+
+    This can take as long as the work of all participants together.
+
+    Args:
+        opened: Untrusted. The verdict holds only if its fingerprint is the one that the participants compared.
+
+    Raises:
+        ParameterError: The invitation is invalid (DKG-1, DKG-9).
+        ProtocolError: Round 1 is incomplete or not validly signed (DKG-1).
+    """
+    transcript, participants = opened.transcript(), opened.invitation.access_structure.participants
+    openings = {
+        j: opening for j in participants if (opening := read_opening(transcript, j, opened.openings[j - 1]))
+    }
+    # 1. Equivocation needs no secret to be proved.
+    views = [transcript.view, *(opening.view for opening in openings.values())]
+    rounds, equivocators = _merge_views(transcript, views)
+    if equivocators:
+        return BlameVerdict("two messages", equivocators)
+    # 2. Once all have accepted the key, honest participants discard their secrets, so none is expected. Acceptance is
+    # the only round in which all bodies are equal, apart from a round `tests` with no candidate left.
+    if unopened := tuple(j for j in participants if j not in openings or not openings[j].secret):
+        accepted = any(len(set(digests)) == 1 and digests[0] != _EMPTY_TESTS_DIGEST for digests in rounds)
+        return BlameVerdict("nobody") if accepted else BlameVerdict("unopened", unopened)
+    # 3. Recompute every message.
+    return _replay(transcript, openings, rounds)
 
 
-def _agreed(
-    transcript: Transcript, views: Sequence[Sequence[Sequence[Seen]]]
+def _merge_views(
+    transcript: Transcript, views: Sequence[Sequence[Sequence[SignedDigest]]]
 ) -> tuple[list[list[bytes]], tuple[int, ...]]:
-    """Return the digests of all complete rounds, and who signed two bodies in the next."""
+    """Return the body digests of the rounds with one signed body per sender, and who signed two in the next round."""
     rounds: list[list[bytes]] = []
     chain = transcript.chains[0]
     for number in count(1):
-        seen = [view[number - 1] for view in views if len(view) >= number]
-        bodies = [
-            {one.digest for one in {each[j - 1] for each in seen} if is_signed(key, chain, number, j, one)}
+        reports = [view[number - 1] for view in views if len(view) >= number]
+        # A view can be invented, so an entry counts only if its sender's signature holds.
+        by_sender = [
+            {
+                signed.digest
+                for signed in {report[j - 1] for report in reports}
+                if is_signed(key, chain, number, j, signed)
+            }
             for j, key in enumerate(transcript.signing_keys, 1)
         ]
-        if any(len(one) != 1 for one in bodies):
+        if any(len(digests) != 1 for digests in by_sender):
             break
-        rounds.append([one.pop() for one in bodies])
+        rounds.append([digests.pop() for digests in by_sender])
         chain = next_chain(chain, rounds[-1])
-    return rounds, tuple(j for j, one in enumerate(bodies, 1) if len(one) > 1)
+    return rounds, tuple(j for j, digests in enumerate(by_sender, 1) if len(digests) > 1)
 
 
-def _first_lie(
+def _replay(
     transcript: Transcript, openings: Mapping[int, Opening], rounds: Sequence[Sequence[bytes]]
-) -> Verdict:
-    """Play all participants. After a lie honest messages differ too, so only the first round that differs counts."""
-    invitation = transcript.invitation
-    played = [steps(invitation, j, one.secret, transcript.signing_keys[j - 1]) for j, one in openings.items()]
-    said = [next(one) for one in played]
+) -> BlameVerdict:
+    """Rerun all participants from their revealed secrets, and blame the senders of the first messages that differ.
+
+    Later rounds prove nothing: honest answers to a false message differ from the rerun too.
+    """
+    invitation, keys = transcript.invitation, transcript.signing_keys
+    reruns = [
+        participant_steps(invitation, j, opening.secret, keys[j - 1]) for j, opening in openings.items()
+    ]
+    bodies = [next(rerun) for rerun in reruns]
     with suppress(ProtocolError, StopIteration):  # an honest search can fail too
         for number, digests in enumerate(rounds, 1):
-            right = [hashlib.sha256(body_of(*one)).digest() for one in said]
-            if liars := tuple(j for j in openings if right[j - 1] != digests[j - 1]):
-                return Verdict("lie", liars, said[0][0])
+            expected = [hashlib.sha256(encode_body(*body)).digest() for body in bodies]
+            if cheaters := tuple(j for j in openings if expected[j - 1] != digests[j - 1]):
+                return BlameVerdict("lie", cheaters, bodies[0][0])
             if number < len(rounds):
-                posts = [items for _, items in said]
-                said = [one.send(posts) for one in played]
-    return Verdict("nobody")
+                received = [items for _, items in bodies]
+                bodies = [rerun.send(received) for rerun in reruns]
+    return BlameVerdict("nobody")

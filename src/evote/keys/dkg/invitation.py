@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who makes the key, for whom, and who could take it together.
+"""The session parameters of distributed key generation: participants, absent trustees, key policy and sizes.
 
 Spec: DKG
 """
@@ -13,8 +13,8 @@ from functools import cached_property
 from itertools import combinations
 from typing import Annotated, Final, Literal, Self
 
-from evote.crypto.hybrid_encryption import BoxKey, is_box_key
-from evote.crypto.replicated_sharing import Circle
+from evote.crypto.hybrid_encryption import EncryptionKey, is_encryption_key
+from evote.crypto.replicated_sharing import AccessStructure
 from evote.crypto.signing import SigningKey, is_public_key, verify_signature
 from evote.encoding import Digest, Document, Field, Identifier, Part, PublicKeyBytes, SignatureBytes, Text
 from evote.errors import InvalidSignature, ParameterError
@@ -25,21 +25,33 @@ from evote.phrases import Phrase
 from evote.protocol.keys import are_names_distinct
 from evote.record.keys import Absence
 
-FEWEST, MOST = 3, 9
-_EXPECTED: Final = {512: 460, 2048: 7300, 3072: 16_400, 4096: 29_200}
+MIN_PARTICIPANTS, MAX_PARTICIPANTS = 3, 9
+_EXPECTED_CANDIDATES: Final = {512: 460, 2048: 7300, 3072: 16_400, 4096: 29_200}
 """Length of n -> E, the mean number of candidates until one is a product of two primes."""
-_BATCH: Final = 1024
+_NETWORK_BATCH: Final = 1024
 
 
-class Participant(Part):
-    """One person at one machine. `trustee` is their id in the policy, or empty for an observer."""
+class InvitedParticipant(Part):
+    """A person who takes part in key generation on their own machine.
+
+    Attributes:
+        name: As shown to the other participants.
+        trustee: Their id in the key policy; empty for an observer, who gets no key share.
+    """
 
     name: Text
     trustee: Annotated[str, Field(max_length=64)]
 
 
-class Expected(Document):
-    """The public keys of a trustee who will be absent."""
+class AbsentTrusteeKeys(Document):
+    """The public keys of a trustee who will be absent from key generation.
+
+    Attributes:
+        trustee: Their id in the key policy.
+        box_key: The X25519 key to which their subshares are encrypted.
+        signing_key: Their Ed25519 key.
+        signature: By that key, on the statement that they are absent. Nobody can be listed as absent without it.
+    """
 
     type: Literal["evote/circle-expected"] = "evote/circle-expected"
     version: Literal[2] = 2
@@ -49,22 +61,34 @@ class Expected(Document):
     signature: SignatureBytes
 
     @classmethod
-    def of(cls, trustee: str, box_key: BoxKey, key: SigningKey) -> Self:
-        """Publish a trustee's keys, with their statement that they will be absent."""
+    def of(cls, trustee: str, box_key: EncryptionKey, key: SigningKey) -> Self:
+        """Sign a trustee's statement of absence, and return it with the public halves of their two secret keys."""
         signature = key.sign(Absence.statement(trustee))
         return cls.make(trustee=trustee, box_key=box_key.public, signing_key=key.public, signature=signature)
 
     @property
     def is_usable(self) -> bool:
-        """Whether both keys are sound, and the statement is signed."""
+        """Whether the signature holds, and both keys are canonical and not of small order."""
         with suppress(InvalidSignature):
             verify_signature(self.signing_key, Absence.statement(self.trustee), self.signature, check="DKG-1")
-            return is_box_key(self.box_key) and is_public_key(self.signing_key)
+            return is_encryption_key(self.box_key) and is_public_key(self.signing_key)
         return False
 
 
 class Invitation(Document):
-    """All that the participants of one attempt must agree on."""
+    """The public session parameters of one attempt at distributed key generation; every message is bound to them.
+
+    Attributes:
+        nonce: 32 random bytes that make the attempt unique.
+        event: The election's name, as in the draft.
+        mode: The election's mode, as in the draft.
+        parameters: The name of the parameter set.
+        policy: The trustee groups and their thresholds.
+        participants: Three to nine people, indexed from 1.
+        absent: The keys of the trustees who do not take part.
+        batch: The number of candidate moduli in one round.
+        accepts_unreviewed: Whether the bureau accepts that no outside cryptographer has reviewed the protocol.
+    """
 
     type: Literal["evote/circle-invitation"] = "evote/circle-invitation"
     version: Literal[2] = 2
@@ -73,9 +97,11 @@ class Invitation(Document):
     mode: Mode
     parameters: str
     policy: KeyPolicy
-    participants: Annotated[tuple[Participant, ...], Field(min_length=FEWEST, max_length=MOST)]
-    absent: Annotated[tuple[Expected, ...], Field(max_length=600)]
-    batch: Annotated[int, Field(ge=1, le=3 * _EXPECTED[4096])]
+    participants: Annotated[
+        tuple[InvitedParticipant, ...], Field(min_length=MIN_PARTICIPANTS, max_length=MAX_PARTICIPANTS)
+    ]
+    absent: Annotated[tuple[AbsentTrusteeKeys, ...], Field(max_length=600)]
+    batch: Annotated[int, Field(ge=1, le=3 * _EXPECTED_CANDIDATES[4096])]
     accepts_unreviewed: bool
 
     @classmethod
@@ -83,71 +109,85 @@ class Invitation(Document):
         cls,
         draft: Election,
         *,
-        absent: Sequence[Expected] = (),
+        absent: Sequence[AbsentTrusteeKeys] = (),
         observers: Sequence[str] = (),
         first: str = "",
-        by_stick: bool = False,
+        by_usb_drive: bool = False,
         accepts_unreviewed: bool = False,
     ) -> Self:
-        """Invite every trustee who is not absent, then the observers. `first` is the trustee who may count twice.
+        """Create a fresh invitation for all trustees who are not absent, followed by the observers.
 
-        A stick takes long to go round, so its one batch is nearly always enough.
+        Args:
+            draft: The election whose key is generated.
+            absent: The keys of the trustees who will not take part.
+            observers: The names of people who take part without getting a key share.
+            first: The id of the trustee who is participant 1, and counts twice among an even number.
+            by_usb_drive: Make one batch nearly always enough, because rounds by USB drive are slow.
+            accepts_unreviewed: The bureau's consent, which a real election needs.
+
+        Raises:
+            ParameterError: Not three to nine participants, `first` is not one of them, or `verify` fails.
         """
-        away = {one.trustee for one in absent}
-        present = [one for _, one in draft.policy.members if one.id not in away]
-        if first and first not in (one.id for one in present):
+        absent_ids = {keys.trustee for keys in absent}
+        present = [member for _, member in draft.policy.members if member.id not in absent_ids]
+        if first and first not in (member.id for member in present):
             raise ParameterError("No trustee is called {trustee!r}.", trustee=first, check="DKG-1")
-        people = [
-            {"name": one.name, "trustee": one.id} for one in sorted(present, key=lambda one: one.id != first)
-        ]
-        people += [{"name": one, "trustee": ""} for one in observers]
-        if not FEWEST <= len(people) <= MOST:
+        present.sort(key=lambda member: member.id != first)
+        participants = [{"name": member.name, "trustee": member.id} for member in present]
+        participants += [{"name": name, "trustee": ""} for name in observers]
+        if not MIN_PARTICIPANTS <= (count := len(participants)) <= MAX_PARTICIPANTS:
             remedy = (
-                Phrase("invite observers") if len(people) < FEWEST else Phrase("let some trustees be absent")
+                Phrase("invite observers")
+                if count < MIN_PARTICIPANTS
+                else Phrase("let some trustees be absent")
             )
             raise ParameterError(
                 "A circle has three to nine participants, not {number}: {remedy}.",
-                number=len(people),
+                number=count,
                 remedy=remedy,
                 check="DKG-1",
             )
-        expected = _EXPECTED[draft.sizes.modulus_bits]
-        made = cls.make(
+        expected = _EXPECTED_CANDIDATES[draft.sizes.modulus_bits]
+        invitation = cls.make(
             nonce=secrets.token_bytes(32),
             **{name: getattr(draft, name) for name in ("event", "mode", "parameters", "policy")},
-            participants=people,
+            participants=participants,
             absent=tuple(absent),
-            batch=3 * expected if by_stick else min(_BATCH, expected),
+            batch=3 * expected if by_usb_drive else min(_NETWORK_BATCH, expected),
             accepts_unreviewed=accepts_unreviewed,
         )
-        made.verify()
-        return made
+        invitation.verify()
+        return invitation
 
     def verify(self) -> None:
-        """Raise `ParameterError` unless every trustee takes part or is expected, once, and consent is given.
+        """Validate the invitation: each trustee is a participant or absent, once, and keys and sizes are allowed.
+
+        Raises:
+            ParameterError: It is invalid (DKG-1), or a real election lacks the bureau's consent (DKG-9).
 
         Spec: DKG-1
         """
         verify_policy(self.policy)
-        names = {one.id: one.name for _, one in self.policy.members}
-        trustees = [one for one in self.participants if one.trustee]
-        keys = [key for one in self.absent for key in (one.box_key, one.signing_key)]
+        names = {member.id: member.name for _, member in self.policy.members}
+        present = [participant for participant in self.participants if participant.trustee]
+        listed = [participant.trustee for participant in present] + [absent.trustee for absent in self.absent]
+        people = [(participant.name, participant.trustee) for participant in self.participants]
         if (
-            not trustees
-            or sorted([one.trustee for one in trustees] + [one.trustee for one in self.absent])
-            != sorted(one.id for _, one in self.policy.members)
+            not present
+            or sorted(listed) != sorted(member.id for _, member in self.policy.members)
             or len(names) < len(self.policy.members)
-            or any(names[one.trustee] != one.name for one in trustees)
-            or not are_names_distinct([(one.name, one.trustee) for one in self.participants], names.values())
+            or any(names[participant.trustee] != participant.name for participant in present)
+            or not are_names_distinct(people, names.values())
         ):
             raise ParameterError(
                 "Every trustee must take part or be expected, and nobody twice.", check="DKG-1"
             )
-        if len(set(keys)) < len(keys) or not all(one.is_usable for one in self.absent):
+        keys = [key for absent in self.absent for key in (absent.box_key, absent.signing_key)]
+        if len(set(keys)) < len(keys) or not all(absent.is_usable for absent in self.absent):
             raise ParameterError(
                 "The keys of an absent trustee cannot be used; they must make new ones.", check="DKG-1"
             )
-        if self.batch > 3 * self.expected or (self.sizes.toy and self.mode != "TEST"):
+        if self.batch > 3 * self.expected_candidates or (self.sizes.toy and self.mode != "TEST"):
             raise ParameterError("The invitation's batch or parameter set is not allowed.", check="DKG-1")
         if self.mode == "REAL" and not self.accepts_unreviewed:
             raise ParameterError(
@@ -158,52 +198,56 @@ class Invitation(Document):
 
     @property
     def sizes(self) -> ParameterSet:
-        """The parameter set."""
+        """The parameter set that `parameters` names."""
         return parameter_set(self.parameters)
 
     @property
-    def expected(self) -> int:
-        """The mean number of candidates."""
-        return _EXPECTED[self.sizes.modulus_bits]
+    def expected_candidates(self) -> int:
+        """The mean number of candidate moduli that are tried until one is a product of two primes."""
+        return _EXPECTED_CANDIDATES[self.sizes.modulus_bits]
 
     @cached_property
-    def circle(self) -> Circle:
-        """Who knows which piece."""
-        return Circle(len(self.participants))
+    def access_structure(self) -> AccessStructure:
+        """Which participants hold which additive shares while the key is generated."""
+        return AccessStructure(len(self.participants))
 
-    def name(self, participant: int) -> str:
-        """Return a participant's name; they are numbered from 1."""
-        return self.participants[participant - 1].name
+    def name(self, index: int) -> str:
+        """Return the name of the participant with this index, from 1."""
+        return self.participants[index - 1].name
 
-    def number_of(self, who: str) -> int:
-        """Return the number of the participant with this trustee id or name."""
-        for number, one in enumerate(self.participants, 1):
-            if who.casefold() in (one.trustee or None, one.name.casefold()):
-                return number
-        if who in (one.trustee for one in self.absent):
+    def index_of(self, who: str) -> int:
+        """Return the index, from 1, of the participant with this trustee id or name; else raise `ParameterError`."""
+        for index, participant in enumerate(self.participants, 1):
+            if who.casefold() in (participant.trustee or None, participant.name.casefold()):
+                return index
+        if who in (absent.trustee for absent in self.absent):
             raise ParameterError(
                 "{who!r} is declared absent, and fetches the share afterwards.", who=who, check="DKG-1"
             )
-        names = ", ".join(one.trustee or one.name for one in self.participants)
+        names = ", ".join(participant.trustee or participant.name for participant in self.participants)
         raise ParameterError(
             "{who!r} is not in this circle; it has {names}.", who=who, names=names, check="DKG-1"
         )
 
-    def could_take_the_key(self) -> list[tuple[int, ...]]:
-        """Return the smallest sets of participants who are no lawful quorum, and could take the key by cheating now."""
-        circle = self.circle
-        some = (one for size in circle.people for one in combinations(circle.people, size))
-        smallest = (
-            one
-            for one in some
-            if not circle.is_tolerated(one) and all(circle.is_tolerated(set(one) - {j}) for j in one)
-        )
+    def unsafe_coalitions(self) -> list[tuple[int, ...]]:
+        """Return the minimal sets of participants who could learn the private key by colluding, yet are no quorum.
+
+        Key generation tolerates a weighted minority whatever the key policy is, so the bureau must be shown these sets.
+        """
+        structure = self.access_structure
+        indices = structure.participants
         return [
-            one for one in smallest if not self._is_quorum({self.participants[j - 1].trustee for j in one})
+            coalition
+            for size in indices
+            for coalition in combinations(indices, size)
+            if not structure.is_tolerated(coalition)
+            and all(structure.is_tolerated(set(coalition) - {j}) for j in coalition)
+            and not self._is_quorum({self.participants[j - 1].trustee for j in coalition})
         ]
 
     def _is_quorum(self, trustees: set[str]) -> bool:
+        """Tell whether these trustees reach every group's threshold; a substitute and their principal count once."""
         return all(
-            len({one.index for one in group.members if one.id in trustees}) >= group.threshold
+            len({member.index for member in group.members if member.id in trustees}) >= group.threshold
             for group in self.policy.groups
         )

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signed messages, and the chain that makes everybody see the same ones.
+"""The signed messages of key generation, and the hash-chained transcript that makes an untrusted channel a broadcast.
+
+Every signature covers the chain hash of all earlier rounds. Participants who were shown different messages have
+different chain hashes, so their signatures fail for each other in the next round.
 
 Spec: DKG-1
 """
@@ -17,125 +20,148 @@ from evote.errors import InvalidSignature, ProtocolError
 from evote.keys.dkg.invitation import Invitation
 
 Items = list[bytes]
-Posts = list[Items]
-"""The items of all participants, in their order."""
-OPENING: Final = 0
-"""The number under which openings are posted; rounds are numbered from 1."""
+"""The fields of one message: numbers, keys, digests or ciphertexts."""
+RoundItems = list[Items]
+"""The items of every participant's message in one round, in the order of participants."""
+OPENING_ROUND: Final = 0
+"""The round number of the messages that reveal secrets after an abort; ordinary rounds are numbered from 1."""
+MAX_SEARCH_FACTOR: Final = 6
+"""The search for a modulus gives up after this many times the expected number of candidates (DKG-8)."""
 
 
-class Seen(NamedTuple):
-    """The digest of a message's body, and its signature."""
+class SignedDigest(NamedTuple):
+    """Evidence of what a participant sent: the SHA-256 of a message's body, and the 64-byte signature."""
 
     digest: bytes
     signature: bytes
 
 
-def body_of(name: str, items: Sequence[bytes]) -> bytes:
-    """Return the body of a message: the round's name, then its items, each after its length."""
-    return b"".join(u32(len(one)) + one for one in (name.encode(), *items))
+def encode_body(name: str, items: Sequence[bytes]) -> bytes:
+    """Encode the body of a message: the round's name and then the items, each prefixed with its length."""
+    return b"".join(u32(len(item)) + item for item in (name.encode(), *items))
 
 
-def read_body(body: bytes, most: int) -> tuple[bytes, Items] | None:
-    """Return the name and items of a body, or None if it is not one with at most so many items."""
-    found: Items = []
-    at = 0
-    while at + 4 <= len(body) and len(found) <= most:
-        end = at + 4 + int.from_bytes(body[at : at + 4])
-        found.append(body[at + 4 : end])
-        at = end
-    return (found[0], found[1:]) if found and at == len(body) else None
+def decode_body(body: bytes, limit: int) -> tuple[bytes, Items] | None:
+    """Split an untrusted message body into round name and items; None if malformed or over `limit` items."""
+    fields: Items = []
+    offset = 0
+    while offset + 4 <= len(body) and len(fields) <= limit:
+        end = offset + 4 + int.from_bytes(body[offset : offset + 4])
+        fields.append(body[offset + 4 : end])
+        offset = end
+    return (fields[0], fields[1:]) if fields and offset == len(body) else None
 
 
-def statement(chain: bytes, number: int, sender: int, digest: bytes) -> bytes:
-    """Return what a sender signs."""
-    return framed_digest("evote/v1/circle-message", (chain, u32(number), u32(sender), digest))
+def _signed_statement(chain: bytes, round_number: int, sender: int, digest: bytes) -> bytes:
+    """Return the 32 bytes that a sender signs. They bind the body to attempt, round and sender, against replays."""
+    return framed_digest("evote/v1/circle-message", (chain, u32(round_number), u32(sender), digest))
 
 
-def signed(key: SigningKey, chain: bytes, number: int, sender: int, body: bytes) -> bytes:
-    """Return a message: its signature, then its body."""
-    return key.sign(statement(chain, number, sender, hashlib.sha256(body).digest())) + body
+def sign_message(key: SigningKey, chain: bytes, round_number: int, sender: int, body: bytes) -> bytes:
+    """Return a message for the wire: a 64-byte Ed25519 signature, followed by the body."""
+    return key.sign(_signed_statement(chain, round_number, sender, hashlib.sha256(body).digest())) + body
 
 
-def seen_of(message: bytes) -> Seen:
-    """Return what is remembered of a message."""
-    return Seen(hashlib.sha256(message[SIGNATURE_BYTES:]).digest(), message[:SIGNATURE_BYTES])
+def signed_digest_of(message: bytes) -> SignedDigest:
+    """Reduce a message to the digest of its body and its signature, without verifying anything."""
+    return SignedDigest(hashlib.sha256(message[SIGNATURE_BYTES:]).digest(), message[:SIGNATURE_BYTES])
 
 
-def is_signed(key: bytes, chain: bytes, number: int, sender: int, seen: Seen) -> bool:
-    """Tell whether a participant signed a body for this round of this chain."""
+def is_signed(key: bytes, chain: bytes, round_number: int, sender: int, evidence: SignedDigest) -> bool:
+    """Tell whether a body's digest is signed with this public key for this chain hash, round and sender."""
+    statement = _signed_statement(chain, round_number, sender, evidence.digest)
     with suppress(InvalidSignature):
-        verify_signature(key, statement(chain, number, sender, seen.digest), seen.signature, check="DKG-1")
+        verify_signature(key, statement, evidence.signature, check="DKG-1")
         return True
     return False
 
 
 def next_chain(chain: bytes, digests: Sequence[bytes]) -> bytes:
-    """Return the chain after a round."""
+    """Extend the transcript's chain hash with the body digests of one round."""
     return framed_digest("evote/v1/circle-round", (chain, *digests))
 
 
-def most_items(invitation: Invitation) -> int:
-    """Return a bound on the items of any message."""
+def max_items(invitation: Invitation) -> int:
+    """Return an upper bound on the number of items in an honest message."""
     return invitation.batch + 1000
 
 
-def most_bytes(invitation: Invitation) -> int:
-    """Return a bound on the length of any message."""
+def max_message_bytes(invitation: Invitation) -> int:
+    """Return an upper bound on the length of an honest message."""
     return invitation.batch * (invitation.sizes.number_bytes + 4) + (4 << 20)
 
 
-def most_rounds(invitation: Invitation) -> int:
-    """Return a bound on the number of rounds."""
-    return 9 + 2 * -(-6 * invitation.expected // invitation.batch)
+def max_rounds(invitation: Invitation) -> int:
+    """Return the round limit of an attempt: nine fixed rounds, and two for each batch of candidates."""
+    return 9 + 2 * -(-MAX_SEARCH_FACTOR * invitation.expected_candidates // invitation.batch)
+
+
+def round_limit_error() -> ProtocolError:
+    """Return the error for a search that has tested all the candidates allowed (DKG-8)."""
+    return ProtocolError(
+        "Key generation reached its round limit without finding a modulus. Start a new attempt.",
+        check="DKG-8",
+    )
 
 
 class Transcript:
-    """The rounds as one machine has seen them.
+    """One machine's record of the rounds of an attempt at key generation, with signatures verified; all public.
 
     Attributes:
-        first: The messages of round 1.
-        box_keys: The participants' X25519 keys; `signing_keys` has their Ed25519 keys.
-        chains: The chain before each round, and after the last.
-        view: What was signed in each round.
+        first_round: The messages of round 1, which bring the participants' public keys.
+        encryption_keys: The participants' X25519 public keys.
+        signing_keys: The participants' Ed25519 public keys.
+        chains: The chain hash before each round, and after the last.
+        view: For each round, every participant's signed digest: the evidence for blame.
     """
 
     def __init__(self, invitation: Invitation) -> None:
         self.invitation = invitation
-        self.first: list[bytes] = []
-        self.box_keys: list[bytes] = []
+        self.first_round: list[bytes] = []
+        self.encryption_keys: list[bytes] = []
         self.signing_keys: list[bytes] = []
         self.chains = [invitation.digest()]
-        self.view: list[list[Seen]] = []
+        self.view: list[list[SignedDigest]] = []
 
     @property
-    def number(self) -> int:
-        """The number of the next round."""
+    def next_round(self) -> int:
+        """The number of the next round, from 1."""
         return len(self.chains)
 
     @property
     def attempt(self) -> bytes:
-        """The chain after round 1: it binds the invitation and everybody's keys, and is read aloud."""
+        """The attempt's fingerprint: the chain hash after round 1, which binds the invitation and all public keys.
+
+        Round 1 is only self-signed, so comparing this value aloud is what authenticates the participants.
+        """
         return self.chains[1]
 
-    def _own_key(self, message: bytes) -> bytes:
-        _, items = read_body(message[SIGNATURE_BYTES:], most_items(self.invitation)) or (b"", [])
+    def _announced_signing_key(self, message: bytes) -> bytes:
+        """Return the last item of a message of round 1, which is the sender's Ed25519 key; empty if malformed."""
+        _, items = decode_body(message[SIGNATURE_BYTES:], max_items(self.invitation)) or (b"", [])
         return items[-1] if items else b""
 
     def is_from(self, sender: int, message: bytes) -> bool:
-        """Tell whether a participant has signed a message for the next round; the first brings their key."""
-        key = self.signing_keys[sender - 1] if self.first else self._own_key(message)
-        return is_public_key(key) and is_signed(key, self.chains[-1], self.number, sender, seen_of(message))
-
-    def is_opening(self, sender: int, message: bytes) -> bool:
-        """Tell whether a participant has signed a message as their opening of this attempt."""
-        return bool(self.first) and is_signed(
-            self.signing_keys[sender - 1], self.attempt, OPENING, sender, seen_of(message)
+        """Tell whether a participant signed a message for the next round; in round 1, with the key it announces."""
+        key = self.signing_keys[sender - 1] if self.first_round else self._announced_signing_key(message)
+        return is_public_key(key) and is_signed(
+            key, self.chains[-1], self.next_round, sender, signed_digest_of(message)
         )
 
-    def add(self, messages: Sequence[bytes]) -> tuple[str, Posts]:
-        """Check the messages of the next round; return its name and their items."""
-        bodies = [read_body(one[SIGNATURE_BYTES:], most_items(self.invitation)) for one in messages]
-        seen = list(map(seen_of, messages))
+    def is_opening(self, sender: int, message: bytes) -> bool:
+        """Tell whether a participant signed a message as the one that reveals their secret for this attempt."""
+        return bool(self.first_round) and is_signed(
+            self.signing_keys[sender - 1], self.attempt, OPENING_ROUND, sender, signed_digest_of(message)
+        )
+
+    def add(self, messages: Sequence[bytes]) -> tuple[str, RoundItems]:
+        """Verify and append the next round, one untrusted message per participant; return its name and items.
+
+        Raises:
+            ProtocolError: A signature is invalid, a body is malformed, or the round names differ (DKG-1).
+        """
+        bodies = [decode_body(message[SIGNATURE_BYTES:], max_items(self.invitation)) for message in messages]
+        signed_digests = list(map(signed_digest_of, messages))
         for sender, message in enumerate(messages, 1):
             if not self.is_from(sender, message):
                 raise ProtocolError(
@@ -143,11 +169,13 @@ class Transcript:
                     name=self.invitation.name(sender),
                     check="DKG-1",
                 )
-        if not self.first:
-            self.first, self.signing_keys = list(messages), list(map(self._own_key, messages))
-            self.box_keys = [body[1][0] for body in bodies if body]
-        self.view.append(seen)
-        self.chains.append(next_chain(self.chains[-1], [one.digest for one in seen]))
+        if not self.first_round:
+            self.first_round = list(messages)
+            self.signing_keys = list(map(self._announced_signing_key, messages))
+            self.encryption_keys = [body[1][0] for body in bodies if body]
+        # Record the round before judging its content: a signed but malformed body is evidence against its sender.
+        self.view.append(signed_digests)
+        self.chains.append(next_chain(self.chains[-1], [evidence.digest for evidence in signed_digests]))
         names = {body and body[0] for body in bodies}
         if len(names) > 1 or None in names:
             raise ProtocolError("The messages of a round are not of the same kind.", check="DKG-1")

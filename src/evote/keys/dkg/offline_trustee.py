@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee who is not in the circle: they make two keys beforehand, and fetch their share afterwards.
+"""Key shares for trustees who are absent from key generation: they publish keys before, and decrypt their share after.
 
 Spec: DKG
 """
@@ -10,63 +10,87 @@ import secrets
 from typing import ClassVar, Literal
 
 from evote.crypto.ciphertext_group import verification_base
-from evote.crypto.hybrid_encryption import BoxKey
+from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.integers import encode_number, mpz, power, product, secret_power
 from evote.crypto.password_encryption import SealingCost, seal, unseal
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
 from evote.encoding import Document
 from evote.errors import FaultyTrustee, StateError, VerificationError
-from evote.keys.dkg.invitation import Expected
-from evote.keys.dkg.messages import Posts, Transcript, is_signed, most_items, read_body, seen_of
-from evote.keys.dkg.participant import Sent
-from evote.keys.dkg.protocol import DEAL, opened_boxes
-from evote.keys.dkg.rounds import number
+from evote.keys.dkg.invitation import AbsentTrusteeKeys
+from evote.keys.dkg.messages import (
+    RoundItems,
+    Transcript,
+    decode_body,
+    is_signed,
+    max_items,
+    signed_digest_of,
+)
+from evote.keys.dkg.participant import DealMessages
+from evote.keys.dkg.protocol import DEAL, decrypt_subshares
+from evote.keys.dkg.rounds import item_to_number
 from evote.params import MOD_ROOTS
 from evote.record.keys import CircleRecord, KeyRecord, KeyShareSecret, SealedSecret
 
 
-class ExpectedFile(Document):
-    """An absent trustee's secret keys, sealed under their activation code."""
+class AbsentTrusteeFile(Document):
+    """The `.expected` file of a trustee who is absent from key generation.
+
+    Attributes:
+        public: Their public keys, which go into the invitation.
+        sealed: Their X25519 secret and Ed25519 seed, 32 bytes each, encrypted under their activation code.
+    """
 
     max_bytes: ClassVar[int] = 64 << 10
 
     type: Literal["evote/circle-expected-secret"] = "evote/circle-expected-secret"
     version: Literal[2] = 2
-    public: Expected
+    public: AbsentTrusteeKeys
     sealed: SealedSecret
 
 
-def expect_share(trustee: str, code: str, cost: SealingCost) -> ExpectedFile:
-    """Make an absent trustee's keys; its `public` part goes to the office."""
+def generate_absent_keys(trustee: str, code: str, cost: SealingCost) -> AbsentTrusteeFile:
+    """Generate an absent trustee's two key pairs, and encrypt the private keys under their secret activation code."""
     secret = secrets.token_bytes(64)
-    public = Expected.of(trustee, BoxKey(secret[:32]), SigningKey.from_seed(secret[32:]))
-    return ExpectedFile.make(
-        public=public, sealed=SealedSecret.of(seal(secret, code, public.to_bytes(), cost=cost))
-    )
+    public = AbsentTrusteeKeys.of(trustee, EncryptionKey(secret[:32]), SigningKey.from_seed(secret[32:]))
+    sealed = SealedSecret.of(seal(secret, code, public.to_bytes(), cost=cost))
+    return AbsentTrusteeFile.make(public=public, sealed=sealed)
 
 
 def fetch_share(
-    keys: KeyRecord, circle: CircleRecord, sent: Sent, file: ExpectedFile, code: str
+    keys: KeyRecord, circle: CircleRecord, sent: DealMessages, file: AbsentTrusteeFile, code: str
 ) -> KeyShareSecret:
-    """Open an absent trustee's file (KEY-9), and return what goes into their share file; see `fetched`."""
+    """Decrypt an absent trustee's private keys with their code, and return their secret key share and signing seed.
+
+    Raises `StateError` for a wrong code (KEY-9), and the errors of `combine_subshares`.
+    """
     secret = unseal(file.sealed.box, code, file.public.to_bytes())
-    share = fetched(keys, circle, sent, file.public, BoxKey(secret[:32]))
+    share = combine_subshares(keys, circle, sent, file.public, EncryptionKey(secret[:32]))
     return KeyShareSecret.make(key_share=share, signing_seed=secret[32:])
 
 
-def fetched(keys: KeyRecord, circle: CircleRecord, sent: Sent, public: Expected, own: BoxKey) -> bytes:
-    """Add up what the participants have sent, checking each part against its sender's commitments; secret.
+def combine_subshares(
+    keys: KeyRecord,
+    circle: CircleRecord,
+    sent: DealMessages,
+    public: AbsentTrusteeKeys,
+    own_key: EncryptionKey,
+) -> bytes:
+    """Decrypt and verify an absent trustee's subshares, and return their sum: the secret key share, in B/8 bytes.
 
     Args:
-        keys: Verified, like `circle`.
+        keys: The key record, already verified.
+        circle: The participants' signatures on it, already verified.
         sent: Untrusted.
+        public: The trustee's public keys.
+        own_key: The trustee's X25519 key; secret.
 
     Raises:
-        StateError: The circle used other keys for this trustee (DKG-6).
-        FaultyTrustee: A participant has signed a wrong part; `subject` is their name (DKG-6).
+        StateError: The share was encrypted to other keys than these (DKG-6).
+        FaultyTrustee: A participant signed a wrong subshare; `subject` is their name (DKG-6).
+        VerificationError: `sent` does not belong to this key (DKG-6).
     """
     invitation, trustee, n = sent.invitation, public.trustee, keys.public_key.n
-    transcript, posts = _read_deal(circle, sent)
+    transcript, received = _verify_deal_messages(circle, sent)
     if public not in invitation.absent or keys.trustee(trustee)[1].key != public.signing_key:
         raise StateError(
             "The circle did not send this share to these keys. If they are yours, somebody else may have the share: "
@@ -75,12 +99,15 @@ def fetched(keys: KeyRecord, circle: CircleRecord, sent: Sent, public: Expected,
         )
     position, v = keys.trustee(trustee)[0], verification_base(keys.public_key, keys.clearing)
     start = sum(group.threshold for group in keys.groups[: position.group - 1])
-    share = number(sent.rest) * (position.group == 1)
-    parts = opened_boxes(invitation, circle.attempt, trustee, own, transcript.box_keys, posts)
-    for sender, (part, items) in enumerate(zip(parts, posts, strict=True), 1):
-        commitments = map(number, items[start : start + keys.groups[position.group - 1].threshold])
-        wanted = product((power(one, mpz(position.member) ** k, n) for k, one in enumerate(commitments)), n)
-        if part is None or secret_power(v, part, n) != wanted:
+    share = item_to_number(sent.rest) * (position.group == 1)
+    subshares = decrypt_subshares(
+        invitation, circle.attempt, trustee, own_key, transcript.encryption_keys, received
+    )
+    for sender, (subshare, items) in enumerate(zip(subshares, received, strict=True), 1):
+        # An absent trustee gets the value of all that a sender committed to, so Feldman's check names a cheater.
+        commitments = map(item_to_number, items[start : start + keys.groups[position.group - 1].threshold])
+        terms = (power(commitment, mpz(position.member) ** k, n) for k, commitment in enumerate(commitments))
+        if subshare is None or secret_power(v, subshare, n) != product(terms, n):
             name = invitation.name(sender)
             raise FaultyTrustee(
                 "{name} has sent a wrong part of this share; a new key is needed.",
@@ -88,33 +115,35 @@ def fetched(keys: KeyRecord, circle: CircleRecord, sent: Sent, public: Expected,
                 check="DKG-6",
                 subject=name,
             )
-        share += part
+        share += subshare
+    # KEY-5. This also authenticates the offset, which `sent` carries without a signature.
     if share >> keys.share_bits or secret_power(v, share, n) != position.verification_key:
-        raise _not_sent()
+        raise _wrong_deal_error()
     return encode_number(share, keys.share_bits // 8)
 
 
-def _read_deal(circle: CircleRecord, sent: Sent) -> tuple[Transcript, Posts]:
+def _verify_deal_messages(circle: CircleRecord, sent: DealMessages) -> tuple[Transcript, RoundItems]:
+    """Check that the participants in `circle` signed the deal; return the transcript of round 1 and the dealt items."""
     invitation, transcript = sent.invitation, Transcript(sent.invitation)
     if not len(sent.first) == len(sent.deal) == len(invitation.participants):
-        raise _not_sent()
+        raise _wrong_deal_error()
     transcript.add(sent.first)
-    size = sum(group.threshold + len(group.members) for group in invitation.policy.groups) + MOD_ROOTS
-    posts = []
+    item_count = sum(group.threshold + len(group.members) for group in invitation.policy.groups) + MOD_ROOTS
+    received = []
     for sender, (key, message) in enumerate(zip(transcript.signing_keys, sent.deal, strict=True), 1):
-        name, items = read_body(message[SIGNATURE_BYTES:], most_items(invitation)) or (b"", [])
-        if (name, len(items)) != (DEAL.encode(), size) or not is_signed(
-            key, sent.chain, sent.number, sender, seen_of(message)
+        name, items = decode_body(message[SIGNATURE_BYTES:], max_items(invitation)) or (b"", [])
+        if (name, len(items)) != (DEAL.encode(), item_count) or not is_signed(
+            key, sent.chain, sent.number, sender, signed_digest_of(message)
         ):
-            raise _not_sent()
-        posts.append(items)
-    people = zip(invitation.participants, transcript.signing_keys, strict=True)
-    invited = [(one.name, one.trustee, key) for one, key in people]
-    vouching = [(one.name, one.trustee, one.key) for one in circle.participants]
-    if (transcript.attempt, invited) != (circle.attempt, vouching):
-        raise _not_sent()
-    return transcript, posts
+            raise _wrong_deal_error()
+        received.append(items)
+    senders = zip(invitation.participants, transcript.signing_keys, strict=True)
+    invited = [(participant.name, participant.trustee, key) for participant, key in senders]
+    signers = [(signer.name, signer.trustee, signer.key) for signer in circle.participants]
+    if (transcript.attempt, invited) != (circle.attempt, signers):
+        raise _wrong_deal_error()
+    return transcript, received
 
 
-def _not_sent() -> VerificationError:
+def _wrong_deal_error() -> VerificationError:
     return VerificationError("ceremony/sent.json is not what this key's circle has sent.", check="DKG-6")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Following an attempt, message by message: as anybody can, and as a participant does.
+"""The state machines of key generation: a participant, and a verifier who follows the public messages.
 
 Spec: DKG-P11, DKG-7, DKG-9
 """
@@ -16,16 +16,26 @@ from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
 from evote.encoding import Bytes, Count, Digest, Document, Field
 from evote.errors import InvalidSignature, ProtocolError, StateError
 from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.messages import OPENING, Posts, Transcript, body_of, signed
-from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, Made, steps
+from evote.keys.dkg.messages import OPENING_ROUND, RoundItems, Transcript, encode_body, sign_message
+from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, DkgOutput, participant_steps
 from evote.protocol.keys import verify_circle, verify_key_record
 from evote.record.keys import CircleRecord, KeyRecord, KeyShareSecret
 
 Messages = Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
+"""The signed messages of one round, one per participant."""
 
 
-class Sent(Document):
-    """`ceremony/sent.json`: what absent trustees need for their shares. `deal` was round `number`, after `chain`."""
+class DealMessages(Document):
+    """`ceremony/sent.json`: the public messages from which absent trustees recover their key shares.
+
+    Attributes:
+        invitation: The session parameters.
+        first: The messages of round 1, with the participants' public keys.
+        chain: The chain hash under which `deal` is signed.
+        number: The round number of `deal`.
+        deal: The messages with the commitments and the encrypted subshares.
+        rest: The public offset e, which the first group adds to its shares.
+    """
 
     max_bytes: ClassVar[int] = 16 << 20
 
@@ -40,57 +50,90 @@ class Sent(Document):
 
 
 @dataclass(frozen=True)
-class Finished:
-    """The public result of an attempt."""
+class DkgResult:
+    """The verified public result of distributed key generation.
+
+    Attributes:
+        keys: `keys.json`: the public key, the commitments to its shares and the modulus certificate.
+        circle: `circle.json`: every participant's signature on that key.
+        sent: `ceremony/sent.json`, which only absent trustees need.
+    """
 
     keys: KeyRecord
     circle: CircleRecord
-    sent: Sent
+    sent: DealMessages
 
 
-class Onlooker:
-    """Checks the signatures of every round, and the result. The office follows an attempt this way."""
+class TranscriptVerifier:
+    """Follows key generation without any secret: verifies every round's signatures, and the resulting key.
+
+    Args:
+        invitation: The session parameters.
+
+    Attributes:
+        transcript: The rounds so far.
+        result: None until every participant has signed for the key.
+
+    Raises:
+        ParameterError: The invitation is invalid (DKG-1, DKG-9).
+    """
 
     def __init__(self, invitation: Invitation) -> None:
         invitation.verify()
         self.invitation, self.transcript = invitation, Transcript(invitation)
-        self.finished: Finished | None = None
-        self._kept: dict[str, tuple[int, Sequence[bytes], Posts]] = {}
+        self.result: DkgResult | None = None
+        self._saved_rounds: dict[str, tuple[int, Sequence[bytes], RoundItems]] = {}
 
-    def hear(self, messages: Sequence[bytes]) -> None:
-        """Take everybody's message of the next round; raise `ProtocolError` to refuse the attempt for good."""
-        number = self.transcript.number
-        name, posts = self.transcript.add(messages)
+    def receive(self, messages: Sequence[bytes]) -> None:
+        """Process the next round.
+
+        Args:
+            messages: One message from each participant, in the invitation's order; untrusted.
+
+        Raises:
+            ProtocolError: A check failed (DKG-1 to DKG-9). The attempt must be abandoned, never retried.
+        """
+        round_number = self.transcript.next_round
+        name, received = self.transcript.add(messages)
         if name in (DEAL, ACCEPT):
-            self._kept[name] = number, messages, posts
-        if name == JOINED and len(self._kept) == 2:
-            self.finished = self._finish(posts)
+            self._saved_rounds[name] = round_number, messages, received
+        if name == JOINED and len(self._saved_rounds) == 2:
+            self.result = self._verify_result(received)
         else:
-            self._go_on(name, posts)
+            self._process_round(received)
 
-    def _go_on(self, name: str, posts: Posts) -> None:
-        """Only participants compute."""
+    def _process_round(self, received: RoundItems) -> None:
+        """Process a round's messages. Does nothing unless a participant overrides it."""
 
-    def _vouched(self, keys: KeyRecord, signatures: Sequence[bytes]) -> CircleRecord:
-        people = zip(self.invitation.participants, self.transcript.signing_keys, signatures, strict=True)
+    def _circle_record(self, keys: KeyRecord, signatures: Sequence[bytes]) -> CircleRecord:
+        """Build `circle.json` for a key, with these unverified signatures of the participants."""
+        invitation = self.invitation
+        signers = zip(invitation.participants, self.transcript.signing_keys, signatures, strict=True)
         return CircleRecord.make(
             attempt=self.transcript.attempt,
             keys=keys.digest(),
-            accepts_unreviewed=self.invitation.accepts_unreviewed,
-            participants=[dict(one) | {"key": key, "signature": signature} for one, key, signature in people],
-            absent=[{"trustee": one.trustee, "signature": one.signature} for one in self.invitation.absent],
+            accepts_unreviewed=invitation.accepts_unreviewed,
+            participants=[
+                dict(signer) | {"key": key, "signature": signature} for signer, key, signature in signers
+            ],
+            absent=[
+                {"trustee": absent.trustee, "signature": absent.signature} for absent in invitation.absent
+            ],
         )
 
-    def _finish(self, posts: Posts) -> Finished:
-        accepted, *others = self._kept[ACCEPT][2]
-        if len(accepted) != 2 or any(one != accepted for one in others):
+    def _verify_result(self, received: RoundItems) -> DkgResult:
+        """Check that all participants accepted one valid key (DKG-7) and signed for it in the last round (DKG-9)."""
+        accepted, *others = self._saved_rounds[ACCEPT][2]
+        if len(accepted) != 2 or any(items != accepted for items in others):
             raise ProtocolError("The participants have not arrived at the same key.", check="DKG-7")
         verify_key_record(keys := KeyRecord.from_bytes(accepted[0]), self.invitation)
+        # A malformed message becomes an invalid signature, so that the error below names its sender.
         signatures = [
-            one[0] if list(map(len, one)) == [SIGNATURE_BYTES] else bytes(SIGNATURE_BYTES) for one in posts
+            items[0] if list(map(len, items)) == [SIGNATURE_BYTES] else bytes(SIGNATURE_BYTES)
+            for items in received
         ]
         try:
-            verify_circle(keys, circle := self._vouched(keys, signatures))
+            verify_circle(keys, circle := self._circle_record(keys, signatures))
         except InvalidSignature as error:
             raise ProtocolError(
                 "{name} has not signed for this key.",
@@ -98,82 +141,104 @@ class Onlooker:
                 check="DKG-9",
                 subject=error.subject,
             ) from None
-        number, deal, _ = self._kept[DEAL]
-        first, chain = self.transcript.first, self.transcript.chains[number - 1]
-        return Finished(
-            keys,
-            circle,
-            Sent.make(
-                invitation=self.invitation,
-                first=first,
-                chain=chain,
-                number=number,
-                deal=deal,
-                rest=accepted[1],
-            ),
+        round_number, deal, _ = self._saved_rounds[DEAL]
+        sent = DealMessages.make(
+            invitation=self.invitation,
+            first=self.transcript.first_round,
+            chain=self.transcript.chains[round_number - 1],
+            number=round_number,
+            deal=deal,
+            rest=accepted[1],
         )
+        return DkgResult(keys, circle, sent)
 
 
-class Seat(Onlooker):
-    """A participant. Their secrets live here alone, so an attempt cannot be resumed and nothing is used twice.
+class DkgParticipant(TranscriptVerifier):
+    """One participant in distributed key generation.
+
+    Broadcast `message` and pass all participants' messages to `receive`, until `message` is None. Store `output()`,
+    call `sign_result`, and hold one more round, which sets `result`. After round 1, the participants must compare
+    `transcript.attempt` over a channel that they trust.
+
+    The secrets exist only in this object. It must not be copied or restored: answering two different rounds from one
+    state can reveal the factors of n.
 
     Args:
-        me: Their number, from 1.
-        secret: Only for test vectors, like `key`.
+        invitation: The session parameters.
+        index: This participant's position in `invitation.participants`, from 1.
+        secret: 32 bytes that replace fresh randomness; only for test vectors.
+        key: A signing key that replaces a fresh one; only for test vectors.
 
     Attributes:
-        message: What to post in the next round; None once the key is made, until `vouch`.
+        message: The public message for the next round; None once all have accepted the key, until `sign_result`.
     """
 
     def __init__(
-        self, invitation: Invitation, me: int, secret: bytes = b"", key: SigningKey | None = None
+        self, invitation: Invitation, index: int, secret: bytes = b"", key: SigningKey | None = None
     ) -> None:
         super().__init__(invitation)
-        self.me, self._secret, self._key = me, secret or secrets.token_bytes(32), key or SigningKey.generate()
-        self._steps = steps(invitation, me, self._secret, self._key.public)
-        self._made: Made | None = None
-        self.message: bytes | None = self._say(*next(self._steps))
+        self.index, self._secret = index, secret or secrets.token_bytes(32)
+        # The signing key does not derive from the secret, so revealing the secret lets nobody forge evidence.
+        self._key = key or SigningKey.generate()
+        self._steps = participant_steps(invitation, index, self._secret, self._key.public)
+        self._output: DkgOutput | None = None
+        self.message: bytes | None = self._sign_message(*next(self._steps))
 
-    def _say(self, name: str, items: Sequence[bytes]) -> bytes:
-        return signed(
-            self._key, self.transcript.chains[-1], self.transcript.number, self.me, body_of(name, items)
-        )
+    def _sign_message(self, name: str, items: Sequence[bytes]) -> bytes:
+        """Encode and sign this participant's message for the next round."""
+        chain, round_number = self.transcript.chains[-1], self.transcript.next_round
+        return sign_message(self._key, chain, round_number, self.index, encode_body(name, items))
 
-    def hear(self, messages: Sequence[bytes]) -> None:
-        """As for an onlooker; one's own message must be among them."""
-        if messages[self.me - 1] != self.message:
+    def receive(self, messages: Sequence[bytes]) -> None:
+        """Process the next round as `TranscriptVerifier.receive` does, and compute the next `message`.
+
+        Raises:
+            ProtocolError: This participant's own message is not among `messages`, or another check failed.
+        """
+        if messages[self.index - 1] != self.message:
             raise ProtocolError("This machine's message was replaced on its way.", check="DKG-1")
-        super().hear(messages)
+        super().receive(messages)
 
-    def _go_on(self, name: str, posts: Posts) -> None:
-        del name  # it is that of one's own message
+    def _process_round(self, received: RoundItems) -> None:
+        # All messages bear one round name, and one of them is ours, so this is the round that the steps expect.
         try:
-            self.message = self._say(*self._steps.send(posts))
+            self.message = self._sign_message(*self._steps.send(received))
         except StopIteration as end:
-            self.message, self._made = None, end.value
+            self.message, self._output = None, end.value
 
-    def made(self) -> tuple[KeyRecord, KeyShareSecret | None]:
-        """Return the record that all have accepted, and what goes into this trustee's share file."""
-        if self._made is None:
+    def output(self) -> tuple[KeyRecord, KeyShareSecret | None]:
+        """Return the public key record, and this trustee's secret key share and signing seed (None for an observer).
+
+        Raises:
+            StateError: Not all have accepted the key yet, or `sign_result` has discarded the output (DKG-7).
+        """
+        if self._output is None:
             raise StateError("The key is not made yet.", check="DKG-7")
-        record, share = self._made.record, self._made.share
+        record, share = self._output.record, self._output.share
         if share is None:
             return record, None
         return record, KeyShareSecret.make(
             key_share=encode_number(share, record.share_bits // 8), signing_seed=self._key.seed_bytes()
         )
 
-    def vouch(self) -> None:
-        """Once the share is safe, forget the secret and sign for the key."""
-        unsigned = self._vouched(self.made()[0], [bytes(SIGNATURE_BYTES)] * len(self.invitation.participants))
-        self._secret, self._made = b"", None
-        self.message = self._say(JOINED, [self._key.sign(unsigned.statement())])
+    def sign_result(self) -> None:
+        """Discard the secret and the output, and set `message` to a signature on the key. Store `output()` first.
+
+        Spec: DKG-P11
+        """
+        blanks = [bytes(SIGNATURE_BYTES)] * len(self.invitation.participants)
+        statement = self._circle_record(self.output()[0], blanks).statement()
+        # A participant either signs or reveals their secret, never both. So a key with all signatures was not revealed.
+        self._secret, self._output = b"", None
+        self.message = self._sign_message(JOINED, [self._key.sign(statement)])
 
     def opening(self) -> bytes:
-        """Give up the attempt: return a message with the secret, unless it is forgotten, and all that was seen."""
+        """Abandon the attempt, and return the signed message that reveals this participant's secret for blame.
+
+        The message also holds the signed digests of all rounds seen. After `sign_result`, its secret is empty.
+        """
         self._steps.close()
-        self._made = self.message = None
-        view = [b"".join(part for seen in one for part in seen) for one in self.transcript.view]
-        return signed(
-            self._key, self.transcript.attempt, OPENING, self.me, body_of("opening", [self._secret, *view])
-        )
+        self._output = self.message = None
+        view = [b"".join(part for signed in digests for part in signed) for digests in self.transcript.view]
+        body = encode_body("opening", [self._secret, *view])
+        return sign_message(self._key, self.transcript.attempt, OPENING_ROUND, self.index, body)

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One participant's steps, from a fresh secret to the key record and their own share. They touch no disk or network.
+"""One participant's steps of distributed key generation, from a fresh secret to the key record and their key share.
+
+The steps are deterministic and do no I/O. `participant_steps` lists them in order.
 
 Spec: DKG-P1 to DKG-P3, DKG-P9, DKG-P10
 """
@@ -12,227 +14,331 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
-from evote.crypto.hybrid_encryption import TAG_BYTES, BoxKey, is_box_key
+from evote.crypto.hybrid_encryption import TAG_BYTES, EncryptionKey, is_encryption_key
 from evote.crypto.integers import encode_number, mpz, power, product, secret_power
-from evote.crypto.replicated_sharing import Hand, Tolerated, draw
+from evote.crypto.replicated_sharing import ReplicatedShares, ToleratedSet, draw
 from evote.crypto.transcript import framed_digest, u32
 from evote.errors import REFUSALS, ProtocolError
 from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.messages import Posts, body_of, next_chain
-from evote.keys.dkg.modulus import certify_and_invert, search
-from evote.keys.dkg.rounds import Bound, Steps, column, number, post, written
+from evote.keys.dkg.messages import RoundItems, encode_body, next_chain
+from evote.keys.dkg.modulus import certify_and_invert, find_modulus
+from evote.keys.dkg.rounds import ItemBound, Steps, broadcast, encode_numbers, item_to_number, numbers_at
 from evote.params import MOD_ROOTS
 from evote.proofs.modulus import root_challenges
 from evote.protocol.keys import verify_key_record
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 
-DEAL, ACCEPT, JOINED = "deal", "accept", "joined"
-_CONSTANT: Final = 144  # bits beyond n in the constant of a polynomial, which hides D
-_SLOPE: Final = 208  # and in its other coefficients, which hide the constant
-Polynomials = Mapping[Tolerated, Sequence[Sequence[mpz]]]
-"""For each set that somebody holds, the coefficients of each group's polynomial; secret."""
+DEAL, ACCEPT, JOINED = "deal", "accept", "joined"  # the names of the last three rounds
+# Sharing is over the integers, since nobody knows phi(n). Each value is hidden statistically by a longer one.
+_CONSTANT_EXTRA_BITS: Final = 144  # bits beyond |n| in a polynomial's constant, which hides D
+_COEFFICIENT_EXTRA_BITS: Final = 208  # bits beyond |n| in its other coefficients, which hide the constant
+Polynomials = Mapping[ToleratedSet, Sequence[Sequence[mpz]]]
+"""Set A -> for each group g of trustees, the coefficients of f_(A,g), constant first; secret."""
 
 
 @dataclass(frozen=True)
-class Made:
-    """What a participant has at the end: the record, and a share unless they only observe."""
+class DkgOutput:
+    """What key generation gives one participant.
+
+    Attributes:
+        record: The public key, with its commitments and certificate; the same for all participants.
+        share: This trustee's key share, below 2^(|n| + 320); secret. None for an observer.
+    """
 
     record: KeyRecord
     share: mpz | None = field(repr=False)
 
 
-def steps(invitation: Invitation, me: int, secret: bytes, signing_key: bytes) -> Steps[Made]:
-    """Take part in an attempt. Everything follows from the 32 secret bytes, so an attempt can be opened."""
-    own, people = BoxKey(framed_digest("evote/v1/circle-x25519", [secret])), invitation.circle.people
-    posts = yield from post("keys", [own.public, signing_key], lambda _: [32, 32])
+def participant_steps(
+    invitation: Invitation, index: int, secret: bytes, signing_key: bytes
+) -> Steps[DkgOutput]:
+    """Run one participant's side of key generation, from the first round until all have accepted the key.
+
+    Args:
+        invitation: The session parameters, already verified.
+        index: This participant's index, from 1.
+        secret: 32 uniform bytes, secret and never reused. All randomness derives from them, so revealing them after
+            an abort lets anybody recompute this participant's messages.
+        signing_key: This participant's Ed25519 public key, 32 bytes.
+
+    Raises:
+        ProtocolError: One of DKG-1 to DKG-8 failed. The attempt must be abandoned.
+    """
+    # DKG-P1. Announce fresh public keys. A repeated X25519 key would give two participants the same secrets.
+    own_key = EncryptionKey(framed_digest("evote/v1/circle-x25519", [secret]))
+    received = yield from broadcast("keys", [own_key.public, signing_key], lambda _: [32, 32])
     keys = [
-        *(key for items in posts for key in items),
-        *(key for one in invitation.absent for key in (one.box_key, one.signing_key)),
+        *(key for items in received for key in items),
+        *(key for absent in invitation.absent for key in (absent.box_key, absent.signing_key)),
     ]
-    if len(set(keys)) < len(keys) or not all(is_box_key(items[0]) for items in posts):
+    if len(set(keys)) < len(keys) or not all(is_encryption_key(items[0]) for items in received):
         raise ProtocolError("A participant's key cannot be used.", check="DKG-1")
-    attempt = next_chain(
-        invitation.digest(), [hashlib.sha256(body_of("keys", items)).digest() for items in posts]
-    )
-    table = _Table(invitation, me, own, attempt, dict(zip(people, posts, strict=True)))
-    hand = yield from table.agree_on_keys(secret)
-    found = yield from search(invitation, hand)
-    polynomials = _polynomials(invitation, hand)
-    hidden = {one: sum((each[0] for each in groups), mpz(0)) for one, groups in polynomials.items()}
-    roots, rest = yield from certify_and_invert(hand, found, attempt, clearing_of(invitation), hidden)
-    made = yield from table.deal(hand, found.key, polynomials, roots, rest)
-    accepted = [made.record.to_bytes(), *written([rest], found.ring)]
-    posts = yield ACCEPT, accepted
-    if any(items != accepted for items in posts):
+    digests = [hashlib.sha256(encode_body("keys", items)).digest() for items in received]
+    attempt = next_chain(invitation.digest(), digests)
+    session = _Session(invitation, index, own_key, attempt, dict(enumerate(received, 1)))
+
+    # DKG-P2, DKG-P3. One key for each tolerated set, from which all later shares derive without messages.
+    shares = yield from session.agree_on_set_keys(secret)
+
+    # DKG-P4, DKG-P5. Find the modulus.
+    modulus = yield from find_modulus(invitation, shares)
+
+    # DKG-P6 to DKG-P8. Split the private exponent as D = offset + w. The constants of random polynomials add up to w,
+    # so these polynomials are already a threshold sharing of D, apart from the public offset.
+    polynomials = _derive_polynomials(invitation, shares)
+    w = {subset: sum((f[0] for f in by_group), mpz(0)) for subset, by_group in polynomials.items()}
+    square_roots, offset = yield from certify_and_invert(shares, modulus, attempt, delta_of(invitation), w)
+
+    # DKG-P9. Commit to the polynomials, and send the trustees their subshares.
+    output = yield from session.deal(shares, modulus.key, polynomials, square_roots, offset)
+
+    # DKG-P10. Some checks can be made by one participant alone, so the key counts only if every one of them accepts.
+    accepted = [output.record.to_bytes(), *encode_numbers([offset], modulus.mu)]
+    received = yield ACCEPT, accepted
+    if any(items != accepted for items in received):
         raise ProtocolError("The participants have not arrived at the same key.", check="DKG-7")
-    return made
+    return output
 
 
-def clearing_of(invitation: Invitation) -> int:
-    """Return Delta."""
+def delta_of(invitation: Invitation) -> int:
+    """Return Delta, the factorial of the largest trustee group's size, which makes Lagrange coefficients integers."""
     return delta(max(group.size for group in invitation.policy.groups))
 
 
-def _polynomials(invitation: Invitation, hand: Hand) -> Polynomials:
-    bits, clearing = invitation.sizes.modulus_bits, clearing_of(invitation)
+def _derive_polynomials(invitation: Invitation, shares: ReplicatedShares) -> Polynomials:
+    """Derive from each set key one secret sharing polynomial per trustee group, of degree threshold - 1."""
+    bits, factor = invitation.sizes.modulus_bits, delta_of(invitation)
 
     def coefficients(key: bytes, group: int, threshold: int) -> list[mpz]:
-        slopes = (draw(key, b"f", group, k, bits + _SLOPE) for k in range(1, threshold))
-        return [clearing * draw(key, b"f", group, 0, bits + _CONSTANT), *slopes]
+        higher = (draw(key, b"f", group, k, bits + _COEFFICIENT_EXTRA_BITS) for k in range(1, threshold))
+        # An integer share f(i) reveals the constant modulo i. A multiple of Delta is 0 modulo every i.
+        return [factor * draw(key, b"f", group, 0, bits + _CONSTANT_EXTRA_BITS), *higher]
 
     groups = list(enumerate(invitation.policy.groups, 1))
     return {
-        one: [coefficients(key, g, group.threshold) for g, group in groups] for one, key in hand.keys.items()
+        subset: [coefficients(key, g, group.threshold) for g, group in groups]
+        for subset, key in shares.set_keys.items()
     }
 
 
-def _value(polynomial: Sequence[mpz], at: int) -> mpz:
-    return sum((coefficient * at**k for k, coefficient in enumerate(polynomial)), mpz(0))
+def _evaluate(polynomial: Sequence[mpz], point: int) -> mpz:
+    """Evaluate a polynomial over the integers."""
+    return sum((coefficient * point**k for k, coefficient in enumerate(polynomial)), mpz(0))
 
 
-def share_label(attempt: bytes, trustee: str, sender: int) -> tuple[bytes, ...]:
-    """Return the label of the box in which a trustee gets part of their share."""
+def subshare_context(attempt: bytes, trustee: str, sender: int) -> tuple[bytes, ...]:
+    """Return the context that binds an encrypted subshare to its attempt, recipient and sender."""
     return attempt, b"share", trustee.encode(), u32(sender)
 
 
-def opened_boxes(
-    invitation: Invitation, attempt: bytes, trustee: str, own: BoxKey, senders: Sequence[bytes], posts: Posts
+def decrypt_subshares(
+    invitation: Invitation,
+    attempt: bytes,
+    trustee: str,
+    own_key: EncryptionKey,
+    sender_keys: Sequence[bytes],
+    received: RoundItems,
 ) -> Iterator[mpz | None]:
-    """Yield what each participant has sent to a trustee; None for a box that does not open."""
-    members = [one.id for _, one in invitation.policy.members]
-    place = members.index(trustee) - len(members)
-    for sender, (key, items) in enumerate(zip(senders, posts, strict=True), 1):
-        content = own.open(key, items[place], *share_label(attempt, trustee, sender))
-        yield None if content is None else number(content)
+    """Yield the secret subshare that each participant sent to a trustee; None where decryption fails.
+
+    Args:
+        invitation: The session parameters.
+        attempt: The attempt's fingerprint.
+        trustee: The recipient's id in the key policy.
+        own_key: The recipient's X25519 key; secret.
+        sender_keys: The participants' X25519 public keys.
+        received: The items of the round `deal`, which end with one ciphertext per trustee.
+    """
+    trustees = [member.id for _, member in invitation.policy.members]
+    position = trustees.index(trustee) - len(trustees)
+    for sender, (key, items) in enumerate(zip(sender_keys, received, strict=True), 1):
+        plaintext = own_key.decrypt(key, items[position], *subshare_context(attempt, trustee, sender))
+        yield None if plaintext is None else item_to_number(plaintext)
 
 
 @dataclass(frozen=True)
-class _Table:
-    """A participant who knows everybody's keys: `keys` has the X25519 and the Ed25519 key of each."""
+class _Session:
+    """A participant's state after round 1, and the steps that need encrypted channels.
+
+    Attributes:
+        invitation: The session parameters.
+        index: This participant's index, from 1.
+        own_key: This participant's X25519 key; secret.
+        attempt: The attempt's fingerprint.
+        public_keys: Participant -> their X25519 and their Ed25519 public key.
+    """
 
     invitation: Invitation
-    me: int
-    own: BoxKey
+    index: int
+    own_key: EncryptionKey
     attempt: bytes
-    keys: Mapping[int, Sequence[bytes]]
+    public_keys: Mapping[int, Sequence[bytes]]
 
-    def agree_on_keys(self, secret: bytes) -> Steps[Hand]:
-        """Give each set a key to which all its holders contribute, and see that they have the same.
+    def agree_on_set_keys(self, secret: bytes) -> Steps[ReplicatedShares]:
+        """Agree on a secret key K_A with the other holders of each set A, and confirm it, in two rounds.
 
         Spec: DKG-P2, DKG-P3, DKG-2
         """
-        circle, me = self.invitation.circle, self.me
-        places = {one: place for place, one in enumerate(circle.sets)}
-        parts = {
-            one: {me: encode_number(draw(secret, b"part", places[one], 0, 256), 32)}
-            for one in places
-            if me not in one
-        }
-
-        def common(first: int, second: int) -> list[Tolerated]:
-            return [one for one in circle.sets if first not in one and second not in one]
-
-        def box(reader: int) -> bytes:
-            content = b"".join(parts[one][me] for one in common(me, reader))
-            return self.own.seal(self.keys[reader][0], content, self.attempt, b"parts", u32(me), u32(reader))
-
-        def bounds(sender: int) -> list[Bound]:
-            return [0 if j == sender else 32 * len(common(sender, j)) + TAG_BYTES for j in circle.people]
-
-        posts = yield from post("parts", [b"" if j == me else box(j) for j in circle.people], bounds)
-        for sender in (j for j in circle.people if j != me):
-            content = self.own.open(
-                self.keys[sender][0], posts[sender - 1][me - 1], self.attempt, b"parts", u32(sender), u32(me)
+        structure = self.invitation.access_structure
+        sets = structure.tolerated_sets
+        contributions = yield from self._exchange_contributions(secret)
+        # Every holder contributes, and every set has an honest holder, so no cheater can bias a key.
+        set_keys = {
+            subset: framed_digest(
+                "evote/v1/circle-key",
+                (self.attempt, u32(sets.index(subset)), *(by_holder[j] for j in sorted(by_holder))),
             )
-            if content is None:
-                raise ProtocolError("A box does not open.", check="DKG-6")
-            for place, one in enumerate(common(me, sender)):
-                parts[one][sender] = content[32 * place : 32 * place + 32]
-        keys = {
-            one: framed_digest(
-                "evote/v1/circle-key", (self.attempt, u32(places[one]), *(given[j] for j in sorted(given)))
-            )
-            for one, given in parts.items()
+            for subset, by_holder in contributions.items()
         }
-        own = [
-            framed_digest("evote/v1/circle-confirm", [keys[one]]) if one in keys else b""
-            for one in circle.sets
+        # DKG-P3. A cheater may have sent different contributions to different holders. Comparing hashes detects that.
+        items = [
+            framed_digest("evote/v1/circle-confirm", [set_keys[subset]]) if subset in set_keys else b""
+            for subset in sets
         ]
-        posts = yield from post(
-            "confirm", own, lambda sender: [32 * (sender not in one) for one in circle.sets]
+        received = yield from broadcast(
+            "confirm", items, lambda sender: [32 * (sender not in subset) for subset in sets]
         )
-        if any(len({posts[j - 1][places[one]] for j in circle.holders[one]}) > 1 for one in circle.sets):
-            raise ProtocolError(
-                "The participants who hold a piece have different keys for it.", check="DKG-2"
-            )
-        return Hand(circle, me, keys)
+        for position, subset in enumerate(sets):
+            if len({received[j - 1][position] for j in structure.holders[subset]}) > 1:
+                raise ProtocolError(
+                    "The participants who hold a piece have different keys for it.", check="DKG-2"
+                )
+        return ReplicatedShares(structure, self.index, set_keys)
+
+    def _exchange_contributions(self, secret: bytes) -> Steps[dict[ToleratedSet, dict[int, bytes]]]:
+        """Send and receive encrypted contributions to the set keys; return set -> holder -> 32 secret bytes.
+
+        Spec: DKG-P2
+        """
+        structure, me = self.invitation.access_structure, self.index
+        participants = structure.participants
+        contributions = {
+            subset: {me: encode_number(draw(secret, b"part", position, 0, 256), 32)}
+            for position, subset in enumerate(structure.tolerated_sets)
+            if me not in subset
+        }
+
+        def held_by_both(first: int, second: int) -> list[ToleratedSet]:
+            return [
+                subset for subset in structure.tolerated_sets if first not in subset and second not in subset
+            ]
+
+        def context(sender: int, recipient: int) -> tuple[bytes, ...]:
+            return self.attempt, b"parts", u32(sender), u32(recipient)
+
+        def encrypt_for(recipient: int) -> bytes:
+            plaintext = b"".join(contributions[subset][me] for subset in held_by_both(me, recipient))
+            return self.own_key.encrypt(self.public_keys[recipient][0], plaintext, *context(me, recipient))
+
+        def bounds(sender: int) -> list[ItemBound]:
+            return [0 if j == sender else 32 * len(held_by_both(sender, j)) + TAG_BYTES for j in participants]
+
+        received = yield from broadcast(
+            "parts", [b"" if j == me else encrypt_for(j) for j in participants], bounds
+        )
+        for sender in (j for j in participants if j != me):
+            ciphertext = received[sender - 1][me - 1]
+            plaintext = self.own_key.decrypt(self.public_keys[sender][0], ciphertext, *context(sender, me))
+            if plaintext is None:
+                raise ProtocolError("A box does not open.", check="DKG-6")
+            for position, subset in enumerate(held_by_both(me, sender)):
+                contributions[subset][sender] = plaintext[32 * position : 32 * position + 32]
+        return contributions
 
     def deal(
-        self, hand: Hand, key: PublicKey, polynomials: Polynomials, roots: Sequence[mpz], rest: mpz
-    ) -> Steps[Made]:
-        """Commit to the polynomials that one leads, and send each trustee what they cannot compute.
+        self,
+        shares: ReplicatedShares,
+        key: PublicKey,
+        polynomials: Polynomials,
+        square_roots: Sequence[mpz],
+        offset: mpz,
+    ) -> Steps[DkgOutput]:
+        """Convert the replicated sharing of D into verifiable threshold shares for the trustees, in one round.
+
+        No message carries a proof. The results are verified instead: the key record as any auditor does (DKG-5), and
+        this trustee's share against the record's commitments (DKG-6).
 
         Spec: DKG-P9, DKG-5, DKG-6
         """
         invitation, n = self.invitation, key.n
         groups, members = invitation.policy.groups, invitation.policy.members
-        v, size = (
-            verification_base(key, clearing_of(invitation)),
+        v, share_bytes = (
+            verification_base(key, delta_of(invitation)),
             invitation.sizes.share_bits("distributed") // 8,
         )
+        # Feldman commitments to the sum of the polynomials that this participant leads. Each set has one leader, so
+        # the product over all participants commits to the sum of all polynomials.
         led = [
-            [hand.led({one: each[g][k] for one, each in polynomials.items()}) for k in range(group.threshold)]
+            [
+                shares.sum_led({subset: by_group[g][k] for subset, by_group in polynomials.items()})
+                for k in range(group.threshold)
+            ]
             for g, group in enumerate(groups)
         ]
-        public = [secret_power(v, coefficient, n) for each in led for coefficient in each]
-        public += [secret_power(gamma, sum(each[0] for each in led), n) for gamma in root_challenges(key)]
-        boxes = []
+        powers = [secret_power(v, coefficient, n) for f in led for coefficient in f]
+        # Likewise the factors of gamma^D, the n-th roots that the modulus certificate needs (MOD-7).
+        powers += [secret_power(gamma, sum(f[0] for f in led), n) for gamma in root_challenges(key)]
+        ciphertexts = []
         for g, member in members:
-            seat, box_key, _ = self._holder(member.id)
-            lacked = {
-                one: _value(each[g - 1], member.index) * (not seat or seat in one)
-                for one, each in polynomials.items()
+            recipient, encryption_key, _ = self._trustee_keys(member.id)
+            # A participant computes the terms of the sets that they hold; an absent trustee (index 0) holds none.
+            missing = {
+                subset: _evaluate(by_group[g - 1], member.index) * (not recipient or recipient in subset)
+                for subset, by_group in polynomials.items()
             }
-            label = share_label(self.attempt, member.id, self.me)
-            boxes.append(self.own.seal(box_key, encode_number(hand.led(lacked), size), *label))
-        bounds: list[Bound] = [*[n] * len(public), *[size + TAG_BYTES] * len(members)]
-        posts = yield from post(DEAL, written(public, n) + boxes, lambda _: bounds)
-        record = self._record(
-            key, [product(column(posts, place), n) for place in range(len(public))], roots, rest
-        )
-        if not (trustee := invitation.participants[self.me - 1].trustee):
-            return Made(record, None)
+            subshare = encode_number(shares.sum_led(missing), share_bytes)
+            context = subshare_context(self.attempt, member.id, self.index)
+            ciphertexts.append(self.own_key.encrypt(encryption_key, subshare, *context))
+        bounds: list[ItemBound] = [*[n] * len(powers), *[share_bytes + TAG_BYTES] * len(members)]
+        received = yield from broadcast(DEAL, encode_numbers(powers, n) + ciphertexts, lambda _: bounds)
+        products = [product(numbers_at(received, position), n) for position in range(len(powers))]
+        record = self._build_record(key, products, square_roots, offset)
+        return DkgOutput(record, self._own_share(record, polynomials, received, offset))
+
+    def _own_share(
+        self, record: KeyRecord, polynomials: Polynomials, received: RoundItems, offset: mpz
+    ) -> mpz | None:
+        """Add up this trustee's secret key share and verify it against the commitments; None for an observer."""
+        invitation, key = self.invitation, record.public_key
+        if not (trustee := invitation.participants[self.index - 1].trustee):
+            return None
         g, member = invitation.policy.find(trustee)
-        senders = [keys[0] for keys in self.keys.values()]
-        parts = list(opened_boxes(invitation, self.attempt, trustee, self.own, senders, posts))
-        known = (_value(each[g - 1], member.index) for each in polynomials.values())
-        share = sum((*(one or 0 for one in parts), *known), rest * (g == 1))
+        sender_keys = [keys[0] for keys in self.public_keys.values()]
+        subshares = list(
+            decrypt_subshares(invitation, self.attempt, trustee, self.own_key, sender_keys, received)
+        )
+        known = (_evaluate(by_group[g - 1], member.index) for by_group in polynomials.values())
+        # The groups' secrets add up to D, so only one group, the first, adds the offset.
+        share = sum((*(subshare or 0 for subshare in subshares), *known), offset * (g == 1))
+        v = verification_base(key, delta_of(invitation))
         if (
-            None in parts
-            or share >> record.share_bits
-            or secret_power(v, share, n) != record.trustee(trustee)[0].verification_key
+            None in subshares
+            or share >> record.share_bits  # the mask of a decryption proof would not hide a longer share
+            or secret_power(v, share, key.n) != record.trustee(trustee)[0].verification_key
         ):
             raise ProtocolError("This machine's share is not the one that was committed to.", check="DKG-6")
-        return Made(record, share)
+        return share
 
-    def _holder(self, trustee: str) -> tuple[int, bytes, bytes]:
-        """Return a trustee's number in the circle, or 0, and their two keys."""
-        for one in self.invitation.absent:
-            if one.trustee == trustee:
-                return 0, one.box_key, one.signing_key
-        seat = 1 + [one.trustee for one in self.invitation.participants].index(trustee)
-        return seat, self.keys[seat][0], self.keys[seat][1]
+    def _trustee_keys(self, trustee: str) -> tuple[int, bytes, bytes]:
+        """Return a trustee's participant index (0 if absent), X25519 public key and Ed25519 public key."""
+        for absent in self.invitation.absent:
+            if absent.trustee == trustee:
+                return 0, absent.box_key, absent.signing_key
+        index = 1 + [participant.trustee for participant in self.invitation.participants].index(trustee)
+        return index, self.public_keys[index][0], self.public_keys[index][1]
 
-    def _record(
-        self, key: PublicKey, columns: list[mpz], square_roots: Sequence[mpz], rest: mpz
+    def _build_record(
+        self, key: PublicKey, products: list[mpz], square_roots: Sequence[mpz], offset: mpz
     ) -> KeyRecord:
+        """Assemble the key record from the products of the dealt powers, and verify it (DKG-5)."""
         invitation, n = self.invitation, key.n
-        columns[0] = columns[0] * power(verification_base(key, clearing_of(invitation)), rest, n) % n
+        # The exponents so far add up to w. Adding the public offset makes them add up to D.
+        products[0] = products[0] * power(verification_base(key, delta_of(invitation)), offset, n) % n
         roots = [
-            one * power(gamma, rest, n) % n
-            for one, gamma in zip(columns[-MOD_ROOTS:], root_challenges(key), strict=True)
+            partial_root * power(gamma, offset, n) % n
+            for partial_root, gamma in zip(products[-MOD_ROOTS:], root_challenges(key), strict=True)
         ]
-        commitments = iter(written(columns, n))
+        commitments = iter(encode_numbers(products, n))
         record = KeyRecord.make(
             mode=invitation.mode,
             parameters=invitation.parameters,
@@ -246,13 +352,14 @@ class _Table:
                     size=group.size,
                     commitments=[next(commitments) for _ in range(group.threshold)],
                     trustees=[
-                        TrusteeRecord.make(**dict(one), key=self._holder(one.id)[2]) for one in group.members
+                        TrusteeRecord.make(**dict(member), key=self._trustee_keys(member.id)[2])
+                        for member in group.members
                     ],
                 )
                 for group in invitation.policy.groups
             ],
             certificate=CertificateRecord.make(
-                roots=written(roots, n), square_roots=written(square_roots, n)
+                roots=encode_numbers(roots, n), square_roots=encode_numbers(square_roots, n)
             ),
         )
         try:

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the steps of a participant share: how they post, and how they read numbers.
+"""Broadcast rounds for the steps of key generation: encoding numbers as message items, and range checks.
 
-Steps are generators. They yield a round's name and their items, and are sent everybody's items.
+A step is a generator. It yields the round's name and this participant's items, and is sent all participants' items.
+So a step does no I/O, and the blame procedure can replay it.
 
 Spec: DKG-1
 """
@@ -13,53 +14,63 @@ from typing import TypeAlias, TypeVar
 
 from evote.crypto.integers import encode_number, mpz
 from evote.errors import ProtocolError
-from evote.keys.dkg.messages import Items, Posts
+from evote.keys.dkg.messages import Items, RoundItems
 
 Result = TypeVar("Result")
-Steps = Generator[tuple[str, Items], Posts, Result]
-Bound: TypeAlias = mpz | int
-"""What an item must be: a number below this `mpz`, in its width; or so many bytes."""
+Steps = Generator[tuple[str, Items], RoundItems, Result]
+"""A part of the protocol that takes one or more broadcast rounds, and returns a `Result`."""
+ItemBound: TypeAlias = mpz | int
+"""The required form of a message item: an `mpz` is the modulus of a number, and an `int` a length in bytes."""
 
 
-def width(modulus: mpz) -> int:
-    """Return the width of the numbers below a modulus."""
+def _byte_width(modulus: mpz) -> int:
+    """Return how many bytes encode any number below a modulus."""
     return int((modulus - 1).bit_length() + 7) // 8
 
 
-def written(values: Iterable[mpz], modulus: mpz) -> Items:
-    """Return numbers as items."""
-    size = width(modulus)
-    return [encode_number(one, size) for one in values]
+def encode_numbers(values: Iterable[mpz], modulus: mpz) -> Items:
+    """Encode numbers below a modulus as big-endian message items of equal width."""
+    width = _byte_width(modulus)
+    return [encode_number(value, width) for value in values]
 
 
-def number(item: bytes) -> mpz:
-    """Return an item as a number."""
+def item_to_number(item: bytes) -> mpz:
+    """Decode a message item as a big-endian number."""
     return mpz.from_bytes(item, "big")
 
 
-def column(posts: Posts, place: int) -> list[mpz]:
-    """Return one number from every message."""
-    return [number(items[place]) for items in posts]
+def numbers_at(received: RoundItems, position: int) -> list[mpz]:
+    """Decode the item at one position of every participant's message as a number."""
+    return [item_to_number(items[position]) for items in received]
 
 
-def total(posts: Posts, place: int, modulus: mpz) -> mpz:
-    """Return the sum of everybody's summand."""
-    return sum(column(posts, place), mpz(0)) % modulus
+def sum_at(received: RoundItems, position: int, modulus: mpz) -> mpz:
+    """Reconstruct a value by adding up the summands at one position of every participant's message."""
+    return sum(numbers_at(received, position), mpz(0)) % modulus
 
 
-def post(name: str, items: Items, bounds: Callable[[int], Sequence[Bound]]) -> Steps[Posts]:
-    """Hold a round; `bounds` says what each participant's items must be."""
-    posts = yield name, items
-    for sender, theirs in enumerate(posts, 1):
-        wanted = bounds(sender)
-        if len(theirs) != len(wanted) or not all(map(_fits, theirs, wanted)):
+def broadcast(name: str, items: Items, bounds: Callable[[int], Sequence[ItemBound]]) -> Steps[RoundItems]:
+    """Broadcast items in one round, and return all participants' items after checking their form.
+
+    Args:
+        name: The round's name.
+        items: This participant's items, which become public.
+        bounds: Maps a sender's index to the required form of each of their items.
+
+    Raises:
+        ProtocolError: A message has the wrong number of items, or one of the wrong width or range (DKG-1).
+    """
+    received = yield name, items
+    for sender, sent in enumerate(received, 1):
+        required = bounds(sender)
+        if len(sent) != len(required) or not all(map(_is_within_bound, sent, required)):
             raise ProtocolError(
                 "A message has the wrong number of items, or one that is out of range.", check="DKG-1"
             )
-    return posts
+    return received
 
 
-def _fits(item: bytes, bound: Bound) -> bool:
+def _is_within_bound(item: bytes, bound: ItemBound) -> bool:
     if isinstance(bound, int):
         return len(item) == bound
-    return len(item) == width(bound) and number(item) < bound
+    return len(item) == _byte_width(bound) and item_to_number(item) < bound

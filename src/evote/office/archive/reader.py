@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import IO, Final, LiteralString, Protocol
 
-from evote.crypto.password_encryption import open_under, unseal
+from evote.crypto.password_encryption import decrypt_with_key, unseal
 from evote.crypto.signed_notes import NoteKey
 from evote.crypto.signing import verify_signature
 from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
@@ -210,7 +210,7 @@ def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
     key = _decrypt_roll_key(roll, code)
     data = read_bundle_file(bundle, ROLL_DATA, MAX_LIST_BYTES + _CHUNK)
     try:
-        return open_under(key, data, SealedRoll.associated(roll.election, "list"))
+        return decrypt_with_key(key, data, SealedRoll.associated(roll.election, "list"))
     except StateError:
         raise StateError("The sealed roll was altered.", check="ARC-2", subject=ROLL_DATA) from None
 

@@ -27,7 +27,7 @@ from evote.box.context import BoxContext
 from evote.box.phase import Phase
 from evote.box.service_keys import REGISTER_KEY, load_service_key
 from evote.box.stores.locations import StoreLocations
-from evote.crypto.password_encryption import SealingCost, seal, seal_under
+from evote.crypto.password_encryption import SealingCost, encrypt_with_key, seal
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, StorageError, WrongFile, storage_error
 from evote.office.trustee_file_checks import InboxValidator
@@ -176,7 +176,7 @@ def _encrypt_roll(context: BoxContext, order: ArchiveSettings) -> dict[str, byte
     roll = export_attendance(context, actor=order.actor, reason=order.reason)
     return {
         ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
-        ROLL_DATA: seal_under(key, roll, SealedRoll.associated(election, "list")),
+        ROLL_DATA: encrypt_with_key(key, roll, SealedRoll.associated(election, "list")),
     }
 
 

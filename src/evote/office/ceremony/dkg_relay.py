@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The relay: it keeps one attempt's messages in memory and hands them to anybody. It learns nothing.
+"""An HTTP relay for key generation: keeps one attempt's public messages in memory and serves them to anybody.
 
 Spec: DKG
 """
@@ -20,78 +20,103 @@ from typing import Any, Final
 
 from evote.errors import ProtocolError, StateError, storage_error
 from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.messages import OPENING, Transcript, most_bytes, most_rounds
-from evote.office.ceremony.dkg_transport import Carrier, name_of, taken, unsigned
+from evote.keys.dkg.messages import OPENING_ROUND, Transcript, max_message_bytes, max_rounds
+from evote.office.ceremony.dkg_transport import (
+    Transport,
+    attempt_name,
+    bad_signature_error,
+    duplicate_message_error,
+)
 
 _PATH: Final = re.compile(r"/([0-9a-f]{16})/([0-9]{1,6})(?:/([1-9]))?")
-_QUIET: Final = 2.0  # seconds without a request, after which nobody is still reading
-_LONGEST_STAY: Final = 60.0
+_IDLE_SECONDS: Final = 2.0  # seconds without a request, after which nobody is still reading
+_MAX_SHUTDOWN_SECONDS: Final = 60.0
 
 
-class Relay(Carrier):
-    """The messages of one attempt. It takes only what is signed for its place, so nobody can block another's."""
+class Relay(Transport):
+    """The relay's in-memory store for the messages of one attempt at key generation.
 
-    goes_round = False
+    It stores only validly signed messages, so that after round 1 nobody can block a participant by posting first.
+    Participants do not rely on this, and verify everything themselves.
+
+    Attributes:
+        session: The attempt's invitation.
+        name: The attempt's name in URLs.
+        last_request: When the last response was sent, by the monotonic clock.
+    """
+
+    is_offline = False
 
     def __init__(self, invitation: Invitation) -> None:
-        self.invited, self.name = invitation, name_of(invitation)
-        self.asked = time.monotonic()
+        self.session, self.name = invitation, attempt_name(invitation)
+        self.last_request = time.monotonic()
         self._transcript, self._lock = Transcript(invitation), threading.Lock()
         self._rounds: dict[int, dict[int, bytes]] = {}
         self._delivered = Counter[tuple[int, int]]()
 
     def invitation(self) -> bytes:
-        """Return the invitation."""
-        return self.invited.to_bytes()
+        """Return the attempt's encoded invitation."""
+        return self.session.to_bytes()
 
-    def post(self, attempt: str, number: int, sender: int, message: bytes) -> None:  # noqa: ARG002
-        """Keep a message, unless its place is taken or it is not signed for it."""
-        transcript, people = self._transcript, self.invited.circle.people
+    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:  # noqa: ARG002
+        """Store a message if it is signed for the current round, or as an opening, and is its sender's first."""
+        transcript, participants = self._transcript, self.session.access_structure.participants
         with self._lock:
-            if kept := self._rounds.get(number, {}).get(sender):
-                if kept != message:
-                    raise taken()
+            if stored := self._rounds.get(round_number, {}).get(sender):
+                if stored != message:
+                    raise duplicate_message_error()
                 return
-            is_due = number == transcript.number <= most_rounds(self.invited)
-            is_right = transcript.is_opening if number == OPENING else transcript.is_from
-            if not (sender in people and (is_due or number == OPENING) and is_right(sender, message)):
-                raise unsigned()
-            (posted := self._rounds.setdefault(number, {}))[sender] = message
-            if is_due and len(posted) == len(people):
+            is_due = round_number == transcript.next_round <= max_rounds(self.session)
+            is_signed_by = transcript.is_opening if round_number == OPENING_ROUND else transcript.is_from
+            if not (
+                sender in participants
+                and (is_due or round_number == OPENING_ROUND)
+                and is_signed_by(sender, message)
+            ):
+                raise bad_signature_error()
+            (posted := self._rounds.setdefault(round_number, {}))[sender] = message
+            if is_due and len(posted) == len(participants):
                 with suppress(ProtocolError):  # the participants will refuse it
-                    transcript.add([posted[one] for one in people])
+                    transcript.add([posted[j] for j in participants])
 
-    def senders(self, attempt: str, number: int) -> set[int]:  # noqa: ARG002
-        """Return who has posted in a round."""
-        return set(self._rounds.get(number, {}).copy())
+    def senders(self, attempt: str, round_number: int) -> set[int]:  # noqa: ARG002
+        """Return the indices of the participants who have posted a message in a round."""
+        return set(self._rounds.get(round_number, {}).copy())
 
-    def read(self, attempt: str, number: int, sender: int, limit: int) -> bytes:  # noqa: ARG002
-        """Return a message that is there."""
-        return self._rounds[number][sender]
+    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:  # noqa: ARG002
+        """Return the stored message of a sender in a round."""
+        return self._rounds[round_number][sender]
 
-    def note_delivered(self, number: int, sender: int) -> None:
-        """Count a message that has gone out over the network."""
+    def note_delivered(self, round_number: int, sender: int) -> None:
+        """Count one download of a message, so that `wait_for_readers` knows when the relay may stop."""
         with self._lock:
-            self._delivered[number, sender] += 1
+            self._delivered[round_number, sender] += 1
 
-    def linger(self, rest: Callable[[], object], *, for_everybody: bool) -> bool:
-        """Wait, calling `rest`, until nobody asks any more; return False if that takes more than a minute.
+    def wait_for_readers(self, pause: Callable[[], object], *, for_everybody: bool) -> bool:
+        """Delay the relay's shutdown until requests cease; return False if that takes more than a minute.
 
-        With `for_everybody`, each participant must also have read the last round, without which they would wait for
-        ever. Readers are anonymous, so they are counted.
+        Args:
+            pause: Called between checks.
+            for_everybody: Also wait until every participant has read the last round, for which they would otherwise
+                wait for ever. Readers are anonymous, so downloads are counted.
         """
-        end, people = time.monotonic() + _LONGEST_STAY, self.invited.circle.people
-        last, readers = max(self._rounds, default=0), len(people) * for_everybody
-        while time.monotonic() < self.asked + _QUIET or any(
-            self._delivered[last, j] < readers for j in people
+        deadline, participants = (
+            time.monotonic() + _MAX_SHUTDOWN_SECONDS,
+            self.session.access_structure.participants,
+        )
+        last, readers = max(self._rounds, default=0), len(participants) * for_everybody
+        while time.monotonic() < self.last_request + _IDLE_SECONDS or any(
+            self._delivered[last, j] < readers for j in participants
         ):
-            if time.monotonic() >= end:
+            if time.monotonic() >= deadline:
                 return False
-            rest()
+            pause()
         return True
 
 
-class _Server(ThreadingHTTPServer):
+class _RelayServer(ThreadingHTTPServer):
+    """The threaded HTTP server in front of a `Relay`."""
+
     relay: Relay
     request_queue_size = 64
 
@@ -99,67 +124,70 @@ class _Server(ThreadingHTTPServer):
         TCPServer.server_bind(self)  # without asking for its own name, which takes long in a hall without DNS
 
     def handle_error(self, *_: Any) -> None:
-        """Somebody has hung up."""
+        """Ignore a failed request, such as a closed connection, instead of printing a traceback."""
 
 
-class _Requests(BaseHTTPRequestHandler):
-    server: _Server
+class _RelayHandler(BaseHTTPRequestHandler):
+    """Handles the relay's HTTP routes: `/invitation`, `/NAME/ROUND` and `/NAME/ROUND/SENDER`."""
+
+    server: _RelayServer
     timeout = 30
 
     def do_GET(self) -> None:
         relay = self.server.relay
         if self.path == "/invitation":
-            self._answer(HTTPStatus.OK, relay.invitation())
-        elif place := self._place():
-            number, sender = place
+            self._respond(HTTPStatus.OK, relay.invitation())
+        elif target := self._parse_path():
+            round_number, sender = target
             if not sender:
-                self._answer(HTTPStatus.OK, bytes(sorted(relay.senders("", number))))
-            elif sender in relay.senders("", number):
-                self._answer(HTTPStatus.OK, relay.read("", number, sender, 0))
-                relay.note_delivered(number, sender)
+                self._respond(HTTPStatus.OK, bytes(sorted(relay.senders("", round_number))))
+            elif sender in relay.senders("", round_number):
+                self._respond(HTTPStatus.OK, relay.read("", round_number, sender, 0))
+                relay.note_delivered(round_number, sender)
             else:
-                self._answer(HTTPStatus.NOT_FOUND)
+                self._respond(HTTPStatus.NOT_FOUND)
 
     def do_PUT(self) -> None:
         relay, length = self.server.relay, self.headers.get("Content-Length", "")
-        if not re.fullmatch("[0-9]{1,9}", length) or int(length) > most_bytes(relay.invited):
-            self._answer(HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+        if not re.fullmatch("[0-9]{1,9}", length) or int(length) > max_message_bytes(relay.session):
+            self._respond(HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
             return
         message = self.rfile.read(int(length))
-        if place := self._place():
+        if target := self._parse_path():
             try:
-                relay.post("", *place, message)
+                relay.post("", *target, message)
             except StateError:
-                self._answer(HTTPStatus.CONFLICT)
+                self._respond(HTTPStatus.CONFLICT)
             except ProtocolError:
-                self._answer(HTTPStatus.FORBIDDEN)
+                self._respond(HTTPStatus.FORBIDDEN)
             else:
-                self._answer(HTTPStatus.OK)
+                self._respond(HTTPStatus.OK)
 
-    def _place(self) -> tuple[int, int] | None:
-        found = _PATH.fullmatch(self.path)
-        if found and found[1] == self.server.relay.name:
-            return int(found[2]), int(found[3] or 0)
-        self._answer(HTTPStatus.GONE if found else HTTPStatus.NOT_FOUND)
+    def _parse_path(self) -> tuple[int, int] | None:
+        """Return the URL's round and sender (0 for none); or respond with 404 or 410, and return None."""
+        match = _PATH.fullmatch(self.path)
+        if match and match[1] == self.server.relay.name:
+            return int(match[2]), int(match[3] or 0)
+        self._respond(HTTPStatus.GONE if match else HTTPStatus.NOT_FOUND)
         return None
 
-    def _answer(self, status: HTTPStatus, body: bytes = b"") -> None:
+    def _respond(self, status: HTTPStatus, body: bytes = b"") -> None:
         self.send_response(status)
         self.send_header("Content-Type", "application/octet-stream")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
-        self.server.relay.asked = time.monotonic()
+        self.server.relay.last_request = time.monotonic()
 
     def log_message(self, *_: Any) -> None:
-        """Log nothing."""
+        """Suppress the HTTP access log."""
 
 
 @contextmanager
-def serving(relay: Relay, host: str, port: int) -> Iterator[str]:
-    """Serve a relay, and yield the address for participants; `host` is "" for every network of this machine."""
+def serve_relay(relay: Relay, host: str, port: int) -> Iterator[str]:
+    """Serve a relay over HTTP in a thread, and yield its address; an empty `host` listens on every interface."""
     try:
-        server = _Server((host, port), _Requests)
+        server = _RelayServer((host, port), _RelayHandler)
     except OSError as error:
         raise storage_error(error, "{path}: {reason}.", path=f"{host}:{port}") from None
     server.relay = relay

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An attempt over a carrier: posting, waiting for the others, and opening it if anybody refuses.
+"""Running the rounds of key generation over a transport: posting, polling, and collecting evidence after an abort.
 
 Spec: DKG
 """
@@ -12,136 +12,165 @@ from contextlib import suppress
 from typing import Final
 
 from evote.errors import ProtocolError, StateError
-from evote.keys.dkg.blame import Opened, read_opening
+from evote.keys.dkg.blame import OpenedAttempt, read_opening
 from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.messages import OPENING, most_bytes, most_rounds
-from evote.keys.dkg.participant import Finished, Onlooker, Seat
-from evote.office.ceremony.dkg_transport import Away, Carrier, name_of
+from evote.keys.dkg.messages import OPENING_ROUND, max_message_bytes, max_rounds, round_limit_error
+from evote.keys.dkg.participant import DkgParticipant, DkgResult, TranscriptVerifier
+from evote.office.ceremony.dkg_transport import Transport, TransportUnavailable, attempt_name
 from evote.phrases import Phrase
 
-Wait = Callable[[Phrase], object]
-"""Says what is awaited, and returns after a moment; it may raise to give up."""
-_PATIENCE: Final = 60.0  # seconds for the others to open, where they can at once
-_FOR_THE_RELAY: Final = Phrase("No answer from the relay yet: check its address, and that it is running")
-_FOR_THE_STICK: Final = Phrase("Waiting for the stick that goes round")
+WaitCallback = Callable[[Phrase], object]
+"""Called between polls with a description of what is awaited; pauses briefly, or raises to give up."""
+_OPENING_TIMEOUT: Final = 60.0  # seconds to wait for the other participants' openings over a relay
+_NO_RELAY: Final = Phrase("No answer from the relay yet: check its address, and that it is running")
+_NO_USB_DRIVE: Final = Phrase("Waiting for the stick that goes round")
 
 
-class Refused(Exception):
-    """The attempt has failed for good. `opened` is None if it failed before there was anything to open."""
+class AttemptAborted(Exception):
+    """An attempt at key generation has failed and cannot be resumed.
 
-    def __init__(self, error: ProtocolError, opened: Opened | None) -> None:
+    Attributes:
+        error: The check that failed.
+        opened: The revealed secrets, for `assign_blame`; None if round 1 was never completed.
+    """
+
+    def __init__(self, error: ProtocolError, opened: OpenedAttempt | None) -> None:
         super().__init__(error)
         self.error, self.opened = error, opened
 
 
-def await_invitation(carrier: Carrier, wait: Wait) -> Invitation:
-    """Return the carrier's invitation, checked."""
+def await_invitation(transport: Transport, wait: WaitCallback) -> Invitation:
+    """Poll a transport until it delivers an invitation to key generation, and return that, validated."""
     while True:
-        with suppress(Away):
-            (found := Invitation.from_bytes(carrier.invitation())).verify()
-            return found
-        wait(_FOR_THE_STICK if carrier.goes_round else _FOR_THE_RELAY)
+        with suppress(TransportUnavailable):
+            (invitation := Invitation.from_bytes(transport.invitation())).verify()
+            return invitation
+        wait(_NO_USB_DRIVE if transport.is_offline else _NO_RELAY)
 
 
-class Meeting:
-    """One machine at an attempt: a participant's, or the office's."""
+class RoundRunner:
+    """Drives one participant or transcript verifier through the rounds of key generation over a transport."""
 
-    def __init__(self, carrier: Carrier, place: Onlooker, wait: Wait) -> None:
-        self._carrier, self._place, self._wait = carrier, place, wait
-        self._invitation, self._transcript = place.invitation, place.transcript
-        self._name, self._limit = name_of(place.invitation), most_bytes(place.invitation)
-        self._seat = place if isinstance(place, Seat) else None
+    def __init__(self, transport: Transport, party: TranscriptVerifier, wait: WaitCallback) -> None:
+        self._transport, self._party, self._wait = transport, party, wait
+        self._invitation, self._transcript = party.invitation, party.transcript
+        self._name, self._limit = attempt_name(party.invitation), max_message_bytes(party.invitation)
+        self._participant = party if isinstance(party, DkgParticipant) else None
         self._openings: dict[int, bytes] = {}
 
-    def round(self) -> None:
-        """Hold the next round; raise `Refused` if this machine or another refuses the attempt."""
+    def run_round(self) -> None:
+        """Exchange and process the next round's messages; raise `AttemptAborted` if any machine rejects them."""
         try:
-            if self._transcript.number > most_rounds(self._invitation):
-                raise ProtocolError("No key was found in six times the usual search.", check="DKG-8")
-            self._place.hear(self._gather())
+            if self._transcript.next_round > max_rounds(self._invitation):
+                raise round_limit_error()
+            self._party.receive(self._exchange_messages())
         except ProtocolError as error:
-            raise Refused(error, self._open()) from None
+            # Never retry a round: a second answer from the same state could leak a secret of a key that is then used.
+            raise AttemptAborted(error, self._exchange_openings()) from None
 
-    def finish(self) -> Finished:
-        """Hold the rounds that are left."""
-        while self._place.finished is None:
-            self.round()
-        return self._place.finished
+    def finish(self) -> DkgResult:
+        """Run all remaining rounds of key generation, and return the public result."""
+        while self._party.result is None:
+            self.run_round()
+        return self._party.result
 
-    def _gather(self) -> list[bytes]:
-        number, people = self._transcript.number, self._invitation.circle.people
-        unposted, found = self._seat and self._seat.message, dict[int, bytes]()
+    def _exchange_messages(self) -> list[bytes]:
+        """Post this participant's message, and poll until every participant's has arrived or somebody has aborted."""
+        round_number, participants = (
+            self._transcript.next_round,
+            self._invitation.access_structure.participants,
+        )
+        unposted, received = self._participant and self._participant.message, dict[int, bytes]()
         while True:
             try:
-                if self._seat and unposted:
-                    self._carrier.post(self._name, number, self._seat.me, unposted)
+                if self._participant and unposted:
+                    self._transport.post(self._name, round_number, self._participant.index, unposted)
                     unposted = None
-                for sender in (self._carrier.senders(self._name, number) & set(people)) - set(found):
-                    found[sender] = self._carrier.read(self._name, number, sender, self._limit)
-                if len(found) == len(people):
-                    return [found[one] for one in people]
+                for sender in (self._transport.senders(self._name, round_number) & set(participants)) - set(
+                    received
+                ):
+                    received[sender] = self._transport.read(self._name, round_number, sender, self._limit)
+                if len(received) == len(participants):
+                    return [received[j] for j in participants]
                 if self._read_openings():
                     names = ", ".join(map(self._invitation.name, self._openings))
                     raise ProtocolError(
                         "The attempt was refused on the machine of {names}.", names=names, check="DKG-1"
                     )
-                self._wait(self._awaiting(number, [one for one in people if one not in found]))
-            except Away:
-                self._wait(_FOR_THE_STICK if self._carrier.goes_round else _FOR_THE_RELAY)
+                self._wait(
+                    self._waiting_message(round_number, [j for j in participants if j not in received])
+                )
+            except TransportUnavailable:
+                self._wait(_NO_USB_DRIVE if self._transport.is_offline else _NO_RELAY)
 
-    def _awaiting(self, number: int, missing: list[int]) -> Phrase:
+    def _waiting_message(self, round_number: int, missing: list[int]) -> Phrase:
+        """Return the progress message that names the participants still awaited in a round."""
         names = ", ".join(map(self._invitation.name, missing))
-        if self._carrier.goes_round:
+        if self._transport.is_offline:
             return Phrase(
                 "Step {number}: eject the stick and pass it on. Still to come: {names}",
-                number=number,
+                number=round_number,
                 names=names,
             )
-        return Phrase("Step {number}: waiting for {names}", number=number, names=names)
+        return Phrase("Step {number}: waiting for {names}", number=round_number, names=names)
 
     def _read_openings(self) -> bool:
-        people = set(self._invitation.circle.people)
-        for sender in (self._carrier.senders(self._name, OPENING) & people) - set(self._openings):
-            message = self._carrier.read(self._name, OPENING, sender, self._limit)
+        """Fetch newly revealed secrets from the transport, and tell whether any participant has aborted."""
+        participants = set(self._invitation.access_structure.participants)
+        for sender in (self._transport.senders(self._name, OPENING_ROUND) & participants) - set(
+            self._openings
+        ):
+            message = self._transport.read(self._name, OPENING_ROUND, sender, self._limit)
             if read_opening(self._transcript, sender, message):
                 self._openings[sender] = message
         return bool(self._openings)
 
-    def _open(self) -> Opened | None:
-        """Post one's own opening, and collect the others'; on a stick, those that it has so far."""
-        if not self._transcript.first:
+    def _exchange_openings(self) -> OpenedAttempt | None:
+        """After an abort, reveal this participant's secret and collect the others'; a USB drive is read only once."""
+        if not self._transcript.first_round:
             return None
-        people, seat = self._invitation.circle.people, self._seat
-        end, unposted = time.monotonic() + _PATIENCE * (not self._carrier.goes_round), seat and seat.opening()
+        participants, participant = self._invitation.access_structure.participants, self._participant
+        deadline, unposted = (
+            time.monotonic() + _OPENING_TIMEOUT * (not self._transport.is_offline),
+            participant and participant.opening(),
+        )
         while True:
             try:
-                if seat and unposted:
-                    self._openings[seat.me] = unposted
-                    with suppress(StateError, ProtocolError):  # the carrier has put something else there
-                        self._carrier.post(self._name, OPENING, seat.me, unposted)
+                if participant and unposted:
+                    self._openings[participant.index] = unposted
+                    with suppress(StateError, ProtocolError):  # the transport has put something else there
+                        self._transport.post(self._name, OPENING_ROUND, participant.index, unposted)
                     unposted = None
                 self._read_openings()
-            except Away:
-                if self._carrier.goes_round:
-                    self._wait(_FOR_THE_STICK)
+            except TransportUnavailable:
+                if self._transport.is_offline:
+                    self._wait(_NO_USB_DRIVE)
                     continue
-            if len(self._openings) == len(people) or time.monotonic() >= end:
+            if len(self._openings) == len(participants) or time.monotonic() >= deadline:
                 break
             self._wait(Phrase("Waiting for the others to open the attempt"))
-        openings = [self._openings.get(one, b"") for one in people]
-        return Opened.make(invitation=self._invitation, first=self._transcript.first, openings=openings)
+        openings = [self._openings.get(j, b"") for j in participants]
+        return OpenedAttempt.make(
+            invitation=self._invitation, first=self._transcript.first_round, openings=openings
+        )
 
 
-def opened_on(carrier: Carrier) -> Opened:
-    """Return what a stick holds of a refused attempt, once it has gone round."""
+def read_opened_attempt(transport: Transport) -> OpenedAttempt:
+    """Collect the evidence of an aborted key generation from a transport; raise `StateError` if there is none."""
     try:
-        invitation = Invitation.from_bytes(carrier.invitation())
-        name, people, limit = name_of(invitation), invitation.circle.people, most_bytes(invitation)
-        posted = carrier.senders(name, OPENING)
-        if posted and carrier.senders(name, 1) >= set(people):
-            first = [carrier.read(name, 1, one, limit) for one in people]
-            openings = [carrier.read(name, OPENING, one, limit) if one in posted else b"" for one in people]
-            return Opened.make(invitation=invitation, first=first, openings=openings)
-    except Away:
+        invitation = Invitation.from_bytes(transport.invitation())
+        name, participants, limit = (
+            attempt_name(invitation),
+            invitation.access_structure.participants,
+            max_message_bytes(invitation),
+        )
+        posted = transport.senders(name, OPENING_ROUND)
+        if posted and transport.senders(name, 1) >= set(participants):
+            first = [transport.read(name, 1, j, limit) for j in participants]
+            openings = [
+                transport.read(name, OPENING_ROUND, j, limit) if j in posted else b"" for j in participants
+            ]
+            return OpenedAttempt.make(invitation=invitation, first=first, openings=openings)
+    except TransportUnavailable:
         pass
     raise StateError("There is no refused attempt to examine.", check="DKG-1")

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What carries the messages: a relay on the local network, or a stick that goes round. Neither is trusted.
+"""Untrusted transports for the messages of key generation: an HTTP relay, or a USB drive that is passed around.
+
+A transport can stop an attempt. It sees only public messages, and cannot forge any because they are signed.
 
 Spec: DKG
 """
@@ -12,7 +14,6 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from http import HTTPStatus
-from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
@@ -21,6 +22,7 @@ from evote.keys.dkg.invitation import Invitation
 from evote.phrases import printable
 from evote.storage.files import (
     exists,
+    file_info,
     holds,
     is_file,
     is_link,
@@ -29,162 +31,180 @@ from evote.storage.files import (
     remove_tree,
     write_durably,
 )
+from evote.storage.location import Location
 
-PORT: Final = 8642
-_SECONDS: Final = 30
-
-
-class Away(Exception):
-    """The stick is not plugged in, or the relay does not answer; try again."""
+RELAY_PORT: Final = 8642
+_TIMEOUT_SECONDS: Final = 30
 
 
-def taken() -> StateError:
-    """Return the refusal of a second message for one place."""
+class TransportUnavailable(Exception):
+    """The USB drive is not plugged in, or the relay does not answer; the caller should retry."""
+
+
+def duplicate_message_error() -> StateError:
+    """Return the error for a second, different message from one sender in one round."""
     return StateError(
         "This place in the circle is taken. An attempt is never resumed: the office must begin a new one.",
         check="DKG-1",
     )
 
 
-def unsigned() -> ProtocolError:
-    """Return the refusal of a message that is not signed for its place."""
+def bad_signature_error() -> ProtocolError:
+    """Return the error for a message that the relay rejects as not signed for its round and sender."""
     return ProtocolError("This machine's message was replaced on its way.", check="DKG-1")
 
 
-def replaced() -> StateError:
-    """Return the refusal to go on with an attempt that the office has given up."""
+def superseded_attempt_error() -> StateError:
+    """Return the error for an attempt at key generation that the office has replaced with a new one."""
     return StateError("The office has begun a new attempt; join that one.", check="DKG-1")
 
 
-class Carrier(ABC):
-    """Messages by attempt, round and sender. Every method may raise `Away`."""
+class Transport(ABC):
+    """Stores and delivers the messages of key generation, by attempt name, round and sender.
 
-    goes_round: bool
+    Every method may raise `TransportUnavailable`.
+
+    Attributes:
+        is_offline: Whether people carry the messages from machine to machine, so that each round takes minutes.
+    """
+
+    is_offline: bool
 
     @abstractmethod
     def invitation(self) -> bytes:
-        """Return the current invitation."""
+        """Return the encoded invitation of the current attempt; untrusted."""
 
     @abstractmethod
-    def post(self, attempt: str, number: int, sender: int, message: bytes) -> None:
-        """Add a message; the same one may be posted again."""
+    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
+        """Publish a sender's message for a round. Repeating it is harmless; changing it raises `StateError`."""
 
     @abstractmethod
-    def senders(self, attempt: str, number: int) -> set[int]:
-        """Return who has posted in a round."""
+    def senders(self, attempt: str, round_number: int) -> set[int]:
+        """Return the indices of the participants who have posted a message in a round."""
 
     @abstractmethod
-    def read(self, attempt: str, number: int, sender: int, limit: int) -> bytes:
-        """Return a message that is there, or nothing if it is too long."""
+    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
+        """Return a posted message, untrusted; empty if it is longer than `limit` bytes."""
 
 
-def name_of(invitation: Invitation) -> str:
-    """Return the name under which an attempt's messages are carried."""
+def attempt_name(invitation: Invitation) -> str:
+    """Return the name by which transports identify an attempt: 16 hexadecimal digits of the invitation's digest."""
     return invitation.digest().hex()[:16]
 
 
-class Stick(Carrier):
-    """The folder `circle` on a stick."""
+class UsbTransport(Transport):
+    """Carries the messages of key generation as files in the folder `circle` of a USB drive."""
 
-    goes_round = True
+    is_offline = True
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Location) -> None:
         self._folder = folder / "circle"
         self._invitation = self._folder / "invitation.json"
 
     def invite(self, invitation: Invitation) -> None:
-        """Begin an attempt, in place of any earlier one."""
+        """Write a new attempt's invitation to the drive, deleting the messages of any earlier attempt."""
         if not exists(self._folder.parent):
             raise WrongFile("{path}: the folder is missing.", path=printable(self._folder.parent))
-        self._refuse_link()
+        self._reject_symlink()
         if is_file(self._invitation):
             remove_tree(self._folder)
         write_durably(self._invitation, invitation.to_bytes())
 
-    def _refuse_link(self) -> None:
+    def _reject_symlink(self) -> None:
+        """Raise `WrongFile` if the drive's folder is a symbolic link, which could redirect writes and deletions."""
         if is_link(self._folder):
             raise WrongFile("It is a symbolic link.", check="EXC-4", subject=printable(self._folder))
 
     @contextmanager
-    def _plugged_in(self, attempt: str) -> Iterator[Path]:
+    def _attempt_folder(self, attempt: str) -> Iterator[Location]:
+        """Yield the folder of messages, after checking that the drive is plugged in and holds this attempt."""
         try:
             if hashlib.sha256(self.invitation()).hexdigest()[:16] != attempt:
-                raise replaced()
+                raise superseded_attempt_error()
             yield self._folder
         except StorageError:
-            self.invitation()  # unless it was pulled out, the fault is real
+            self.invitation()  # raises if the drive was unplugged; otherwise the fault is real
             raise
 
     def invitation(self) -> bytes:
-        """Return the current invitation."""
-        self._refuse_link()
+        """Read the encoded invitation from the drive."""
+        self._reject_symlink()
         try:
             return read_bounded(self._invitation, Invitation.max_bytes)
-        except StorageError:  # it is in another machine
-            raise Away from None
+        except StorageError:  # the drive is in another machine
+            raise TransportUnavailable from None
 
-    def post(self, attempt: str, number: int, sender: int, message: bytes) -> None:
-        """Write a message, whole or not at all."""
-        with self._plugged_in(attempt) as folder:
-            path = folder / f"{number}-{sender}.message"
+    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
+        """Write a message to the drive atomically, unless its sender already has one for this round."""
+        with self._attempt_folder(attempt) as folder:
+            path = folder / f"{round_number}-{sender}.message"
             if not exists(path):
                 write_durably(path, message)
             if not holds(path, message):
-                raise taken()
+                raise duplicate_message_error()
 
-    def senders(self, attempt: str, number: int) -> set[int]:
-        """Return who has posted in a round."""
-        with self._plugged_in(attempt) as folder:
-            return {int(one.stem[-1]) for one in paths_in(folder, f"{number}-[1-9].message")}
+    def senders(self, attempt: str, round_number: int) -> set[int]:
+        """Return the indices of the participants whose message for a round is on the drive."""
+        with self._attempt_folder(attempt) as folder:
+            paths = paths_in(folder, f"{round_number}-[1-9].message")
+            return {int(path.name.removesuffix(".message")[-1]) for path in paths}
 
-    def read(self, attempt: str, number: int, sender: int, limit: int) -> bytes:
-        """Return a message that is there."""
-        with self._plugged_in(attempt) as folder:
-            path = folder / f"{number}-{sender}.message"
-            return b"" if is_file(path) and path.stat().st_size > limit else read_bounded(path, limit)
+    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
+        """Read a message from the drive; empty if it is longer than `limit` bytes."""
+        with self._attempt_folder(attempt) as folder:
+            path = folder / f"{round_number}-{sender}.message"
+            info = file_info(path)
+            return b"" if info and info.kind == "file" and info.size > limit else read_bounded(path, limit)
 
 
-class RelayClient(Carrier):
-    """A relay, at an address such as `192.168.1.20` or `192.168.1.20:8642`."""
+class RelayClient(Transport):
+    """The HTTP client of a key generation relay, at an address such as `192.168.1.20` or `192.168.1.20:8642`."""
 
-    goes_round = False
+    is_offline = False
 
     def __init__(self, address: str) -> None:
         try:
             parts = urlsplit(address.strip() if "//" in address else f"//{address.strip()}")
-            self._host, self._port = parts.hostname or "", parts.port or PORT
+            self._host, self._port = parts.hostname or "", parts.port or RELAY_PORT
         except ValueError:
             self._host = ""
         if not self._host or not self._host.isascii() or not self._host.isprintable() or " " in self._host:
             raise ParameterError("Write the relay's address as it shows it, such as 192.168.1.20:8642.")
 
-    def _ask(self, method: str, path: str, limit: int, body: bytes | None = None) -> bytes:
+    def _request(self, method: str, path: str, limit: int, body: bytes | None = None) -> bytes:
+        """Send one HTTP request to the relay and return the response body; empty if it exceeds `limit` bytes."""
         try:
-            with closing(http.client.HTTPConnection(self._host, self._port, timeout=_SECONDS)) as connection:
+            with closing(
+                http.client.HTTPConnection(self._host, self._port, timeout=_TIMEOUT_SECONDS)
+            ) as connection:
                 connection.request(method, path, body)
-                answer = connection.getresponse()
-                data = answer.read(limit + 1)
-                is_whole = len(data) > limit or not answer.length
-        except (OSError, ValueError, http.client.HTTPException):  # it may come back
-            raise Away from None
-        if refusal := {409: taken, 410: replaced, 403: unsigned}.get(answer.status):
-            raise refusal()
-        if answer.status != HTTPStatus.OK or not is_whole:
-            raise Away
+                response = connection.getresponse()
+                data = response.read(limit + 1)
+                is_complete = len(data) > limit or not response.length
+        except (OSError, ValueError, http.client.HTTPException):  # the relay may come back
+            raise TransportUnavailable from None
+        if make_error := {
+            409: duplicate_message_error,
+            410: superseded_attempt_error,
+            403: bad_signature_error,
+        }.get(response.status):
+            raise make_error()
+        if response.status != HTTPStatus.OK or not is_complete:
+            raise TransportUnavailable
         return b"" if len(data) > limit else data
 
     def invitation(self) -> bytes:
-        """Return the current invitation."""
-        return self._ask("GET", "/invitation", Invitation.max_bytes)
+        """Download the encoded invitation from the relay."""
+        return self._request("GET", "/invitation", Invitation.max_bytes)
 
-    def post(self, attempt: str, number: int, sender: int, message: bytes) -> None:
-        """Send a message."""
-        self._ask("PUT", f"/{attempt}/{number}/{sender}", 0, message)
+    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
+        """Upload a sender's message for a round to the relay."""
+        self._request("PUT", f"/{attempt}/{round_number}/{sender}", 0, message)
 
-    def senders(self, attempt: str, number: int) -> set[int]:
-        """Return who has posted in a round."""
-        return set(self._ask("GET", f"/{attempt}/{number}", 9))
+    def senders(self, attempt: str, round_number: int) -> set[int]:
+        """Ask the relay for the indices of the participants who have posted in a round."""
+        return set(self._request("GET", f"/{attempt}/{round_number}", 9))
 
-    def read(self, attempt: str, number: int, sender: int, limit: int) -> bytes:
-        """Return a message that is there."""
-        return self._ask("GET", f"/{attempt}/{number}/{sender}", limit)
+    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
+        """Download a sender's message for a round; empty if it is longer than `limit` bytes."""
+        return self._request("GET", f"/{attempt}/{round_number}/{sender}", limit)
