@@ -47,10 +47,10 @@ from evote.record.log_tiles import (
 )
 from evote.storage.files import (
     checkpoint_lock,
-    entries_of,
     exists,
     read_bounded,
     read_document,
+    remove_empty_folder,
     remove_file,
     remove_temporary_files,
     walk_files,
@@ -280,8 +280,7 @@ class LogWriter:
         for path in list(self._leftovers()):
             remove_file(path)
             with suppress(OSError):  # the folder of partial tiles, when this was the last one
-                if not entries_of(path.parent, leftovers=True, most=1):
-                    remove_file(path.parent)
+                remove_empty_folder(path.parent)
         self._tidy_at = self.size
 
     def _leftovers(self) -> Iterator[Location]:

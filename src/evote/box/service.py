@@ -7,7 +7,7 @@ Spec: BOX
 from __future__ import annotations
 
 from collections.abc import Callable
-from concurrent.futures import Executor
+from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
@@ -53,14 +53,15 @@ _STATUS: Final[dict[Attendance, VoterStatus]] = {
 class BallotBox:
     """The register, ballot box and public log of one election.
 
-    Several threads and processes on one machine can use it at once. From a coroutine, call it in a thread (`await
-    asyncio.to_thread(box.cast, …)`). You authenticate voters, and pass their ids as they appear on the roll.
+    Several threads and processes on one machine can use it at once. Its methods block: in a coroutine, use
+    `cast_async`, and `asyncio.to_thread` for the others. You authenticate voters, and pass their ids as on the roll.
     """
 
     def __init__(self, context: BoxContext) -> None:
         self._opened = context
         self._is_closed = False
         self._known_log = LogCache()
+        self._cast_threads = ThreadPoolExecutor(8, "evote-cast")  # starts none until `cast_async` is used
 
     @property
     def _context(self) -> BoxContext:
@@ -121,11 +122,12 @@ class BallotBox:
         self.close()
 
     def close(self) -> None:
-        """Close the databases. To end the vote, use `close_vote`.
+        """Wait for running calls of `cast_async`, then close the databases. To end the vote, use `close_vote`.
 
         Afterwards `public`, `phase` and `cosigned` can still be read; everything else raises `StateError`.
         """
         self._is_closed = True
+        self._cast_threads.shutdown()
         self._opened.close()
 
     # Public information
@@ -200,6 +202,20 @@ class BallotBox:
         """
         with locks.cast_in_progress(self._context.private):
             return casting.cast_ballot(self._context, voter, ballot)
+
+    async def cast_async(self, voter: str, ballot: bytes) -> Receipt:
+        """Run `cast` in one of this object's eight threads, without blocking the asyncio event loop.
+
+        Arguments, result and errors are those of `cast`. If the task is cancelled, a cast that has not started is
+        dropped, and a running one finishes before `CancelledError` is raised. From then on the ballot is either
+        recorded or not, and `receipt` tells which.
+
+        Spec: BOX-6
+        """
+        from evote.box.async_calls import run_to_completion  # loads asyncio
+
+        _ = self._context  # a closed box raises `StateError`, before its thread pool can refuse
+        return await run_to_completion(self._cast_threads, lambda: self.cast(voter, ballot))
 
     def receipt(self, ballot: bytes) -> Receipt:
         """Return the receipt of a cast ballot, given its bytes. Available until the vote is closed.

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
-from errno import EISDIR
+from errno import EISDIR, EXDEV
 from fnmatch import fnmatchcase
 from io import SEEK_END
 from itertools import islice
@@ -21,11 +21,12 @@ from evote.encoding import Document
 from evote.errors import EncodingError, StorageError, WrongFile, concerning, is_about_the_file, storage_error
 from evote.notices import leave_alone
 from evote.phrases import printable
-from evote.storage.interface import AcquireLock, FileInfo, FileKind
+from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
 from evote.storage.leftovers import is_leftover
 from evote.storage.location import Location, LocationLike, as_location, locate
 
 _TEMPORARY: Final = re.compile(r"\.(?!_).*\.tmp")
+_SMALL_FILE: Final = 8192  # bytes
 AnyDocument = TypeVar("AnyDocument", bound=Document)
 AnyLocation = TypeVar("AnyLocation", bound=Location)
 
@@ -164,10 +165,7 @@ def read_bounded(path: Location | str, limit: int) -> bytes:
     path = as_location(path)
     with open_plain(path) as file:
         try:
-            expected = min(_size_of(file), limit)  # read() allocates the size requested
-            data = file.read(expected + 1)
-            if len(data) > expected:
-                data += file.read(limit - expected)
+            data = _read_up_to(file, limit + 1)
         except OSError as error:
             raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
     if len(data) > limit:
@@ -175,12 +173,19 @@ def read_bounded(path: Location | str, limit: int) -> bytes:
     return data
 
 
-def _size_of(file: BinaryIO) -> int:
-    size = 0
+def _read_up_to(file: BinaryIO, most: int) -> bytes:
+    """Read at most `most` bytes without allocating that many, as `read(most)` would."""
+    data = file.read(
+        min(most, _SMALL_FILE)
+    )  # the files that a cast reads end here, without a call for their size
+    if len(data) < _SMALL_FILE:
+        return data
+    expected = _SMALL_FILE
     with suppress(OSError):  # only a hint: the files of /proc have no end to seek
-        size = file.seek(0, SEEK_END)
+        expected = min(file.seek(0, SEEK_END) + 1, most)
     file.seek(0)
-    return size
+    data = file.read(expected)
+    return data + file.read(most - expected) if len(data) == expected else data
 
 
 def read_document(path: Location, kind: type[AnyDocument]) -> AnyDocument:
@@ -235,32 +240,38 @@ def make_folder(folder: Location, *, mode: int = 0o755) -> None:
 
 def move(source: Location, target: Location) -> None:
     """Rename a file or folder within its storage, atomically and durably; raises a plain `OSError`."""
-    storage, name = locate(source)
-    storage.move(name, locate(target)[1])
+    (storage, name), (target_storage, target_name) = locate(source), locate(target)
+    if target_storage is not storage:
+        raise OSError(EXDEV, "Not in the same storage")
+    storage.move(name, target_name)
 
 
-def remove_file(path: Location) -> None:
-    """Remove a file or an empty folder, if it exists."""
-    storage, name = locate(path)
+@contextmanager
+def _removing(path: Location) -> Iterator[tuple[Storage, str]]:
+    """Yield a path's storage and name, and convert a failure to remove it into a `StorageError`."""
     try:
-        with suppress(FileNotFoundError):
-            storage.remove(name)
+        yield locate(path)
     except OSError as error:
         raise _failed(path, error, "{path}: cannot be removed ({reason}).") from None
 
 
+def remove_file(path: Location) -> None:
+    """Remove a file if it exists; a folder is refused."""
+    with _removing(path) as (storage, name), suppress(FileNotFoundError):
+        storage.remove(name)
+
+
+def remove_empty_folder(folder: Location) -> None:
+    """Remove a folder if it exists; one that is not empty is refused."""
+    with _removing(folder) as (storage, name), suppress(FileNotFoundError):
+        storage.remove_folder(name)
+
+
 def remove_tree(folder: Location) -> None:
     """Remove a folder and its contents if it exists; a symbolic link is left alone."""
-    info = file_info(folder, follow_links=False)
-    folders = [folder] if info and info.kind == "folder" else []
-    for parent in folders:  # grows, so that each folder comes after its parent
-        for entry in entries_of(parent, leftovers=True):
-            if entry.kind == "folder":
-                folders.append(entry.path)
-            else:
-                remove_file(entry.path)
-    for emptied in reversed(folders):
-        remove_file(emptied)
+    if (info := file_info(folder, follow_links=False)) and info.kind == "folder":
+        with _removing(folder) as (storage, name):
+            storage.remove_folder(name, recursive=True)
 
 
 def remove_temporary_files(folder: Location) -> None:

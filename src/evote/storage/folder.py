@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import os
 import secrets
+import shutil
 import stat
 from collections.abc import Iterator
 from contextlib import AbstractContextManager
 from errno import EINVAL, EISDIR, ENOTSUP, ENXIO
+from io import DEFAULT_BUFFER_SIZE
 from pathlib import Path
 from typing import BinaryIO, Final
 
@@ -53,7 +55,7 @@ class FolderStorage(Storage):
                 raise
         else:
             if stat.S_ISREG(os.fstat(descriptor).st_mode):
-                return os.fdopen(descriptor, "rb")
+                return os.fdopen(descriptor, "rb", DEFAULT_BUFFER_SIZE)  # a given size saves a system call
             os.close(descriptor)
         raise OSError(EISDIR, "Not a regular file")
 
@@ -98,12 +100,12 @@ class FolderStorage(Storage):
             sync_folder(folder)
 
     def remove(self, name: str) -> None:
-        """Remove a file, a link or an empty folder."""
-        path = Path(self._path(name))
-        if self.stat(name, follow_links=False).kind == "folder":
-            path.rmdir()
-        else:
-            path.unlink()
+        """Remove a file or a link."""
+        Path(self._path(name)).unlink()
+
+    def remove_folder(self, name: str, *, recursive: bool = False) -> None:
+        """Remove a folder. `rmtree` works by descriptors, so a link swapped in meanwhile cannot lead it elsewhere."""
+        (shutil.rmtree if recursive else os.rmdir)(self._path(name))
 
     def lock(self, name: str) -> AbstractContextManager[AcquireLock]:
         """Lock a file among the threads and processes of this machine."""
@@ -111,7 +113,7 @@ class FolderStorage(Storage):
 
     def overwrite(self, name: str, data: bytes, *, sync: bool) -> None:
         """Write in place, which reaches the old blocks as far as the file system allows."""
-        with os.fdopen(open_owned(Path(self._path(name))), "r+b") as file:
+        with os.fdopen(open_owned(Path(self._path(name))), "r+b", DEFAULT_BUFFER_SIZE) as file:
             file.write(data)
             file.flush()
             if sync:

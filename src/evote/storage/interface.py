@@ -12,7 +12,7 @@ from contextlib import AbstractContextManager
 from typing import BinaryIO, Literal, NamedTuple, Protocol
 
 FileKind = Literal["file", "folder", "link", "other"]
-"""What a name stands for. Only a file system has links and other things, such as pipes."""
+"""The kind of a stored item. Only a file system has symbolic links, and "other" items such as pipes."""
 
 
 class FileInfo(NamedTuple):
@@ -38,9 +38,13 @@ class Storage(ABC):
     0o600 or 0o700 is secret.
     """
 
+    def __str__(self) -> str:
+        """Name the storage in messages; the name must hold no secret."""
+        return f"<{type(self).__name__}>"
+
     @abstractmethod
     def read(self, name: str) -> BinaryIO:
-        """Open a file as a seekable stream, which a later `write` does not affect."""
+        """Open a file as a buffered, seekable stream, which a later `write` does not affect."""
 
     @abstractmethod
     def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
@@ -64,19 +68,25 @@ class Storage(ABC):
 
     @abstractmethod
     def remove(self, name: str) -> None:
-        """Remove a file or an empty folder."""
+        """Remove a file, never a folder."""
+
+    @abstractmethod
+    def remove_folder(self, name: str, *, recursive: bool = False) -> None:
+        """Remove a folder, which must be empty unless `recursive` is set. Links in it are not followed."""
 
     @abstractmethod
     def lock(self, name: str) -> AbstractContextManager[AcquireLock]:
         """Yield a function that acquires a readers-writer lock, which is released when the block or the process ends.
 
-        The lock is not reentrant, and its folder must exist. It may leave an empty file of that name.
+        The lock is not reentrant, and its folder must exist. A file of the same name keeps its contents, and
+        stays locked across `overwrite`; if there is none, an empty one may be left.
         """
 
     def overwrite(self, name: str, data: bytes, *, sync: bool) -> None:
-        """Replace a secret file with data of the same size, leaving no old copy; with `sync`, durably.
+        """Create a secret file, or replace it with data at least as long, leaving no old copy; with `sync`, durably.
 
-        It erases keys and updates counters, and need not be atomic.
+        It erases keys and updates counters, and need not be atomic. The file's folder exists. By default this calls
+        `write`; override it if that keeps old versions.
         """
         del sync
         self.write(name, data, mode=0o600)

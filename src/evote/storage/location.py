@@ -27,12 +27,14 @@ _FILE_SYSTEM: Final = FolderStorage("")  # an empty root leaves paths as they ar
 class StoragePath:
     """A name in a storage. It is joined with `/` like a `Path`, but the operating system cannot open it.
 
+    Paths in the same storage sort as `Path` objects do.
+
     Attributes:
         storage: Where the file is kept.
         key: Its name there.
     """
 
-    storage: Storage
+    storage: Storage = field(hash=False)  # a storage need not be hashable
     key: PurePosixPath = field(default_factory=PurePosixPath)
 
     def __truediv__(self, name: str) -> StoragePath:
@@ -41,18 +43,21 @@ class StoragePath:
     def __str__(self) -> str:
         return "/".join((str(self.storage), *self.key.parts))
 
+    def __repr__(self) -> str:
+        return f"StoragePath({str(self)!r})"  # a storage's own repr could show a password
+
     @property
     def name(self) -> str:
-        """The last part."""
+        """The name of the file or folder, without its parents; "" for the root."""
         return self.key.name
 
     @property
     def parent(self) -> StoragePath:
-        """The folder that holds this; the root is its own parent."""
+        """The containing folder; the root is its own parent."""
         return StoragePath(self.storage, self.key.parent)
 
     def with_name(self, name: str) -> StoragePath:
-        """Return a sibling."""
+        """Return the path of another name in the same folder."""
         return self.parent / name
 
 

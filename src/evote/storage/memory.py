@@ -12,7 +12,7 @@ import threading
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
-from errno import EISDIR, ENOENT, ENOTDIR, ENOTEMPTY
+from errno import EINVAL, EISDIR, ENOENT, ENOTDIR, ENOTEMPTY
 from io import BytesIO
 from typing import BinaryIO, Final
 
@@ -31,7 +31,10 @@ def _error(number: int) -> OSError:
 
 
 class MemoryStorage(Storage):
-    """Files that last as long as this object. Threads can share it, processes cannot."""
+    """Files that last as long as this object. Threads can share it, processes cannot.
+
+    An election in it, or in a subclass, keeps its register and ballots in memory too, unless it is given databases.
+    """
 
     def __init__(self, files: Mapping[str, bytes] | None = None) -> None:
         """Start empty, or with a copy of `files`: name -> contents.
@@ -114,23 +117,35 @@ class MemoryStorage(Storage):
     def move(self, source: str, target: str) -> None:
         """Rename a file or folder."""
         with self._guard:
-            moved, (old, old_leaf), (new, new_leaf) = (
-                self._find(source),
-                self._parent(source),
-                self._parent(target),
-            )
-            if isinstance(replaced := new.get(new_leaf), dict) and replaced:
+            moved = self._find(source)
+            (old, old_leaf), (new, new_leaf) = self._parent(source), self._parent(target)
+            replaced = new.get(new_leaf)
+            if source == target:
+                return
+            if not source or not target or target.startswith(f"{source}/"):
+                raise _error(EINVAL)
+            if replaced is not None and isinstance(replaced, dict) != isinstance(moved, dict):
+                raise _error(EISDIR if isinstance(replaced, dict) else ENOTDIR)
+            if isinstance(replaced, dict) and replaced:
                 raise _error(ENOTEMPTY)
-            del old[old_leaf]
-            new[new_leaf] = moved
+            new[new_leaf] = old.pop(old_leaf)
 
     def remove(self, name: str) -> None:
-        """Remove a file or an empty folder."""
+        """Remove a file."""
         with self._guard:
-            if isinstance(found := self._find(name), dict) and found:
-                raise _error(ENOTEMPTY)
+            if isinstance(self._find(name), dict):
+                raise _error(EISDIR)
             folder, leaf = self._parent(name)
-            folder.pop(leaf, None)  # the root stays
+            del folder[leaf]
+
+    def remove_folder(self, name: str, *, recursive: bool = False) -> None:
+        """Remove a folder; the root is only emptied."""
+        with self._guard:
+            if (removed := self._folder(name)) and not recursive:
+                raise _error(ENOTEMPTY)
+            removed.clear()
+            folder, leaf = self._parent(name)
+            folder.pop(leaf, None)
 
     @contextmanager
     def lock(self, name: str) -> Iterator[AcquireLock]:

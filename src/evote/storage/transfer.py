@@ -19,6 +19,8 @@ def _files_under(folder: LocationLike | Mapping[str, bytes]) -> Iterator[tuple[s
     if not is_folder(top):
         raise WrongFile("{folder} does not exist.", folder=printable(top))
     for entry in walk_files(top):
+        if entry.kind != "file":  # a link in an untrusted record could lead to any secret on this machine
+            raise WrongFile("{path}: is not a regular file.", path=printable(entry.path))
         yield name_below(top, entry.path), read_bounded(entry.path, _MAX_FILE_BYTES)
 
 
@@ -28,6 +30,11 @@ def read_files(folder: LocationLike) -> dict[str, bytes]:
 
 
 def copy_files(source: LocationLike | Mapping[str, bytes], target: LocationLike) -> None:
-    """Copy public files, such as a record, into a folder of any storage; files of the same name are replaced."""
+    """Copy public files, such as a record, into a folder of any storage; files of the same name are replaced.
+
+    It copies no database in memory, and no permissions: only what lies in a folder named `private` stays secret.
+    """
+    source = as_location(source)
     for name, data in _files_under(source):
-        write_durably(as_location(target) / name, data)
+        is_secret = "private" in (source.name, *name.split("/")[:-1])
+        write_durably(as_location(target) / name, data, mode=0o600 if is_secret else 0o644)

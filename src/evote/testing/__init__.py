@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Suites that an adapter to another database must pass, to be run by pytest.
+"""Conformance suites for pytest, which an adapter to another database or storage must pass.
 
-    from evote.testing import BoxStoreSuite, RegisterStoreSuite
+    from evote.testing import BoxStoreSuite, RegisterStoreSuite, StorageSuite
 
     class TestMyRegister(RegisterStoreSuite):
         @pytest.fixture
@@ -11,12 +11,17 @@
         @pytest.fixture
         def box(self): ...                  # an empty box of yours
 
-Spec: BOX-2, BOX-3, BOX-4
+    class TestMyStorage(StorageSuite):
+        @pytest.fixture
+        def storage(self): ...              # an empty storage of yours
+
+Spec: BOX-2, BOX-3, BOX-4, STO-1
 """
 
 from __future__ import annotations
 
 from evote.testing.box_store import BoxStoreSuite
 from evote.testing.register_store import RegisterStoreSuite
+from evote.testing.storage import StorageSuite
 
-__all__ = ["BoxStoreSuite", "RegisterStoreSuite"]
+__all__ = ["BoxStoreSuite", "RegisterStoreSuite", "StorageSuite"]

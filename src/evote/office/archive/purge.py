@@ -29,6 +29,7 @@ from evote.storage.files import (
     is_folder,
     paths_in,
     read_document,
+    remove_empty_folder,
     remove_file,
     walk_files,
     write_durably,
@@ -292,4 +293,4 @@ def _remove_empty_folders(folder: Location) -> None:
         if entry.kind == "folder":
             _remove_empty_folders(entry.path)
     if not entries_of(folder, leftovers=True):
-        remove_file(folder)
+        remove_empty_folder(folder)

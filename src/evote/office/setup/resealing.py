@@ -18,7 +18,15 @@ from evote.office.amendments import NEW_KEY_FILE
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.log_entry import LogPhase
-from evote.storage.files import exists, is_folder, make_folder, move, read_document, remove_file
+from evote.storage.files import (
+    exists,
+    is_folder,
+    make_folder,
+    move,
+    read_document,
+    remove_empty_folder,
+    remove_file,
+)
 from evote.storage.location import Location
 
 RESEALING_FILE: Final = "resealing.json"
@@ -78,7 +86,7 @@ def install_proposed_keys(private: Location) -> None:
             if exists(proposed / name):
                 move(proposed / name, private / name)
         if is_folder(proposed):
-            remove_file(proposed)
+            remove_empty_folder(proposed)
     except OSError as error:
         raise storage_error(
             error, "The new service keys cannot be put in place: {reason}.", check="BOX-12"
