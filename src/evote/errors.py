@@ -221,7 +221,10 @@ def is_about_the_file(error: OSError) -> bool:
 
     Spec: ANS-1
     """
-    return isinstance(error, WrongFile) or error.errno in _ABOUT_THE_FILE
+    is_bad_name = (
+        getattr(error, "winerror", 0) == 123
+    )  # ERROR_INVALID_NAME: on Windows, no such file can exist
+    return isinstance(error, WrongFile) or error.errno in _ABOUT_THE_FILE or is_bad_name
 
 
 @contextmanager

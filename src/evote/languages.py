@@ -6,6 +6,7 @@ Spec: LNG
 
 from __future__ import annotations
 
+import locale
 import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -58,7 +59,8 @@ def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
                     return language
             if name != "LANGUAGE":
                 return "en"  # the locale is set to an unsupported language
-    return "en"
+    # Windows sets none of these variables, and names its locales like "French_France" or "fr_FR".
+    return "fr" if os.name == "nt" and (locale.getlocale()[0] or "").lower().startswith("fr") else "en"
 
 
 @cache

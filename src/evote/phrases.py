@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import sys
 from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime
 from gettext import NullTranslations
@@ -87,6 +88,15 @@ def _elided(template: str, values: Mapping[str, object]) -> str:
     return _OF.sub(joined, template)
 
 
+def quote_argument(text: str) -> str:
+    """Quote one argument of a command for this system's shell; on Windows, for both cmd and PowerShell."""
+    if sys.platform == "win32":
+        return (
+            text if re.fullmatch(r"[\w.:/\\-]+", text) else f'"{text}"'
+        )  # no file name holds a double quote
+    return shlex.quote(text)
+
+
 def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
     """Fill in the paths of every `evote` command in a template, quoted for the shell.
 
@@ -95,7 +105,7 @@ def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
 
     def quoted(place: re.Match[str]) -> str:
         path = str(values[place[1]])
-        word = shlex.quote(f"./{path}" if path.startswith("-") else path)
+        word = quote_argument(f"./{path}" if path.startswith("-") else path)
         return word.replace("{", "{{").replace("}", "}}")
 
     return _COMMAND.sub(lambda command: _PATH.sub(quoted, command[0]), template)

@@ -17,7 +17,6 @@ import termios
 import threading
 from contextlib import ExitStack
 from pathlib import Path
-from types import SimpleNamespace
 
 from evote.cli import main
 from evote.cli.terminal import i18n, keyboard
@@ -85,7 +84,6 @@ class ScriptedTerminal(BaseTerminal):
                 (sys, "stderr"): self._screen,
                 (i18n, "_language"): None,
                 (keyboard, "_open_keyboard"): self._find_keyboard,
-                (keyboard, "select"): SimpleNamespace(select=self._select),
             },
         )
         threading.Thread(target=self._run, args=[[str(one) for one in arguments]], daemon=True).start()
@@ -102,23 +100,20 @@ class ScriptedTerminal(BaseTerminal):
         self._tests_turn.release()
 
     def _find_keyboard(self, _: ExitStack, **__: bool) -> keyboard.Keyboard:
-        found = keyboard.Keyboard(self._pty[1], self._screen.write)
+        found = keyboard.PosixKeyboard(self._pty[1], self._screen.write)
         found._read = self._take_input
         return found
 
-    def _select(self, *_: object) -> list[bool]:
+    def _take_input(self) -> bytes | None:
         """Report one pause without keys, which ends a pasted text; at the next, let the test type."""
         if not self._input and self._was_idle:
             self._tests_turn.release()
             self._commands_turn.acquire()
         self._was_idle = not self._input
-        return [bool(self._input)]
-
-    def _take_input(self) -> bytes:
         typed, self._input = self._input, b""
         if isinstance(typed, BaseException):
             raise typed
-        return typed
+        return typed or None
 
     # In the test's thread
 

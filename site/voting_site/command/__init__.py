@@ -14,6 +14,7 @@ import click
 
 from evote.errors import EvoteError
 from evote.manifest.question_templates import KINDS
+from evote.storage import require_posix
 from voting_site.configuration import FOLDER
 
 folder_argument = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
@@ -90,6 +91,11 @@ def show_version(context: click.Context, _: click.Parameter, asked: bool) -> Non
 )  # fmt: skip
 def main() -> None:
     """The voting site for evote elections. Try `demo` or `desk`, then `setup` and `serve`."""
+    try:
+        require_posix()
+    except EvoteError as error:
+        click.echo(f"Error: {error}", err=True)
+        raise SystemExit(3) from None
 
 
 @main.command()

@@ -55,6 +55,7 @@ from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.reference import current_reference_key
 from evote.record.roll import RegisteredVoter, Roll
+from evote.storage.file_lock import require_posix
 from evote.storage.location import Location
 
 _SECONDS_AT_START = 2.0
@@ -103,6 +104,7 @@ class BoxContext:
         """Open the two stores (BOX-2); `resolve_locations` checks `places` and fills in the defaults."""
         from evote.box.stores.connect import open_stores, resolve_locations  # loads SQLAlchemy
 
+        require_posix(directory)
         private = private_folder(directory)
         repair_acts(directory)
         known = resolve_locations(private, places or StoreLocations())

@@ -7,6 +7,7 @@ A command's module is imported only when the command runs.
 from __future__ import annotations
 
 import io
+import os
 import sys
 from collections.abc import Sequence
 from importlib import import_module
@@ -71,6 +72,42 @@ _SECTIONS: Final = {
 }
 """Heading of the help -> command -> its module below `evote.cli` (and its name there, if another), and a summary."""
 _MODULES: Final = {name: home for section in _SECTIONS.values() for name, (home, _) in section.items()}
+_PORTABLE: Final = {
+    *(
+        "verify",
+        "check",
+        "inspect",
+        "selftest",
+        "events",
+        "minutes",
+        "results",
+        "lists print",
+        "board monitor",
+    ),
+    *("attendance check", "attendance check-list", "archive verify", "archive open-roll"),
+    *("share", "sign", "tally guided", "tally decrypt", "draw commit", "draw reveal", "draw accept"),
+    *(f"ceremony {step}" for step in ("guided", "codes", "check", "join", "expect", "fetch", "open")),
+}
+"""The commands and groups that also run on Windows: those that read a record, and those of a trustee (ANS-8)."""
+
+
+def _restrict_to_posix(command: click.Command, name: str) -> click.Command:
+    """Make a command, or each command of a group, refuse to run on Windows unless it is in `_PORTABLE`."""
+    if name in _PORTABLE:
+        return command
+    if isinstance(command, click.Group):
+        for step, subcommand in command.commands.items():
+            _restrict_to_posix(subcommand, f"{name} {step}")
+    elif run := command.callback:
+
+        def checked(**arguments: object) -> object:
+            from evote.storage import require_posix
+
+            require_posix()
+            return run(**arguments)
+
+        command.callback = checked
+    return command
 
 
 class LazyCommands(click.Group):
@@ -87,7 +124,7 @@ class LazyCommands(click.Group):
             return None
         module, _, name = home.partition(":")
         command = getattr(import_module(f"evote.cli.{module}"), name or cmd_name)
-        return localised(command) if isinstance(command, click.Command) else None
+        return _restrict_to_posix(localised(command), cmd_name)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002
         """Write the help's list of commands without importing any of them."""
@@ -108,9 +145,11 @@ class LazyCommands(click.Group):
     def main(self, args: Sequence[str] | None = None, *rest: Any, **options: Any) -> Any:
         """Run the command line in the user's language."""
         arguments = sys.argv[1:] if args is None else list(args)
+        # Windows would write to files and pipes in a code page that lacks some of the characters in use.
+        encoding = "utf-8" if os.name == "nt" and "PYTHONIOENCODING" not in os.environ else None
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):  # replace characters that the terminal cannot show
-                stream.reconfigure(errors="replace")
+                stream.reconfigure(encoding=encoding, errors="replace")
         with command_language(arguments):
             return click.Group.main(localised(self), arguments, *rest, **options)
 

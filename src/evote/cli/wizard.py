@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import signal
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -98,8 +97,8 @@ def resumable_session(command: Phrase) -> Iterator[None]:
     """On Ctrl-C, end of input or a closed terminal, show `command` as the way to resume and exit with status 1."""
     with (
         keyboard(),
-        signal_handler(signal.SIGHUP, quit_session),
-        signal_handler(signal.SIGTERM, quit_session),
+        signal_handler("SIGHUP", quit_session),
+        signal_handler("SIGTERM", quit_session),
     ):
         try:
             yield

@@ -60,6 +60,7 @@ from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.record.roll import Roll
 from evote.software import software
+from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import audit_record
@@ -104,6 +105,7 @@ class Office(Generic[LocationT_co]):
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "folder", as_location(self.folder))
+        require_posix(self.folder)
 
     @overload
     @classmethod
@@ -130,6 +132,7 @@ class Office(Generic[LocationT_co]):
     def open(cls, folder: Any, **settings: Unpack[Settings]) -> Office[Location]:
         """Continue with an existing election. By default, a bureau that signed the seal goes on signing."""
         found = ElectionFolder(as_location(folder))
+        require_posix(found.path)
         repair_acts(found.path)
         if found.is_sealed:
             settings.setdefault("signed", bool(found.record.read(layout.SEAL, Seal).signatures))

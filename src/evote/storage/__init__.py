@@ -6,6 +6,7 @@ Spec: STO
 
 from __future__ import annotations
 
+from evote.storage.file_lock import require_posix
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
 from evote.storage.location import Location, LocationLike, RecordSource, StoragePath
@@ -25,4 +26,5 @@ __all__ = [
     "StoragePath",
     "copy_files",
     "read_files",
+    "require_posix",
 ]

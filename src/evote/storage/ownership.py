@@ -19,6 +19,7 @@ from evote.errors import storage_error
 from evote.phrases import printable
 
 _MARKS: Final = ("private/log.key", "private/place", "witness.key", "evote-spare")
+_READ_WRITE: Final = os.O_RDWR | getattr(os, "O_BINARY", 0)  # Windows opens files as text by default
 _UNSUPPORTED: Final = (EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS)
 
 
@@ -60,7 +61,7 @@ def _set_owner(path: Path, descriptor: int, mode: int, owner: os.stat_result) ->
 def create_owned(path: Path, mode: int) -> int:
     """Create a new file with its folder's owner and return its descriptor; raises a plain `OSError`."""
     owner = other_owner(path.parent)
-    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0), mode)
+    descriptor = os.open(path, _READ_WRITE | os.O_CREAT | os.O_EXCL, mode)
     if owner:
         _set_owner(path, descriptor, mode, owner)
     return descriptor
@@ -69,10 +70,10 @@ def create_owned(path: Path, mode: int) -> int:
 def open_owned(path: Path) -> int:
     """Open or create a private file for writing in place. An existing one keeps its owner, as it may be a link."""
     with suppress(FileNotFoundError):
-        return os.open(path, os.O_RDWR)
+        return os.open(path, _READ_WRITE)
     with suppress(FileExistsError):  # another process was quicker
         return create_owned(path, 0o600)
-    return os.open(path, os.O_RDWR)
+    return os.open(path, _READ_WRITE)
 
 
 def make_owned_folder(path: Path, mode: int) -> None:

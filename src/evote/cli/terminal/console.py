@@ -40,7 +40,8 @@ def say(
 
 def say_json(answer: Mapping[str, object]) -> None:
     """Print a mapping as one line of JSON, which is the same in every language."""
-    console.print(json.dumps(answer, sort_keys=True, ensure_ascii=False, default=str), markup=False)
+    escape = not console.encoding.startswith("utf")  # a code page would replace some characters by "?"
+    console.print(json.dumps(answer, sort_keys=True, ensure_ascii=escape, default=str), markup=False)
 
 
 def format_digest(digest: bytes) -> str:

@@ -11,13 +11,17 @@ import os
 import re
 import select
 import signal
+import struct
 import sys
 import threading
+from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
+from importlib import import_module
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any, Final
 
@@ -28,71 +32,71 @@ from evote.interrupts import interrupts
 
 Echo = Callable[[str], str]
 """Maps typed text to displayed text."""
-_INPUT, _LOCAL, _CONTROLS = 0, 3, 6
+_INPUT, _LOCAL, _CONTROLS = 0, 3, 6  # positions in the list of `termios.tcgetattr`
+_EVENT: Final = struct.Struct(
+    "<H2xiHH2x2s4x"
+)  # Windows' INPUT_RECORD: type, key down, repeats, key, character
+_KEY_EVENT, _ALT, _WAIT_TIMEOUT = 1, 0x12, 0x102
 _PAUSE: Final = 0.25  # seconds without a key: longer than any gap in a paste
 _CTRL_D: Final = "\x04"
 _KEYS: Final = re.compile(r"\x1b(?:\[\[?[0-?]*[ -/]*[@-~]|O.)|\r\n|[^\x00-\x1f\x7f]+|.", re.DOTALL)
 _PARTIAL_ESCAPE: Final = re.compile(r"\x1b(\[[0-?]*|O)?\Z")
 
 
-class Keyboard:
-    """A terminal that this process has taken over."""
+class Keyboard(ABC):
+    """Line editing on a terminal that this process reads key by key. Subclasses supply the keys."""
 
-    def __init__(self, descriptor: int, write: Callable[[str], object]) -> None:
-        import termios  # POSIX only, and not needed to read a record
-
-        self._descriptor, self._write = descriptor, write
-        self._theirs, ours = termios.tcgetattr(descriptor), termios.tcgetattr(descriptor)
-        ours[_INPUT] &= ~(termios.ICRNL | termios.IXON)  # Ctrl-S would freeze the screen
-        ours[_LOCAL] &= ~(termios.ECHO | termios.ICANON | termios.IEXTEN)
-        ours[_CONTROLS][termios.VMIN], ours[_CONTROLS][termios.VTIME] = 1, 0
-        self._ours = ours
-        self._decoder = codecs.getincrementaldecoder(sys.stdin.encoding)("replace")
+    def __init__(self, write: Callable[[str], object], encoding: str) -> None:
+        """`write` shows text on the terminal, and `encoding` is that of the bytes from `_read`."""
+        self._write = write
+        self._decoder = codecs.getincrementaldecoder(encoding)("replace")
         self._keys = deque[str]()
-        self._last = ""
-        self._resumed = self._fresh = False
+        self._last_character = ""
+        self._resumed = self._unsaved = False
 
-    def _set(self, modes: list[Any]) -> None:
-        """Set the terminal modes and discard pending input."""
-        import termios
+    @abstractmethod
+    def _reset(self, *, raw: bool) -> None:
+        """Discard pending input; turn echo and line buffering off if `raw`, and otherwise restore them."""
 
-        with suppress(termios.error):  # it may be gone
-            termios.tcsetattr(self._descriptor, termios.TCSAFLUSH, modes)
+    @abstractmethod
+    def _read(self) -> bytes | None:
+        """Return pending input, or None if there is none within `_PAUSE`; raise `EOFError` if the terminal is gone."""
 
     def _resume(self, *_: object) -> None:
-        self._set(self._ours)
+        """Turn echo off again after Ctrl-Z and `fg`, since the shell has turned it on."""
+        self._reset(raw=True)
         self._resumed = True
 
     @contextmanager
-    def taken(self) -> Iterator[None]:
+    def raw_mode(self) -> Iterator[None]:
         """Keep echo off, even after suspension to a shell, and always restore the terminal on exit."""
         with (
-            signal_handler(signal.SIGCONT, self._resume),
+            signal_handler("SIGCONT", self._resume),
             signal_handler(
-                signal.SIGQUIT, lambda *_: signal.raise_signal(signal.SIGINT)
-            ),  # a core file would hold secrets
+                "SIGQUIT", lambda *_: signal.raise_signal(signal.SIGINT)
+            ),  # a core file holds secrets
         ):
             try:
-                self._set(self._ours)
+                self._reset(raw=True)
                 yield
             finally:
-                self._set(self._theirs)
+                self._reset(raw=False)
 
     @contextmanager
-    def lent(self) -> Iterator[None]:
-        """Leave the terminal, and Ctrl-C, to another program."""
-        with signal_handler(signal.SIGCONT, signal.SIG_DFL), signal_handler(signal.SIGINT, lambda *_: None):
+    def released(self) -> Iterator[None]:
+        """Leave the terminal, and Ctrl-C, to another program such as an editor."""
+        with signal_handler("SIGCONT", signal.SIG_DFL), signal_handler("SIGINT", lambda *_: None):
             try:
-                self._set(self._theirs)
+                self._reset(raw=False)
                 yield
             finally:
-                self._set(self._ours)
+                self._reset(raw=True)
 
     def line(self, prompt: str, shown: Echo) -> str:
         """Ask for a line, discarding type-ahead; raise `EOFError` on Ctrl-D or a closed terminal."""
-        self._begin()
+        self._discard_input()
         lines = [""]
-        self._type(prompt, lines, shown, lambda: None)
+        self._edit_line(prompt, lines, shown, lambda: None)
         return lines[0]
 
     def text(self, prompt: str, keep: Callable[[str], None]) -> None:
@@ -100,7 +104,7 @@ class Keyboard:
 
         `keep` receives the whole text so far, before new input is echoed.
         """
-        self._begin()
+        self._discard_input()
         lines = [""]
 
         def save() -> None:
@@ -110,19 +114,20 @@ class Keyboard:
             keep("\n".join(coming))
 
         with suppress(EOFError):
-            while self._type(prompt, lines, str, save) or self._listen():
+            while self._edit_line(prompt, lines, str, save) or self._poll():
                 lines.append("")
 
-    def _begin(self) -> None:
-        self._set(self._ours)
+    def _discard_input(self) -> None:
+        """Discard whatever was typed before a prompt."""
+        self._reset(raw=True)
         self._keys.clear()
         self._resumed = False
 
-    def _type(self, prompt: str, lines: list[str], shown: Echo, save: Callable[[], None]) -> str:
-        """Read keys into `lines[-1]` until Enter."""
+    def _edit_line(self, prompt: str, lines: list[str], shown: Echo, save: Callable[[], None]) -> str:
+        """Read keys into `lines[-1]` until Enter, echoing them through `shown`; return that line."""
         self._write(prompt)
         while True:
-            heard, before = self._listen(), shown(lines[-1])
+            heard, before = self._poll(), shown(lines[-1])
             if self._resumed:
                 self._resumed = False
                 if before != lines[-1]:  # hidden input restarts: the user cannot see where they stopped
@@ -137,31 +142,85 @@ class Keyboard:
                     raise EOFError
                 return lines[-1]
             lines[-1] = _apply_key(lines[-1], key)
-            if self._fresh:  # save before echoing: the window may close at any moment
+            if self._unsaved:  # save before echoing: the window may close at any moment
                 save()
-                self._fresh = False
+                self._unsaved = False
             self._write(_redraw(before, shown(lines[-1])))
 
-    def _listen(self) -> bool:
-        """Wait a moment for keys; tell whether there are any."""
+    def _poll(self) -> bool:
+        """Queue the keys that arrive within `_PAUSE`, and tell whether any are queued."""
         typed = ""
         while not self._keys and (not typed or _PARTIAL_ESCAPE.search(typed)):
             if interrupts.received:  # Python may have dropped it
                 raise KeyboardInterrupt
-            if not select.select([self._descriptor], [], [], _PAUSE)[0]:
+            if (data := self._read()) is None:
                 break
-            more = self._decoder.decode(self._read())
-            typed += more.removeprefix("\n") if self._last == "\r" else more
-            self._last = more[-1:]
+            more = self._decoder.decode(data)
+            typed += more.removeprefix("\n") if self._last_character == "\r" else more
+            self._last_character = more[-1:]
         self._keys += _KEYS.findall(typed)
-        self._fresh |= bool(typed)
+        self._unsaved |= bool(typed)
         return bool(self._keys)
 
-    def _read(self) -> bytes:
+
+class PosixKeyboard(Keyboard):
+    """The keys of a POSIX terminal, given by its file descriptor."""
+
+    def __init__(self, descriptor: int, write: Callable[[str], object]) -> None:
+        import termios
+
+        super().__init__(write, sys.stdin.encoding)
+        self._descriptor = descriptor
+        self._original, raw = termios.tcgetattr(descriptor), termios.tcgetattr(descriptor)
+        raw[_INPUT] &= ~(termios.ICRNL | termios.IXON)  # Ctrl-S would freeze the screen
+        raw[_LOCAL] &= ~(termios.ECHO | termios.ICANON | termios.IEXTEN)
+        raw[_CONTROLS][termios.VMIN], raw[_CONTROLS][termios.VTIME] = 1, 0
+        self._raw = raw
+
+    def _reset(self, *, raw: bool) -> None:
+        import termios
+
+        with suppress(termios.error):  # the terminal may be gone
+            termios.tcsetattr(self._descriptor, termios.TCSAFLUSH, self._raw if raw else self._original)
+
+    def _read(self) -> bytes | None:
+        if not select.select([self._descriptor], [], [], _PAUSE)[0]:
+            return None
         with suppress(OSError):  # the window was closed
             if data := os.read(self._descriptor, 1 << 16):
                 return data
         raise EOFError
+
+
+class WindowsKeyboard(Keyboard):
+    """The keys of a Windows console, read as events. A console echoes only while it reads a line, so never here.
+
+    `msvcrt.getwch` would be shorter, but it reports an arrow key as "à" and a letter.
+    """
+
+    def __init__(self, descriptor: int, write: Callable[[str], object]) -> None:
+        super().__init__(write, "utf-16-le")
+        handle, self._ctypes = import_module("msvcrt").get_osfhandle(descriptor), import_module("ctypes")
+        self._kernel = self._ctypes.WinDLL("kernel32")
+        self._handle = self._ctypes.c_void_p(handle)
+
+    def _reset(self, *, raw: bool) -> None:  # noqa: ARG002 - no mode needs changing
+        self._kernel.FlushConsoleInputBuffer(self._handle)
+
+    def _read(self) -> bytes | None:
+        if self._kernel.WaitForSingleObject(self._handle, int(_PAUSE * 1000)) == _WAIT_TIMEOUT:
+            return None
+        events, count = self._ctypes.create_string_buffer(_EVENT.size * 1024), self._ctypes.c_ulong()
+        if not self._kernel.ReadConsoleInputW(self._handle, events, 1024, self._ctypes.pointer(count)):
+            raise EOFError
+        return b"".join(
+            character * max(repeats, 1)
+            for kind, is_down, repeats, key, character in _EVENT.iter_unpack(
+                events.raw[: _EVENT.size * count.value]
+            )
+            # A character that is pasted or entered by its number may arrive when Alt is released.
+            if kind == _KEY_EVENT and any(character) and (is_down or key == _ALT)
+        )
 
 
 def _apply_key(line: str, key: str) -> str:
@@ -191,10 +250,10 @@ def _redraw(before: str, after: str) -> str:
 
 
 @contextmanager
-def signal_handler(number: int, handler: Any) -> Iterator[None]:
-    """Install a signal handler for this block; do nothing outside the main thread."""
+def signal_handler(name: str, handler: Any) -> Iterator[None]:
+    """Handle the signal of this name in the block; do nothing outside the main thread, or if the system lacks it."""
     with ExitStack() as stack:
-        if threading.current_thread() is threading.main_thread():
+        if (number := getattr(signal, name, None)) and threading.current_thread() is threading.main_thread():
             stack.callback(signal.signal, number, signal.signal(number, handler))
         yield
 
@@ -204,30 +263,34 @@ _active: Final = ContextVar[Keyboard | None]("keyboard", default=None)
 
 @contextmanager
 def keyboard(*, even_if_piped: bool = False) -> Iterator[Keyboard | None]:
-    """Take over the terminal, if not already taken, and yield it; yield None if there is no terminal.
+    """Put the terminal into raw mode, unless it is already, and yield its keyboard; None without a terminal.
 
     With `even_if_piped`, use the controlling terminal when standard input is redirected.
     """
     with ExitStack() as stack:
         found = _active.get()
         if found is None and (found := _open_keyboard(stack, even_if_piped=even_if_piped)):
-            stack.enter_context(found.taken())
+            stack.enter_context(found.raw_mode())
             stack.callback(_active.reset, _active.set(found))
         yield found
 
 
 def _open_keyboard(stack: ExitStack, *, even_if_piped: bool) -> Keyboard | None:
+    """Return the keyboard of this process's terminal, or None; `stack` closes the files that it opens."""
     typed, encoding = sys.stdin.isatty(), sys.stdin.encoding
     if sys.stdin is not sys.__stdin__ or not (typed or even_if_piped):
         return None
+    kind = PosixKeyboard if find_spec("termios") else WindowsKeyboard
+    keys_name, screen_name = ("CONIN$", "CONOUT$") if os.name == "nt" else ("/dev/tty", "/dev/tty")
     try:
-        screen = stack.enter_context(Path("/dev/tty").open("r+b", buffering=0))  # noqa: SIM115
+        screen = stack.enter_context(Path(screen_name).open("wb" if os.name == "nt" else "r+b", buffering=0))  # noqa: SIM115
+        stack.callback(os.close, descriptor := os.dup(0) if typed else os.open(keys_name, os.O_RDWR))
     except OSError:  # no controlling terminal
-        return Keyboard(0, partial(click.echo, nl=False, err=True)) if typed else None
-    descriptor = 0 if typed else screen.fileno()
-    return Keyboard(descriptor, lambda text: screen.write(text.encode(encoding, "replace")))
+        return kind(0, partial(click.echo, nl=False, err=True)) if typed else None
+    encoding = "utf-8" if os.name == "nt" else encoding
+    return kind(descriptor, lambda text: screen.write(text.encode(encoding, "replace")))
 
 
 def is_interactive() -> bool:
-    """Tell whether somebody sees a question and can answer it."""
+    """Tell whether standard input and output are both terminals, so that a question can be answered."""
     return sys.stdin.isatty() and sys.stdout.isatty()

@@ -25,7 +25,9 @@ def ask_new_code(
 
     Spec: KEY-13
     """
-    can_hide = console.is_terminal and not console.is_dumb_terminal
+    can_hide = console.is_terminal and not (
+        console.is_dumb_terminal or console.legacy_windows
+    )  # needs a second screen
     if can_hide:
         tell("A random code is best: just press Enter to get one, and write it down.")
     else:
@@ -51,10 +53,8 @@ def ask_new_code(
 
 def _show_once(name: str | Phrase, code: str) -> None:
     """Show a code on the alternate screen, so that it leaves no trace in the scrollback."""
-    with (
-        signal_handler(signal.SIGTSTP, signal.SIG_IGN),
-        console.screen(hide_cursor=False),
-    ):  # Ctrl-Z would leave it there
+    # Ctrl-Z would leave the code on the screen.
+    with signal_handler("SIGTSTP", signal.SIG_IGN), console.screen(hide_cursor=False):
         try:
             tell("Code for {name}:", name=name)
             tell("    {code}", code=code)

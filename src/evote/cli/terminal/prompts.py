@@ -151,7 +151,7 @@ def pasted_path(typed: str) -> Path:
     """Unquote a pasted path; return the first interpretation that exists, or else the likeliest."""
     bare = typed.strip("'\"«»“”‘’ \u00a0\u202f\u202a\u202c")
     if bare.startswith("file://"):
-        bare = unquote(bare.removeprefix("file://").removeprefix("localhost"))
+        bare = re.sub(r"^/(?=[A-Z]:)", "", unquote(bare.removeprefix("file://").removeprefix("localhost")))
     readings = [typed, bare]
     with suppress(ValueError):  # not a single shell word
         (word,) = shlex.split(typed)

@@ -89,7 +89,7 @@ def _edit(remarks: Remarks) -> None:
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR") or shutil.which("nano")
     with keyboard() as keys, suppress(click.ClickException):  # the editor did not start
         if editor and keys is not None:
-            with keys.lent():
+            with keys.released():
                 click.edit(editor=editor, filename=str(remarks.file.absolute()))
             return
     press_enter(

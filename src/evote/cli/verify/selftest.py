@@ -6,6 +6,7 @@ from __future__ import annotations
 import io
 import json
 import lzma
+import os
 import shlex
 import subprocess
 import tarfile
@@ -93,6 +94,8 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(content.read() if content else b"")
     specimens = [Specimen(**entry) for entry in json.loads((folder / INDEX).read_bytes())]
+    if os.name == "nt":  # creating a symbolic link needs a privilege there
+        specimens = [specimen for specimen in specimens if not specimen.links]
     for specimen in specimens:
         for name, target in specimen.links.items():
             path = folder / specimen.name / name
@@ -167,7 +170,8 @@ def selftest(out: Path | None, verifier: str | None, *, as_json: bool) -> None:
 
     Example: evote selftest --verifier "python3 tools/verify_record.py"
     """
-    command = shlex.split(verifier) if verifier else []
+    # On Windows a backslash separates folders, and escapes nothing.
+    command = shlex.split((verifier or "").replace("\\", "\\\\") if os.name == "nt" else verifier or "")
     wrong, answers = 0, []
     with _work_folder(out) as folder:
         for specimen in unpack(folder):

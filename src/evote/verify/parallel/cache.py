@@ -58,11 +58,14 @@ _VERIFIED: Final = "verified"
 
 
 def state_folder() -> Path:
-    """Return this user's state folder (`EVOTE_STATE_HOME`, else `XDG_STATE_HOME`, else ~/.local/state)."""
+    """Return this user's state folder: `EVOTE_STATE_HOME`, or `evote` in the system's folder for such data.
+
+    That is `XDG_STATE_HOME` if it is set, else `LOCALAPPDATA` on Windows, else ~/.local/state.
+    """
     own = environ.get("EVOTE_STATE_HOME")
     if own:
         return Path(own)
-    base = environ.get("XDG_STATE_HOME")
+    base = environ.get("XDG_STATE_HOME") or (environ.get("LOCALAPPDATA") if os.name == "nt" else "")
     try:
         return (Path(base) if base else Path.home() / ".local" / "state") / "evote"
     except RuntimeError:  # no home folder: use a path that cannot be read or written

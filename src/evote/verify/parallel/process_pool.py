@@ -45,7 +45,7 @@ class RespawningPool(Executor):
     def __init__(
         self, count: int, *, lost: Callable[[], object] = _nothing, first: ProcessPoolExecutor | None = None
     ) -> None:
-        self._count = count
+        self._count = min(count, 61) if os.name == "nt" else count  # Windows cannot wait for more processes
         self._lost = lost
         self._lock = threading.RLock()
         self._began = time.monotonic()
