@@ -26,6 +26,7 @@ from evote.record import (
     attendance,
     ballot,
     events,
+    key_share,
     keys,
     minutes,
     share_statements,
@@ -43,7 +44,7 @@ DOCUMENTS: tuple[type[Document], ...] = (
     tally.QuestionsRecord, minutes.QuestionMinutes, share_statements.ShareDestruction, events.Event, acts.End,
     # what people hand to each other beside it
     Draft, keys.DrillContribution, keys.DrillShares, signatures.ActSignature, share_statements.ShareCheck,
-    keys.KeyShareFile,
+    key_share.KeyShareFile,
     attendance.AttendanceProof, Invitation, AbsentTrusteeKeys,
 )  # fmt: skip
 

@@ -8,18 +8,17 @@ from __future__ import annotations
 
 from evote.board.log_reader import Bundle, LogPrefix
 from evote.box.context import BoxContext
-from evote.crypto.ciphertext_group import PublicKey
+from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.cosignatures import WitnessKey
 from evote.crypto.signed_notes import NoteSigner
 from evote.manifest.ballot_plan import BallotPlan
 from evote.manifest.lots import DrawingSecret
 from evote.office.lots.files import Announcement, AttemptStatus, Commitment, Revelation
 from evote.proofs.decryption import Position
-from evote.proofs.modulus import ModulusCertificate
 from evote.proofs.selection import SelectionProof, SelectionStatement
 from evote.record.ballot import BallotProof
-from evote.record.key_share import KeyShare
-from evote.record.keys import CertificateRecord, DrillContribution, DrillShares, KeyShareSecret
+from evote.record.key_share import KeyShare, KeyShareSecret
+from evote.record.keys import CertificateRecord, DrillContribution, DrillShares
 from evote.verify.parallel.cache import Certificate, PartJournal, VerifiedPart, VerifiedRoot
 
 __all__ = [

@@ -120,3 +120,5 @@ def parameter_set(name: str) -> ParameterSet:
 MAX_FORMS: Final = 750  # in a ballot of questions, as are the next two
 MAX_CIPHERTEXTS: Final = 200
 MAX_SUMS: Final = 8
+
+MAX_AMENDMENTS: Final = 100

@@ -8,11 +8,10 @@ import json
 
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey, verification_base
+from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey, verification_base
 from evote.encoding import canonical_json
 from evote.errors import EncodingError
 from evote.proofs.decryption import DecryptionProof
-from evote.proofs.modulus import ModulusCertificate
 from evote.proofs.selection import SelectionProof
 from evote.record.ballot import Ballot, BallotProof
 from evote.record.keys import CertificateRecord, DrillShares, KeyRecord, ProvenShare

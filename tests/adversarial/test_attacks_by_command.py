@@ -29,8 +29,7 @@ from evote.manifest import CountingPlan, Unit
 from evote.proofs import decryption, selection
 from evote.protocol.sums import sum_context
 from evote.record import layout
-from evote.record.key_share import KeyShare, prove_share
-from evote.record.keys import KeyShareFile
+from evote.record.key_share import KeyShare, KeyShareFile, prove_share
 from evote.record.tally import DecryptionShare, Result
 from evote.verify import verify_closing
 from support.honest_server import set_up, two_contests

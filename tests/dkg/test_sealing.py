@@ -22,7 +22,8 @@ from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Proposal
 from evote.protocol.keys import verify_circle
 from evote.record.acts import Seal
-from evote.record.keys import CircleRecord, KeyShareSecret
+from evote.record.key_share import KeyShareSecret
+from evote.record.keys import CircleRecord
 from evote.verify import audit_record, verify_proposed_seal
 from evote.wizard.trustee import _ask_share_file
 from fault_injection.scenario import command, working_in

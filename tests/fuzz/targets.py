@@ -55,7 +55,7 @@ from evote.record.attendance_list import read_attendance_list, write_attendance_
 from evote.record.ballot import Ballot
 from evote.record.checkpoint import Checkpoint
 from evote.record.dispute import Dispute
-from evote.record.keys import KeyShareFile
+from evote.record.key_share import KeyShareFile
 from evote.record.log_entry import Entry
 from evote.record.log_tiles import is_log_path, pack_ballot, pack_entries, place_of, unpack_entries
 from evote.record.reference import Reference, parse_code

@@ -21,7 +21,7 @@ from evote.ballot import Choice, EncryptedBallot, encrypt, encrypt_ballot
 from evote.ballot.qr import reference_url
 from evote.board.log_reader import LogReader
 from evote.board.witness.protocol import Submission, consistency_refusal
-from evote.crypto.ciphertext_group import PublicKey, verification_base
+from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey, verification_base
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fixed_base import chain_power, signed_power
 from evote.crypto.hybrid_encryption import EncryptionKey
@@ -53,7 +53,7 @@ from evote.manifest.questions import Answer
 from evote.params import parameter_set
 from evote.proofs.clauses import Clauses, Form
 from evote.proofs.decryption import DecryptionStatement, verify_decryption
-from evote.proofs.modulus import ModulusCertificate, verify_modulus
+from evote.proofs.modulus import verify_modulus
 from evote.proofs.selection import (
     SelectionProof,
     SelectionStatement,
@@ -87,8 +87,8 @@ from evote.record.ballot import Ballot, Slot
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.events import ChainEnd, Event, withdrawal
-from evote.record.key_share import KeyShare, prove_share
-from evote.record.keys import CircleRecord, Drill, KeyRecord, KeyShareFile, ProvenShare
+from evote.record.key_share import KeyShare, KeyShareFile, prove_share
+from evote.record.keys import CircleRecord, Drill, KeyRecord, ProvenShare
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
 from evote.record.reference import Receipt, Reference, parse_code, short_code, verify_reference

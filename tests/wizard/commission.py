@@ -17,7 +17,8 @@ from evote.manifest.lots import Drawing, drawn_by_hand
 from evote.manifest.templates import bureau_policy
 from evote.office.ceremony import dealing
 from evote.office.setup import folder
-from evote.record.keys import KeyRecord, KeyShareFile
+from evote.record.key_share import KeyShareFile
+from evote.record.keys import KeyRecord
 from evote.record.tally import Result
 from support.honest_server import ROLL
 from support.simulator import ORIGIN, PROFESSION, contest, draft

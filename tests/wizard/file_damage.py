@@ -14,8 +14,8 @@ from pathlib import Path
 from evote.board.record_folder import RecordFolder
 from evote.encoding import Document
 from evote.keys.share_encryption import open_key_share
-from evote.record.key_share import KeyShare
-from evote.record.keys import DrillShares, KeyRecord, KeyShareFile, ProvenShare
+from evote.record.key_share import KeyShare, KeyShareFile
+from evote.record.keys import DrillShares, KeyRecord, ProvenShare
 from evote.record.tally import DecryptionShare
 from wizard.commission import MEMBERS, Commission, code_of, remove
 

@@ -15,7 +15,7 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 
 from evote.errors import VerificationError
 from evote.phrases import printable
-from evote.record.keys import KeyShareFile
+from evote.record.key_share import KeyShareFile
 from evote.storage.files import read_bounded
 from evote.wizard.ceremony import CeremonySession
 from evote.wizard.share_prompt import SharePrompt

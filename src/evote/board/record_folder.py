@@ -28,6 +28,7 @@ from evote.errors import (
     concerning,
 )
 from evote.manifest import Manifest
+from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase, printable
 from evote.record import layout
 from evote.record.acts import Seal
@@ -238,7 +239,7 @@ class RecordFolder(Generic[Location_co]):
         return Phrase("{folder} does not exist.", folder=where)
 
     def _amendments(self) -> Iterator[Amendment]:
-        for number in range(1, layout.MAX_AMENDMENTS + 1):
+        for number in range(1, MAX_AMENDMENTS + 1):
             name = layout.amendment_path(number)
             if not self.has(name):
                 return

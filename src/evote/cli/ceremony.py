@@ -38,7 +38,7 @@ from evote.office.ceremony.share_handover import write_share
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record import layout
-from evote.record.keys import KeyShareFile
+from evote.record.key_share import KeyShareFile
 from evote.record.quorum import names_at
 from evote.storage.files import make_folder, read_document
 from evote.wizard.bureau_summary import describe_member

@@ -89,3 +89,16 @@ def verification_base(key: PublicKey, clearing: int) -> mpz:
     """
     x = hash_to_unit(key.n, key.parameters.number_bytes, b"v", 0)
     return power(x, mpz(2 * clearing), key.n)
+
+
+@dataclass(frozen=True, slots=True)
+class ModulusCertificate:
+    """Public evidence about n.
+
+    Attributes:
+        roots: n-th roots of the derived units "gcd", each a unit in (0, n); 8 of them.
+        square_roots: Square roots of the derived units "blum" or of their negatives; 128 of them.
+    """
+
+    roots: tuple[mpz, ...]
+    square_roots: tuple[mpz, ...]

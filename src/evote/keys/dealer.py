@@ -20,8 +20,8 @@ from evote.errors import StateError, verify_type
 from evote.manifest import Election, Group
 from evote.proofs.modulus import prove_modulus
 from evote.protocol.keys import verify_key_record
-from evote.record.key_share import KeyShare
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, KeyShareSecret, TrusteeRecord
+from evote.record.key_share import KeyShare, KeyShareSecret
+from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 
 
 @dataclass(frozen=True)

@@ -10,14 +10,15 @@ from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.integers import encode_number, secret_power
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost, seal, unseal
 from evote.errors import EncodingError, FaultyTrustee, ParameterError
-from evote.record.key_share import KeyShare, verify_own_share
-from evote.record.keys import (
-    KeyRecord,
+from evote.record.key_share import (
+    KeyShare,
     KeyShareFile,
     KeyShareHeader,
     KeyShareSecret,
     SealedSecret,
+    verify_own_share,
 )
+from evote.record.keys import KeyRecord
 
 
 def encrypt_share(keys: KeyRecord, share: KeyShare, code: str) -> bytes:

@@ -20,6 +20,7 @@ from evote.manifest.lots import (
     verify_drawing,
 )
 from evote.manifest.model import (
+    MAX_GRACE,
     CountingPlan,
     Draft,
     Election,
@@ -50,13 +51,7 @@ from evote.manifest.roll_commitment import (
     roll_digest,
 )
 from evote.manifest.templates import toy_draft
-from evote.manifest.validation import (
-    MAX_GRACE,
-    check_capacity,
-    verify_drawn,
-    verify_election,
-    verify_manifest,
-)
+from evote.manifest.validation import check_capacity, verify_drawn, verify_election, verify_manifest
 from evote.params import ParameterSet
 
 __all__ = [

@@ -25,6 +25,8 @@ from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.substitute_pairs import find_pairs
 from evote.params import ParameterSet, parameter_set
 
+MAX_GRACE = 30 * 60
+"""The longest grace period after the closing time, in seconds."""
 MAX_WITNESSES = 50
 _Contest = Annotated[
     Annotated[Contest, tagged("list")] | Annotated[QuestionContest, tagged("questions")],

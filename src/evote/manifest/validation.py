@@ -17,13 +17,12 @@ from evote.manifest.anonymity import verify_company
 from evote.manifest.contests import AnyContest, QuestionContest
 from evote.manifest.key_policy_validation import refuse, verify_policy
 from evote.manifest.lots import verify_drawing
-from evote.manifest.model import Election, Manifest, Unit
+from evote.manifest.model import MAX_GRACE, Election, Manifest, Unit
 from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
 from evote.manifest.questions import Question
 from evote.manifest.substitute_pairs import verify_pairs
 from evote.phrases import Phrase
 
-MAX_GRACE = 30 * 60
 _ADDRESS: Final = re.compile(
     r"https?://(?:[A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(?::([1-9][0-9]{0,4}))?(?:/[!-~]*)?", re.ASCII
 )

@@ -35,8 +35,8 @@ from evote.phrases import Phrase
 from evote.protocol.sums import VerifiedClosing, needs_opening
 from evote.record import layout
 from evote.record.election import PublicElection
-from evote.record.key_share import KeyShare
-from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
+from evote.record.key_share import KeyShare, KeyShareFile
+from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.signatures import SignedAct
 from evote.storage.files import is_folder
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location

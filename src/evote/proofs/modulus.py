@@ -15,10 +15,9 @@ Spec: MOD
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 from itertools import count, islice
 
-from evote.crypto.ciphertext_group import PublicKey
+from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.integers import (
     gcd,
     inverse,
@@ -34,19 +33,6 @@ from evote.crypto.thread_pool import parallel_map
 from evote.crypto.transcript import hash_to_unit
 from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES, MOD_TRIAL_BOUND
-
-
-@dataclass(frozen=True, slots=True)
-class ModulusCertificate:
-    """Public evidence about n.
-
-    Attributes:
-        roots: n-th roots of the derived units "gcd", each a unit in (0, n); 8 of them.
-        square_roots: Square roots of the derived units "blum" or of their negatives; 128 of them.
-    """
-
-    roots: tuple[mpz, ...]
-    square_roots: tuple[mpz, ...]
 
 
 def root_challenges(key: PublicKey) -> list[mpz]:

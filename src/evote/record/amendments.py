@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import Annotated, Literal
 
 from evote.encoding import Count, Digest, Field, Text, Time
+from evote.params import MAX_AMENDMENTS
 from evote.record.amendment_changes import Change
-from evote.record.layout import MAX_AMENDMENTS
 from evote.record.signatures import SignedAct
 
 

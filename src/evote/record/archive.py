@@ -10,7 +10,7 @@ from typing import Annotated, ClassVar, Final, Literal
 
 from evote.crypto.transcript import framed_digest
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
-from evote.record.keys import SealedSecret
+from evote.record.key_share import SealedSecret
 
 CONTENTS: Final = "contents.json"
 ARCHIVE_README: Final = "README.txt"

@@ -1,16 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An opened key share, and the proved decryption shares that its holder makes with it.
+"""A trustee's key share: in clear, in its encrypted file, and the decryption shares that it proves.
 
 Spec: KEY-5, DEC
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-from typing import Self
+from dataclasses import asdict, dataclass, field
+from typing import Annotated, ClassVar, Literal, Self
 
 from evote.crypto.integers import RandomBits, decode_number, mpz, random_bits
+from evote.crypto.password_encryption import SealedBox
 from evote.crypto.signing import SigningKey
+from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Text
 from evote.errors import StateError
 from evote.proofs.decryption import (
     DecryptionContext,
@@ -19,7 +21,7 @@ from evote.proofs.decryption import (
     compute_decryption_share,
     prove_decryption,
 )
-from evote.record.keys import KeyRecord, KeyShareSecret, ProvenShare, TrusteeRecord
+from evote.record.keys import Index, KeyRecord, ProvenShare, TrusteeRecord
 
 
 @dataclass(frozen=True)
@@ -70,3 +72,55 @@ def verify_own_share(keys: KeyRecord, share: KeyShare) -> None:
         raise StateError(
             "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id
         )
+
+
+class SealedSecret(Part):
+    """A secret under an activation code: Argon2id, then ChaCha20-Poly1305."""
+
+    salt: Bytes
+    memory_kib: Count
+    passes: Count
+    lanes: Count
+    nonce: Bytes
+    ciphertext: Bytes
+
+    @classmethod
+    def of(cls, box: SealedBox) -> SealedSecret:
+        """Convert a sealed box to its stored form."""
+        return cls.make(**asdict(box))
+
+    @property
+    def box(self) -> SealedBox:
+        """The box to pass to `unseal`."""
+        return SealedBox(**dict(self))
+
+
+class KeyShareHeader(Part):
+    """The public part of a share file; authenticated with the secret."""
+
+    keys: Digest
+    trustee: Identifier
+    name: Text
+    role: Text
+    group: Index
+    member: Index
+
+
+class KeyShareFile(Document):
+    """One trustee's share file."""
+
+    max_bytes: ClassVar[int] = 64 << 10
+
+    type: Literal["evote/key-share"] = "evote/key-share"
+    version: Literal[1] = 1
+    header: KeyShareHeader
+    sealed: SealedSecret
+
+
+class KeyShareSecret(Document):
+    """The secret contents of a share file."""
+
+    type: Literal["evote/key-share-secret"] = "evote/key-share-secret"
+    version: Literal[1] = 1
+    key_share: Annotated[Bytes, Field(repr=False)]
+    signing_seed: Annotated[Bytes, Field(repr=False, min_length=32, max_length=32)]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`keys.json`, `circle.json`, the drill, and the file that holds a trustee's key share.
+"""The published files of the election key: `keys.json`, `circle.json` and `drill.json`.
 
 Spec: KEY, DKG, DRL
 """
@@ -7,17 +7,14 @@ Spec: KEY, DKG, DRL
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import asdict
 from functools import cached_property
 from typing import Annotated, ClassVar, Literal
 
-from evote.crypto.ciphertext_group import PublicKey, delta
+from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey, delta
 from evote.crypto.integers import decode_number, encode_number, mpz, power
-from evote.crypto.password_encryption import SealedBox
 from evote.crypto.transcript import framed_digest
 from evote.encoding import (
     Bytes,
-    Count,
     Digest,
     Document,
     Field,
@@ -37,7 +34,6 @@ from evote.proofs.decryption import (
     DecryptionStatement,
     Position,
 )
-from evote.proofs.modulus import ModulusCertificate
 
 Index = Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
 
@@ -300,55 +296,3 @@ class Drill(Document):
     contributions: Annotated[tuple[DrillContribution, ...], Field(max_length=200)]
     shares: Annotated[tuple[DrillShares, ...], Field(max_length=200)]
     roots: Annotated[tuple[Bytes, ...], Field(min_length=DRILL_VALUES, max_length=DRILL_VALUES)]
-
-
-class SealedSecret(Part):
-    """A secret under an activation code: Argon2id, then ChaCha20-Poly1305."""
-
-    salt: Bytes
-    memory_kib: Count
-    passes: Count
-    lanes: Count
-    nonce: Bytes
-    ciphertext: Bytes
-
-    @classmethod
-    def of(cls, box: SealedBox) -> SealedSecret:
-        """Convert a sealed box to its stored form."""
-        return cls.make(**asdict(box))
-
-    @property
-    def box(self) -> SealedBox:
-        """The box to pass to `unseal`."""
-        return SealedBox(**dict(self))
-
-
-class KeyShareHeader(Part):
-    """The public part of a share file; authenticated with the secret."""
-
-    keys: Digest
-    trustee: Identifier
-    name: Text
-    role: Text
-    group: Index
-    member: Index
-
-
-class KeyShareFile(Document):
-    """One trustee's share file."""
-
-    max_bytes: ClassVar[int] = 64 << 10
-
-    type: Literal["evote/key-share"] = "evote/key-share"
-    version: Literal[1] = 1
-    header: KeyShareHeader
-    sealed: SealedSecret
-
-
-class KeyShareSecret(Document):
-    """The secret contents of a share file."""
-
-    type: Literal["evote/key-share-secret"] = "evote/key-share-secret"
-    version: Literal[1] = 1
-    key_share: Annotated[Bytes, Field(repr=False)]
-    signing_seed: Annotated[Bytes, Field(repr=False, min_length=32, max_length=32)]

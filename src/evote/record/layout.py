@@ -9,6 +9,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from evote.params import MAX_AMENDMENTS
+
 SEAL: Final = "seal.json"
 MANIFEST: Final = "manifest.json"
 KEYS: Final = "keys.json"
@@ -26,7 +28,6 @@ EVENTS: Final = "events"
 AMENDMENTS: Final = "amendments"
 DESTROYED: Final = "destroyed"
 MAX_EVENTS: Final = 100_000
-MAX_AMENDMENTS: Final = 100
 _MOST: Final = {EVENTS: MAX_EVENTS, AMENDMENTS: MAX_AMENDMENTS}
 _NUMBERED: Final = re.compile(r"([a-z]+)/([1-9][0-9]{0,5})\.json", re.ASCII)
 

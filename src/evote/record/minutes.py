@@ -12,8 +12,8 @@ from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Rem
 from evote.manifest import Contest, Mode, Software
 from evote.manifest.contests import AnyContest
 from evote.manifest.key_policy import Role
+from evote.params import MAX_AMENDMENTS
 from evote.record.amendment_changes import What
-from evote.record.layout import MAX_AMENDMENTS
 from evote.record.tally import Machine, QuestionsRecord, SeatsRecord
 from evote.record.turnout import MAX_CELLS, TurnoutCell
 

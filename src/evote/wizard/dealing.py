@@ -24,7 +24,8 @@ from evote.office.ceremony.share_handover import (
 )
 from evote.office.office import Office
 from evote.phrases import Phrase, printable
-from evote.record.keys import KeyRecord, KeyShareFile
+from evote.record.key_share import KeyShareFile
+from evote.record.keys import KeyRecord
 from evote.storage.files import make_folder, remove_file
 from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dkg import host_dkg

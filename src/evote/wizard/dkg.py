@@ -17,7 +17,7 @@ from evote.office.ceremony.dkg_transport import RELAY_PORT, RelayClient, Transpo
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.phrases import Phrase
-from evote.record.keys import KeyShareFile
+from evote.record.key_share import KeyShareFile
 from evote.storage.files import is_folder, paths_in
 from evote.wizard import dkg_steps
 from evote.wizard.bureau_summary import describe_member

@@ -29,7 +29,8 @@ from evote.office.ceremony.share_handover import read_share_files, write_share
 from evote.params import ParameterSet
 from evote.phrases import Phrase, printable
 from evote.record import layout
-from evote.record.keys import KeyRecord, KeyShareFile
+from evote.record.key_share import KeyShareFile
+from evote.record.keys import KeyRecord
 from evote.storage.files import exists, is_file, paths_in, read_document, write_durably
 from evote.verify.dkg import describe_circle
 from evote.wizard.prompts import show_fingerprint, show_lines, tell, tell_each, waiting

@@ -29,7 +29,8 @@ from evote.office.trustee import (
 from evote.phrases import Phrase, printable
 from evote.protocol.sums import VerifiedClosing
 from evote.record import layout
-from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
+from evote.record.key_share import KeyShareFile
+from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file, is_folder
 from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dealing import show_key_fingerprint

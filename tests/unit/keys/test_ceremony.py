@@ -27,7 +27,8 @@ from evote.keys.share_encryption import open_key_share, seal_key_share, verify_k
 from evote.proofs.decryption import compute_decryption_share
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
-from evote.record.keys import Drill, KeyRecord, KeyShareFile
+from evote.record.key_share import KeyShareFile
+from evote.record.keys import Drill, KeyRecord
 from support.simulator import PLAN, dealt
 
 LAWFUL = [

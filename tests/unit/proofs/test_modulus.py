@@ -10,12 +10,12 @@ from functools import lru_cache
 import gmpy2
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey
+from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.integers import is_prime, jacobi, mpz
 from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES
 from evote.proofs import modulus
-from evote.proofs.modulus import ModulusCertificate, prove_modulus, verify_modulus
+from evote.proofs.modulus import prove_modulus, verify_modulus
 from support.toy_keys import TOY, factored_key
 
 SOURCE = random.Random(22)  # moduli of tests are no secrets

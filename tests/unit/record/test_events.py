@@ -6,6 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.errors import EncodingError, VerificationError
+from evote.params import MAX_AMENDMENTS
 from evote.record import layout
 from evote.record.events import ChainEnd, Event
 from support.forgery import refused
@@ -63,7 +64,7 @@ def test_event_of_maximum_size_round_trips() -> None:
         (f"events/{layout.MAX_EVENTS}.json", True),
         (f"events/{layout.MAX_EVENTS + 1}.json", False),
         ("amendments/1.json", True),
-        (f"amendments/{layout.MAX_AMENDMENTS + 1}.json", False),
+        (f"amendments/{MAX_AMENDMENTS + 1}.json", False),
         ("events/0.json", False),
         ("events/01.json", False),
         ("events/1.json.bak", False),

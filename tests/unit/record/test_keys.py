@@ -12,8 +12,8 @@ from evote.crypto.integers import mpz, power
 from evote.errors import EncodingError, ParameterError
 from evote.proofs.decryption import verify_decryption
 from evote.protocol.drill import drill_contexts, drill_items, drill_seed, required_quorums
-from evote.record.key_share import KeyShare, prove_share
-from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord, KeyShareSecret, ProvenShare
+from evote.record.key_share import KeyShare, KeyShareSecret, prove_share
+from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord, ProvenShare
 from support.forgery import refused
 from support.simulator import dealt
 

@@ -29,7 +29,8 @@ from evote.keys.dkg.participant import DealMessages
 from evote.keys.dkg.protocol import DEAL, decrypt_subshares
 from evote.keys.dkg.rounds import item_to_number
 from evote.params import MOD_ROOTS
-from evote.record.keys import CircleRecord, KeyRecord, KeyShareSecret, SealedSecret
+from evote.record.key_share import KeyShareSecret, SealedSecret
+from evote.record.keys import CircleRecord, KeyRecord
 
 
 class AbsentTrusteeFile(Document):

@@ -19,7 +19,8 @@ from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING_ROUND, RoundItems, Transcript, encode_body, sign_message
 from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, DkgOutput, participant_steps
 from evote.protocol.keys import verify_circle, verify_key_record
-from evote.record.keys import CircleRecord, KeyRecord, KeyShareSecret
+from evote.record.key_share import KeyShareSecret
+from evote.record.keys import CircleRecord, KeyRecord
 
 Messages = Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
 """The signed messages of one round, one per participant."""

@@ -44,7 +44,7 @@ from evote.record.archive import (
     RollLock,
     SealedRoll,
 )
-from evote.record.keys import SealedSecret
+from evote.record.key_share import SealedSecret
 from evote.storage.files import (
     exists,
     is_file,

@@ -37,7 +37,8 @@ from evote.phrases import Phrase
 from evote.protocol.keys import verify_circle, verify_key_record, verify_made_for
 from evote.record import layout
 from evote.record.events import Operation
-from evote.record.keys import CircleRecord, KeyRecord, KeyShareFile
+from evote.record.key_share import KeyShareFile
+from evote.record.keys import CircleRecord, KeyRecord
 from evote.storage.files import (
     exists,
     is_file,

@@ -28,7 +28,7 @@ from evote.errors import (
 )
 from evote.notices import notice
 from evote.phrases import printable
-from evote.record.keys import KeyShareFile, SealedSecret
+from evote.record.key_share import KeyShareFile, SealedSecret
 from evote.record.share_statements import ShareDestruction
 from evote.storage.files import (
     exists,

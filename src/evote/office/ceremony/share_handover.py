@@ -15,7 +15,7 @@ from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.ceremony.share_files import create_share_file, destroy_share_file
 from evote.phrases import printable
-from evote.record.keys import KeyShareFile
+from evote.record.key_share import KeyShareFile
 from evote.storage.files import (
     AnyLocation,
     exists,

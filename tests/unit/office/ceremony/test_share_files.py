@@ -17,7 +17,7 @@ from evote.office.ceremony.share_files import (
     recode_share_file,
     verify_can_destroy,
 )
-from evote.record.keys import KeyShareFile
+from evote.record.key_share import KeyShareFile
 from evote.storage import folder as folder_storage
 from support.simulator import dealt
 
