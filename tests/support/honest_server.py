@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import hashlib
 import shutil
+import sqlite3
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
@@ -15,7 +16,8 @@ from evote.board.draft_file import read_draft
 from evote.box import BallotBox
 from evote.box.context import BoxContext
 from evote.box.service_keys import create_service_keys
-from evote.box.stores.connect import save_locations
+from evote.box.stores.connect import open_stores, save_locations
+from evote.box.stores.locations import StoreLocations
 from evote.box.stores.sealed_ballots import SealedBallots
 from evote.manifest import Draft
 from evote.office.amendments import apply_amendment, propose_change
@@ -24,7 +26,8 @@ from evote.office.setup import sealing, validation
 from evote.office.setup.sealing import seal_election
 from evote.record import layout
 from evote.record.amendment_changes import Change
-from evote.storage.files import write_durably
+from evote.storage import Location, MemoryStorage, StoragePath, read_files
+from evote.storage.files import AnyLocation, write_durably
 from support.simulator import CLOSES, LAWFUL, OPENS, PROFESSION, contest, dealt, draft, signed_by
 
 ROLL = """voter_id,name,contests
@@ -51,14 +54,14 @@ def two_contests(**changes: object) -> Draft:
 
 
 def set_up(
-    folder: Path, plan: Draft | None = None, roll: str = ROLL, stores: tuple[str, str] = ("", "")
-) -> Path:
+    folder: AnyLocation, plan: Draft | None = None, roll: str = ROLL, stores: tuple[str, str] = ("", "")
+) -> AnyLocation:
     """Make an election folder with roll and ceremony, ready to be sealed; register and box at two URLs if given."""
     plan = plan or two_contests()
     setup.create_election_folder(folder, plan)
     if any(stores):
         save_locations(folder / "private", *stores, spare="")
-    (folder / "professions" / "a.txt").write_bytes(PROFESSION)
+    write_durably(folder / "professions" / "a.txt", PROFESSION)
     setup.import_roll(folder, roll.encode())
     deal, _, drill = dealt(plan.parameters, plan.policy, plan.mode)
     write_durably(ceremony_folder(folder) / "keys.json", deal.record.to_bytes())
@@ -67,12 +70,12 @@ def set_up(
 
 
 def open_office(
-    folder: Path,
+    folder: AnyLocation,
     plan: Draft | None = None,
     roll: str = ROLL,
     stores: tuple[str, str] = ("", ""),
     now: float = OPENS + 60,
-) -> Path:
+) -> AnyLocation:
     """Make an election folder in which the vote is open."""
     set_up(folder, plan, roll, stores)
     seal_election(folder)
@@ -95,19 +98,19 @@ def seal_past_the_rules(context: BoxContext, mode: str = "REAL", signers: tuple[
 
 
 @contextmanager
-def enter(folder: Path, now: float = OPENS + 60) -> Iterator[BallotBox]:
+def enter(folder: Location, now: float = OPENS + 60) -> Iterator[BallotBox]:
     """Open the ballot box at a time."""
     with BallotBox.open(folder, clock=Clock(now)) as box:
         yield box
 
 
-def close_office(folder: Path, now: float = CLOSES) -> None:
+def close_office(folder: Location, now: float = CLOSES) -> None:
     """Close the vote."""
     with enter(folder, now) as box:
         box.close_vote()
 
 
-def amend(folder: Path, change: Change, now: float = OPENS + 60, reason: str = "why") -> None:
+def amend(folder: Location, change: Change, now: float = OPENS + 60, reason: str = "why") -> None:
     """Propose a change and put it into force, in mode TEST without signatures."""
     propose_change(folder, change, reason=reason, now=now)
     apply_amendment(folder, actor="bea", now=now)
@@ -131,6 +134,17 @@ def copy(folder: Path, target: Path) -> Path:
     """Copy an election folder."""
     shutil.copytree(folder, target)
     return target
+
+
+def copy_into_memory(folder: Path) -> StoragePath:
+    """Copy an election folder into a new `MemoryStorage`, and its SQLite files into that storage's databases."""
+    files = read_files(folder)
+    copied = StoragePath(MemoryStorage({name: data for name, data in files.items() if ".db" not in name}))
+    stores = open_stores(copied / "private", StoreLocations(), create=True)
+    for store, name in zip(stores, ("register.db", "box.db"), strict=True):
+        with closing(sqlite3.connect(folder / "private" / name)) as source, store.engine.connect() as target:
+            source.backup(target.connection.driver_connection)
+    return copied
 
 
 def put(urn: SealedBallots, body: bytes, square: bytes, slot: int) -> str:

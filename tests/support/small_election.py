@@ -5,13 +5,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import ExitStack
-from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
 from evote.box.context import BoxContext
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
 from evote.manifest.templates import demonstration
+from evote.storage import Location, read_files
 from support import simulator
 
 OPENS = 1_800_000_000 // 3600 * 3600
@@ -63,13 +63,13 @@ def make_draft() -> Draft:
 class World:
     """An election folder, a clock, and what voters do."""
 
-    def __init__(self, directory: Path, stack: ExitStack) -> None:
+    def __init__(self, directory: Location, stack: ExitStack) -> None:
         self.directory = directory
         self.clock = Clock(OPENS + 60)
         self._stack = stack
 
     @property
-    def record(self) -> Path:
+    def record(self) -> Location:
         return self.directory / "record"
 
     def enter(self) -> BallotBox:
@@ -86,11 +86,7 @@ class World:
         simulator.post_signatures(self.directory, name, shares, trustees, looking=False)
 
     def files(self) -> dict[str, bytes]:
-        return {
-            path.relative_to(self.record).as_posix(): path.read_bytes()
-            for path in self.record.rglob("*")
-            if path.is_file()
-        }
+        return read_files(self.record)
 
 
 def encrypt(box: BallotBox, voter: str, contest: str, choice: str = "blank") -> EncryptedBallot:

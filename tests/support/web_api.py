@@ -18,6 +18,7 @@ from starlette.requests import Request
 
 from evote.box import BallotBox
 from evote.manifest import Draft, Publication, Timetable
+from evote.storage import Location
 from evote.web import BureauOnly, NotSignedIn, create_app
 from support import honest_server as office
 from support.asgi import AsgiTransport
@@ -63,7 +64,7 @@ async def bureau(request: Request) -> str:
     return "garnier"
 
 
-def make_app(folder: Path, box: BallotBox, **options: object) -> FastAPI:
+def make_app(folder: Location, box: BallotBox, **options: object) -> FastAPI:
     """Make the application that most tests speak to."""
     fields = {
         "authenticate": authenticate,
@@ -97,7 +98,7 @@ def serve(app: object, **options: object) -> Iterator[str]:
 class Site:
     """An election folder, its box and the application over it, which is called in this process unless it has a `url`."""
 
-    folder: Path
+    folder: Location
     box: BallotBox
     clock: office.Clock
     app: FastAPI

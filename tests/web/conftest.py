@@ -29,9 +29,15 @@ def open_folders(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
 
 @pytest.fixture
 def site_of(
-    tmp_path: Path, open_folders: dict[str, Path], monkeypatch: pytest.MonkeyPatch
+    request: pytest.FixtureRequest,
+    tmp_path: Path,
+    open_folders: dict[str, Path],
+    monkeypatch: pytest.MonkeyPatch,
 ) -> Iterator[Callable[..., Site]]:
-    """Return a maker of sites, each over a copy of an open election; with `served`, behind a real server."""
+    """Return a maker of sites, each over a copy of an open election; with `served`, behind a real server.
+
+    The copy is in memory, unless the test is marked `on_disk`.
+    """
     monkeypatch.setattr("evote.web.service._SECONDS_BETWEEN_LOOKS", 0)
     monkeypatch.setattr(
         "evote.box.stores.operator_log._told", {}
@@ -40,7 +46,10 @@ def site_of(
         numbers = count()
 
         def make(audience: str = "bureau", *, served: bool = False, **options: object) -> Site:
-            folder = office.copy(open_folders[audience], tmp_path / f"site-{next(numbers)}")
+            if request.node.get_closest_marker("on_disk"):
+                folder = office.copy(open_folders[audience], tmp_path / f"site-{next(numbers)}")
+            else:
+                folder = office.copy_into_memory(open_folders[audience])
             box = stack.enter_context(BallotBox.open(folder, clock=(clock := office.Clock())))
             app = make_app(folder, box, **options)
             url = stack.enter_context(serve(app, access_log=False)) if served else ""

@@ -105,6 +105,7 @@ def test_authentication_hook_may_be_any_callable_returning_awaitable(site_of) ->
     assert site_of(authenticate=hook).device().get("/voter").json() == {"contests": {"two": "not voted"}}
 
 
+@pytest.mark.on_disk
 def test_api_serves_seal_manifest_and_keys_identical_to_record(site) -> None:
     for name in ("seal.json", "manifest.json", "keys.json"):
         answer = site.device().get(f"/{name}")
@@ -134,6 +135,7 @@ def test_election_endpoint_returns_phase_and_timetable(site) -> None:
     )
 
 
+@pytest.mark.on_disk
 def test_api_reports_suspended_contest_and_rejects_its_ballots(site) -> None:
     ada = site.device("ada")
     ballot = ada.encrypt("one")
@@ -318,6 +320,7 @@ def test_bureau_endpoints_return_403_without_bureau_hook(site_of) -> None:
     assert refusal(site.bureau().get("/record/checkpoint")) == (403, "BureauOnly", "WEB-5")
 
 
+@pytest.mark.on_disk
 def test_reference_lookup_on_damaged_log_returns_503(site) -> None:
     ada = site.device("ada")
     receipt = ada.cast(ada.encrypt("one"))
@@ -340,6 +343,7 @@ def test_reference_lookup_returns_503_after_four_failed_attempts(site, monkeypat
 
 
 @pytest.mark.resilience
+@pytest.mark.on_disk
 def test_reference_lookup_during_publication_never_gives_wrong_verdict(site_of) -> None:
     """Readers and the writer share no lock: a reader that meets both looks again, or says that it cannot answer."""
     site = site_of(served=True)

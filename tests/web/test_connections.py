@@ -62,6 +62,7 @@ def test_server_stays_healthy_after_rejecting_ten_megabyte_upload(served_site, m
 
 
 @pytest.mark.timing
+@pytest.mark.on_disk
 def test_server_returns_408_for_trickled_body(site_of) -> None:
     site = site_of(served=True, body_seconds=1.0)
     with connect(site.url) as connection:
@@ -88,6 +89,7 @@ def test_server_returns_408_for_trickled_body(site_of) -> None:
 
 
 @pytest.mark.timing
+@pytest.mark.on_disk
 def test_many_slow_clients_do_not_block_voting(site_of) -> None:
     site = site_of(served=True, body_seconds=5.0, threads=2)
     waiting = [connect(site.url) for _ in range(50)]
@@ -111,6 +113,7 @@ def test_server_stays_healthy_after_clients_disconnect_mid_request(served_site) 
 
 
 @pytest.mark.resilience
+@pytest.mark.on_disk
 def test_concurrent_http_casts_accept_one_ballot_per_voter(site_of) -> None:
     site = site_of(served=True, threads=4)
     for voter in ("ada", "bea", "cyd"):
@@ -133,6 +136,7 @@ def test_concurrent_http_casts_accept_one_ballot_per_voter(site_of) -> None:
 
 
 @pytest.mark.resilience
+@pytest.mark.on_disk
 def test_concurrent_casts_of_same_ballot_return_same_receipt(served_site) -> None:
     devices = [served_site.device("ada") for _ in range(4)]
     ballot = devices[0].encrypt("one")

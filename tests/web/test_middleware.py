@@ -57,6 +57,7 @@ def test_client_disconnect_mid_body_casts_no_ballot(site) -> None:
     assert site.box.turnout()["one"] == 0
 
 
+@pytest.mark.on_disk
 def test_stalled_clients_do_not_occupy_worker_threads(site_of) -> None:
     site = site_of(threads=1)
     ballot = site.device("ada").encrypt("one")
@@ -119,6 +120,7 @@ def test_unexpected_exception_returns_500_and_logs_only_its_class(site_of, serve
 
 
 @pytest.mark.parametrize("served", SERVED)
+@pytest.mark.on_disk
 def test_server_logs_contain_no_voter_or_ballot_data(site_of, served, caplog, capfd) -> None:
     """WEB-7."""
     caplog.set_level("DEBUG")
@@ -150,6 +152,7 @@ def test_server_logs_contain_no_voter_or_ballot_data(site_of, served, caplog, ca
         assert secret not in said
 
 
+@pytest.mark.on_disk
 def test_corrupt_database_returns_503_and_is_logged_once(site, caplog) -> None:
     ada = site.device("ada")
     (site.folder / "private" / "register.db").write_bytes(b"no database\n" * 1000)

@@ -44,6 +44,7 @@ def fuzz(site, folder: Path, *options: str, examples: int = 15) -> subprocess.Co
     [("examples,fuzzing", 2), pytest.param("examples,coverage,fuzzing", 15, marks=pytest.mark.exhaustive)],
 )
 @pytest.mark.e2e
+@pytest.mark.on_disk
 def test_schemathesis_finds_no_server_error(served_site, tmp_path, phases, examples) -> None:
     run = fuzz(served_site, tmp_path, "--phases", phases, examples=examples)
     assert run.returncode == 0, run.stdout + run.stderr
@@ -51,6 +52,7 @@ def test_schemathesis_finds_no_server_error(served_site, tmp_path, phases, examp
 
 
 @pytest.mark.e2e
+@pytest.mark.on_disk
 def test_schemathesis_detects_injected_server_error(site_of, tmp_path) -> None:
     def fail(_: object) -> str:
         raise RuntimeError

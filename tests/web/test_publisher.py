@@ -113,6 +113,7 @@ def test_publisher_in_host_app_lifespan_publishes_at_sealed_time(site, rounds) -
             assert presence(ada, receipt) == expected
 
 
+@pytest.mark.on_disk
 def test_background_publisher_logs_failure_once_and_recovers(site, rounds, caplog) -> None:
     receipt = cast_until_due(site)
     key = site.folder / "private" / "log.key"
@@ -133,6 +134,7 @@ def test_background_publisher_logs_failure_once_and_recovers(site, rounds, caplo
 
 
 @pytest.mark.e2e
+@pytest.mark.on_disk
 def test_background_publisher_runs_and_stops_with_server(site_of) -> None:
     site = site_of(sequencer=True)
     receipt = cast_until_due(site)
@@ -142,6 +144,7 @@ def test_background_publisher_runs_and_stops_with_server(site_of) -> None:
     wait_until(lambda: threading.active_count() <= before + 1)
 
 
+@pytest.mark.on_disk
 def test_publisher_logs_unexpected_error_class_and_storage_error_message(
     site, rounds, caplog, monkeypatch
 ) -> None:

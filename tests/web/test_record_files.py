@@ -14,6 +14,8 @@ from evote.web import file_routes
 from support.web_api import connect, head, read_all
 from web.raw_requests import RawRequest
 
+pytestmark = pytest.mark.on_disk
+
 
 def published(site) -> None:
     """Cast a ballot and publish it."""

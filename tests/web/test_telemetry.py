@@ -43,6 +43,7 @@ def authenticate(request) -> str:
 
 
 @pytest.mark.parametrize(("host", "silent"), [("alone", True), ("silent", True), ("talking", False)])
+@pytest.mark.on_disk
 def test_cast_emits_no_telemetry_when_host_app_is_set_silent(exporters, site_of, host, silent) -> None:
     app, url = site_of(authenticate=authenticate).app, f"http://{HOST}"
     if host != "alone":

@@ -71,8 +71,9 @@ class StorageSuite:
         for method in (storage.read, storage.stat, list_, move, storage.remove, storage.remove_folder):
             _require_errno(method, "absent", ENOENT)
             _require_errno(method, "folder/file/below", ENOTDIR, ENOENT)
-        for method in (storage.read, write, storage.remove):
-            _require_errno(method, "folder", EISDIR, EPERM)  # macOS refuses to unlink a folder with EPERM
+        for method in (storage.read, write):
+            _require_errno(method, "folder", EISDIR)
+        _require_errno(storage.remove, "folder", EISDIR, EPERM)  # the latter on macOS
         for method in (list_, storage.remove_folder):
             _require_errno(method, "folder/file", ENOTDIR)
         require_equal(_read(storage, "folder/file"), b"kept", "A refused call must change nothing.")

@@ -44,6 +44,7 @@ def _refused(box: BallotBox, act: str, error: type[EvoteError], check: str) -> s
     return str(caught.value)
 
 
+@pytest.mark.on_disk
 def test_opening_act_certifies_zero_ballots_and_attendance_marks(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
@@ -67,6 +68,7 @@ def test_unsealed_election_cannot_be_opened_or_closed(
     _refused(box, "close_vote", NotOpen, "ACT-3")
 
 
+@pytest.mark.on_disk
 def test_real_vote_opens_only_when_signed_and_at_opening_time(
     world_of: Callable[[Path], World], sealed_for_real: Path
 ) -> None:
@@ -85,6 +87,7 @@ def test_real_vote_opens_only_when_signed_and_at_opening_time(
     assert not list((world.directory / "inbox").rglob("*.json"))
 
 
+@pytest.mark.on_disk
 def test_vote_opening_resumes_after_crash(world_of: Callable[[Path], World], sealed: Path) -> None:
     world = world_of(sealed)
     act = world.enter().open_vote()
@@ -101,6 +104,7 @@ def _full(*_: object) -> None:
     raise StorageError("No space left.")
 
 
+@pytest.mark.on_disk
 def test_election_can_be_resealed_after_failed_vote_opening(
     world_of: Callable[[Path], World], sealed: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -132,6 +136,7 @@ def test_vote_does_not_open_with_non_empty_attendance_list(
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
+@pytest.mark.on_disk
 def test_vote_does_not_open_if_roll_was_reimported_after_sealing(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
@@ -140,6 +145,7 @@ def test_vote_does_not_open_if_roll_was_reimported_after_sealing(
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
+@pytest.mark.on_disk
 def test_closing_publishes_ballots_commits_to_attendance_and_ends_casting(world: World) -> None:
     """BOX-10"""
     box = world.enter()
@@ -167,6 +173,7 @@ def test_closing_publishes_ballots_commits_to_attendance_and_ends_casting(world:
     assert late.value.check == "BOX-6"
 
 
+@pytest.mark.on_disk
 def test_vote_does_not_close_if_register_differs_from_sealed_roll(world: World) -> None:
     box = world.enter()
     _vote(box)
@@ -178,6 +185,7 @@ def test_vote_does_not_close_if_register_differs_from_sealed_roll(world: World) 
     assert not (world.record / "close.json").exists()
 
 
+@pytest.mark.on_disk
 def test_election_without_ballots_closes_and_verifies(world: World) -> None:
     act = world.enter().close_vote()
     assert act.early
@@ -244,6 +252,7 @@ def test_vote_does_not_close_if_attendance_marks_and_ballots_differ(world: World
 
 
 @pytest.mark.parametrize("steps", range(6))
+@pytest.mark.on_disk
 def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) -> None:
     box = world.enter()
     _vote(box)
@@ -272,6 +281,7 @@ def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) 
     assert audit_record(world.record, until="closed").verified
 
 
+@pytest.mark.on_disk
 def test_lost_closing_checkpoint_is_rebuilt_despite_later_log_entries(world: World) -> None:
     box, context = world.enter(), world.context()
     _vote(box)
@@ -327,6 +337,7 @@ def test_closing_act_contains_hourly_turnout(world: World) -> None:
     assert [(one.start, one.end, one.voters) for one in turnout["board"]] == [(OPENS, CLOSES + 3600, 1)]
 
 
+@pytest.mark.on_disk
 def test_stored_opening_act_has_time_of_opening(world: World) -> None:
     assert world.context().record.read(layout.OPEN, Opening).time == OPENS + 60
 
@@ -338,6 +349,7 @@ def test_assert_empty_fails_once_voter_has_connected(world: World) -> None:
     _refused(box, "assert_empty", StateError, "ACT-2")
 
 
+@pytest.mark.on_disk
 def test_opening_and_closing_are_journalled_once_with_actor(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
@@ -356,6 +368,7 @@ def test_opening_and_closing_are_journalled_once_with_actor(
     assert [(one.operation, one.actor) for one in events[-2:]] == [("opened", "anne"), ("closed", "bob")]
 
 
+@pytest.mark.on_disk
 def test_closing_erases_connection_times_and_ballot_time_slots(world: World) -> None:
     """BOX-10"""
     box = world.enter()
@@ -377,6 +390,7 @@ def test_closing_erases_connection_times_and_ballot_time_slots(world: World) -> 
     assert kept() == []
 
 
+@pytest.mark.on_disk
 def test_vote_does_not_close_if_logged_ballot_was_replaced_in_database(world: World) -> None:
     box = world.enter()
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())

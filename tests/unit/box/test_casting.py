@@ -240,6 +240,7 @@ def test_ballot_cast_in_already_published_time_slot_gets_next_slot(world: World)
     )
 
 
+@pytest.mark.on_disk
 def test_one_voter_casting_from_many_threads_stores_one_ballot(world: World) -> None:
     boxes = [world.enter(), world.enter()]
     ballots = [encrypt(boxes[0], "ada-lovelace", "board").to_bytes() for _ in range(8)]
@@ -276,6 +277,7 @@ with BallotBox.open(directory, clock=lambda: float(start)) as box:
 
 
 @pytest.mark.resilience
+@pytest.mark.on_disk
 def test_one_voter_casting_from_two_processes_stores_one_ballot(world: World, tmp_path: Path) -> None:
     box = world.enter()
     casters = []
@@ -359,6 +361,7 @@ def test_new_ballot_after_crash_is_accepted_only_if_first_was_not_stored(
     assert world.context().ballots.store.count() == 1
 
 
+@pytest.mark.on_disk
 def test_recovering_interrupted_cast_without_slot_key_raises_state_error(world: World) -> None:
     box = world.enter()
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), 2)
@@ -392,6 +395,7 @@ def test_interrupted_cast_of_duplicate_ballot_leaves_no_attendance_mark(world: W
 
 
 @pytest.mark.parametrize("by", ["cast", "receipt", "publication"])
+@pytest.mark.on_disk
 def test_interrupted_slot_key_rotation_is_completed_by_cast_restart_or_publication(
     world: World, by: str
 ) -> None:
@@ -420,6 +424,7 @@ def test_interrupted_slot_key_rotation_is_completed_by_cast_restart_or_publicati
     assert box.check_integrity().sound
 
 
+@pytest.mark.on_disk
 def test_register_and_ballot_databases_hold_no_link_between_voter_and_ballot(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "ada-lovelace", "board")
@@ -440,6 +445,7 @@ def test_register_and_ballot_databases_hold_no_link_between_voter_and_ballot(wor
     assert not [name for name in names if name.endswith(("-wal", "-journal", "-shm"))]
 
 
+@pytest.mark.on_disk
 def test_ballot_is_not_stored_if_receipt_signing_key_is_missing(world: World) -> None:
     box = world.enter()
     ballot, key = encrypt(box, "bea", "council").to_bytes(), world.directory / "private" / "reference.key"
@@ -496,6 +502,7 @@ def test_cast_gives_up_after_three_failed_writes_without_attendance_mark(
     assert (stale.call_count, box.status("bea")["board"]) == (3, "in progress")
 
 
+@pytest.mark.on_disk
 def test_ballot_is_accepted_even_if_ballot_counter_write_fails(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -510,6 +517,7 @@ def test_ballot_is_accepted_even_if_ballot_counter_write_fails(
     assert counter.read() == 1
 
 
+@pytest.mark.on_disk
 def test_interrupted_cast_gets_no_attendance_proof_and_recovery_is_journalled(world: World) -> None:
     box = world.enter()
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), 1)

@@ -17,6 +17,7 @@ from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, encrypt
 YEAR = 365 * 86_400
 
 
+@pytest.mark.on_disk
 def test_server_clock_jumps_lose_no_ballot_and_voting_resumes(world_of, opened) -> None:
     world = world_of(opened)
     voters = iter(("ada-lovelace", "bea", "cyd", "dan", "eve"))

@@ -31,6 +31,8 @@ from support.local_web import LocalWeb
 from support.small_election import CLOSES, FIRST, SECOND, World, encrypt
 from support.witnesses import reply
 
+pytestmark = pytest.mark.on_disk
+
 
 def _vote(box: BallotBox) -> dict[str, bytes]:
     ballots = {voter: encrypt(box, voter, "council").to_bytes() for voter in ("bea", "cyd", "dan")}

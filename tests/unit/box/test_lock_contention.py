@@ -22,6 +22,8 @@ from evote.errors import StateError
 from support.small_election import FIRST, World, encrypt
 from support.waiting import DEADLINE
 
+pytestmark = pytest.mark.on_disk
+
 VOTES = (("ada-lovelace", "council"), ("ada-lovelace", "board"), ("bea", "council"), ("bea", "board"))
 
 

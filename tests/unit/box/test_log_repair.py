@@ -15,6 +15,8 @@ from evote.box.alerts import AlertKind
 from evote.errors import StateError
 from support.small_election import World, encrypt
 
+pytestmark = pytest.mark.on_disk
+
 
 @pytest.fixture
 def box(world: World) -> BallotBox:

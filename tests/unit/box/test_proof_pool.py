@@ -21,6 +21,8 @@ from evote.errors import InvalidBallot, StorageError
 from support.small_election import World, encrypt
 from support.waiting import DEADLINE
 
+pytestmark = pytest.mark.on_disk
+
 
 @pytest.fixture(scope="module", params=["thread", pytest.param("process", marks=pytest.mark.resilience)])
 def pool(request: pytest.FixtureRequest) -> Iterator[Executor]:

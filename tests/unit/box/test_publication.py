@@ -38,6 +38,7 @@ def _publications(world: World) -> list[str]:
     return [one.detail for one in journal.events() if one.operation == "published"]
 
 
+@pytest.mark.on_disk
 def test_ballots_are_published_at_scheduled_times_sorted_by_hash(world: World) -> None:
     box = world.enter()
     ballots = {name: encrypt(box, *name) for name in VOTES}
@@ -65,6 +66,7 @@ def test_late_publication_publishes_all_overdue_ballots_at_once(world: World) ->
     assert box.publish() == 2
 
 
+@pytest.mark.on_disk
 def test_slot_key_is_rotated_at_every_publication(world: World) -> None:
     box, path = world.enter(), world.directory / "private" / "slot.key"
     seen = {path.read_bytes()}
@@ -78,6 +80,7 @@ def test_slot_key_is_rotated_at_every_publication(world: World) -> None:
     assert path.stat().st_mode & 0o777 == 0o600
 
 
+@pytest.mark.on_disk
 def test_forced_publication_is_allowed_in_test_mode(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "bea", "board")
@@ -107,6 +110,7 @@ def test_forced_publication_is_rejected_in_real_election(
 
 
 @pytest.mark.parametrize("published", [0, 1, 2])
+@pytest.mark.on_disk
 def test_publication_resumed_after_crash_logs_no_ballot_twice(world: World, published: int) -> None:
     box = world.enter()
     for name in VOTES[:2]:
@@ -121,6 +125,7 @@ def test_publication_resumed_after_crash_logs_no_ballot_twice(world: World, publ
     assert len(_publications(world)) == 1
 
 
+@pytest.mark.on_disk
 def test_record_and_databases_do_not_depend_on_ballot_arrival_order(
     world_of: Callable[[Path], World], world: World, tmp_path: Path
 ) -> None:
@@ -220,6 +225,7 @@ def test_repeated_reference_checks_read_log_only_once(world: World, monkeypatch)
     assert read == [0, size]  # only what has come since
 
 
+@pytest.mark.on_disk
 def test_reference_check_on_damaged_log_raises_board_inconsistency(world: World) -> None:
     box = world.enter()
     text = str(box.cast("cyd", encrypt(box, "cyd", "council").to_bytes()).reference)
@@ -235,6 +241,7 @@ def test_reference_check_on_damaged_log_raises_board_inconsistency(world: World)
         assert caught.value.check == check
 
 
+@pytest.mark.on_disk
 def test_reference_is_still_found_after_ballot_bundles_are_removed(world: World) -> None:
     box = world.enter()
     text = str(box.cast("cyd", encrypt(box, "cyd", "council").to_bytes()).reference)
@@ -259,6 +266,7 @@ def test_reference_check_after_follow_log_uses_cache(world: World, monkeypatch) 
     assert len(read) == followed > 0
 
 
+@pytest.mark.on_disk
 def test_late_publication_leaves_next_time_slot_unpublished(world: World) -> None:
     box = world.enter()
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())

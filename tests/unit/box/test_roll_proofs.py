@@ -24,6 +24,8 @@ from evote.office.setup.sealing import seal_election
 from evote.record.attendance import roll_entry
 from support.small_election import CLOSES, ROLL, World, encrypt
 
+pytestmark = pytest.mark.on_disk
+
 VOTERS = (("ada-lovelace", "council"), ("bea", "council"), ("cyd", "council"), ("ada-lovelace", "board"))
 
 

@@ -22,6 +22,8 @@ from evote.errors import NotEligible, StateError, StorageError, WrongFile
 from support.forgery import refused
 from support.small_election import CLOSES, OPENS, Clock, encrypt
 
+pytestmark = pytest.mark.on_disk
+
 
 def test_rollback_of_both_databases_across_publication_blocks_startup(world_of, opened) -> None:
     """A voter whose ballot is in the log would vote a second time."""

@@ -25,6 +25,8 @@ from support.forgery import refused
 from support.simulator import LAWFUL
 from support.small_election import CLOSES, GRACE_ENDS, OPENS, World, encrypt
 
+pytestmark = pytest.mark.on_disk
+
 OTHER = ("lefevre", "petit", "fontaine")
 
 

@@ -23,6 +23,7 @@ def _without_weights(context: BoxContext) -> Manifest:
     return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
 
 
+@pytest.mark.on_disk
 def test_version_1_election_without_sealed_weights_accepts_ballots_and_closes(
     world_of: Callable[[Path], World], drafted: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
