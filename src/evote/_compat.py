@@ -11,7 +11,9 @@ HOMES = {
     "evote.board.files": "storage.files storage.folder storage.location",
     "evote.box.lists": "office.setup.candidate_lists",
     "evote.box.ports": "box.stores.interfaces",
-    "evote.box.setup": "office.ceremony.dealing board.ceremony_folder board.draft_file office.setup.sealing office.setup.folder",
+    "evote.box.setup": (
+        "office.ceremony.dealing board.ceremony_folder board.draft_file office.setup.sealing office.setup.folder"
+    ),
     "evote.cli.console": "cli.terminal.console",
     "evote.cli.electorate": "demo.synthetic_voters",
     "evote.cli.engine": "verify.local_workers",

@@ -77,6 +77,7 @@ from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.record.turnout import ContestTurnout, TurnoutCell, turnout_span
+from evote.storage.key_files import save_key
 from evote.verify import verify_closing
 from evote.verify.parallel.duplicates import DuplicateFinder
 from support.seeding import seed_dealer
@@ -328,7 +329,7 @@ class World:
         self.log_signer = NoteSigner.generate(manifest.origin)
         self.register_signer = NoteSigner.generate(manifest.origin + "/register")
         self.reference_signer = NoteSigner.generate(manifest.origin + "/reference")
-        self.log_signer.save(self.private / "log.key")
+        save_key(self.private / "log.key", self.log_signer)
         seal = Seal.make(
             manifest=manifest.digest(),
             keys=keys.digest(),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Synthetic voters who reproduce the June 2024 results."""
+"""Synthetic voters who reproduce the results of the French hospital doctors' election of June 2024."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ Shuffle = Callable[[list[str]], None]
 
 
 def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
-    """Distribute the 2024 choices among voters.
+    """Plan votes that add up to the results of the hospital doctors' election of June 2024.
 
     Args:
         draft: From `replay_2024`.
@@ -25,15 +25,15 @@ def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
         ParameterError: There are too few voters, or more than in 2024.
     """
     turnout = turnout_2024(VOTERS if voters is None else voters)
-    stacks = {contest.id: _stack(contest, turnout, shuffle) for contest in draft.contests}
+    remaining = {contest.id: _shuffled_choices(contest, turnout, shuffle) for contest in draft.contests}
     ids = [str(FIRST_VOTER + number) for number in range(sum(group.electors for group in turnout.groups))]
     shuffle(ids)
     choices: dict[str, dict[str, str]] = {}
     absent: dict[str, tuple[str, ...]] = {}
     for group in turnout.groups:
-        for place in range(group.electors):
-            if place < group.voters:
-                choices[ids.pop()] = {contest: stacks[contest].pop() for contest in group.contests}
+        for number in range(group.electors):
+            if number < group.voters:
+                choices[ids.pop()] = {contest: remaining[contest].pop() for contest in group.contests}
             else:
                 absent[ids.pop()] = group.contests
     arrivals = list(choices)
@@ -41,7 +41,7 @@ def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
     return Plan({voter: choices[voter] for voter in arrivals}, absent)
 
 
-def _stack(contest: AnyContest, turnout: Turnout, shuffle: Shuffle) -> list[str]:
+def _shuffled_choices(contest: AnyContest, turnout: Turnout, shuffle: Shuffle) -> list[str]:
     """Return the choices of a contest in a random order."""
     options = ("blank", *contest.questions[0].ids)
     counts = zip(options, turnout.counts[contest.id], strict=True)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A demonstration: voters and a bureau played by the program, with share files and codes in `shares/`."""
+"""A bureau played by the program, with its share files and codes in `shares/`, and random choices for its voters."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ QUORUM: Final = ("garnier", "moreau", "roux")  # the templates' secretary and tw
 
 
 def hold_ceremony(folder: Path) -> None:
-    """Deal the key and drill it."""
+    """Deal an election's key to the scripted bureau, and run the drill."""
     deal(folder)
     drill(folder)
 
 
 def deal(folder: Path) -> None:
-    """Deal the key, and write the share files and their codes."""
+    """Deal an election's key, and write the share files and their random codes to `shares/`."""
     office, shares = Office.open(folder), folder / "shares"
     codes = RandomCodes(office.draft)
     office.deal_keys(codes, shares)
@@ -38,13 +38,14 @@ def deal(folder: Path) -> None:
 
 
 def drill(folder: Path, progress: Progress = no_progress) -> None:
-    """Hold the drill with every trustee."""
+    """Run the drill with every trustee of the scripted bureau."""
     keys = read_keys(folder)  # verified by the dealer, and again by `Office.drill`
-    trustees = (_open_share(folder, keys, one, code) for one, code in _read_codes(folder).items())
+    trustees = (_open_share(folder, keys, trustee, code) for trustee, code in _read_codes(folder).items())
     Office.open(folder).drill(trustees, progress=progress)
 
 
 def _read_codes(folder: Path) -> dict[str, str]:
+    """Read the scripted bureau's activation codes, by trustee id."""
     return dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
 
 
@@ -53,63 +54,70 @@ def _open_share(folder: Path, keys: KeyRecord, trustee: str, code: str) -> Trust
 
 
 def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | None = None) -> Outcome:
-    """Let a quorum decrypt, or everybody if the bureau is another, and count. A ballot is verified once."""
+    """Count a closed election that `hold_ceremony` set up: `QUORUM` decrypts, or all trustees if it is no quorum."""
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)
     codes, keys = _read_codes(folder), closing.election.keys
-    for one in QUORUM if set(QUORUM) <= set(codes) and not keys.still_needed(QUORUM) else codes:
-        _open_share(folder, keys, one, codes[one]).decrypt(closing)
+    for trustee in QUORUM if set(QUORUM) <= set(codes) and not keys.still_needed(QUORUM) else codes:
+        _open_share(folder, keys, trustee, codes[trustee]).decrypt(closing)
     return office.count()
 
 
 class RandomSource(Protocol):
-    """A seeded generator for synthetic choices; the caller brings it, so that no other module imports one."""
+    """The part of `random.Random` that synthetic choices need. The caller brings it: it must never make a secret."""
 
     def randrange(self, stop: int, /) -> int:
-        """As in `random`."""
+        """Return a random integer from 0 to `stop` - 1."""
 
     def choices(self, among: list[str], weights: list[float], /) -> list[str]:
-        """As in `random`."""
+        """Return a list of one element, drawn with these weights."""
 
 
-def plan_voters(draft: Draft, voters: int, source: RandomSource) -> Plan:
-    """Give every voter one CSPM college, and some of them CSN and CD."""
+def plan_voters(draft: Draft, voters: int, random: RandomSource) -> Plan:
+    """Plan random votes for the hospital doctors' template: one CSPM college each, and for some CSN and CD too."""
     colleges = [contest.id for contest in draft.contests if contest.id.startswith("cspm")]
     choices: dict[str, dict[str, str]] = {}
     for number in range(voters):
-        mine = [colleges[number % len(colleges)], *("csn", "cd")[: source.randrange(3)]]
-        choices[str(FIRST_VOTER + number)] = {contest: _choose(draft, contest, source) for contest in mine}
+        contests = [colleges[number % len(colleges)], *("csn", "cd")[: random.randrange(3)]]
+        choices[str(FIRST_VOTER + number)] = {
+            contest: _random_list(draft, contest, random) for contest in contests
+        }
     return Plan(choices)
 
 
-def _choose(draft: Draft, contest_id: str, source: RandomSource) -> str:
-    ids = [one.id for one in draft.question(contest_id)[1].options]
-    weights = [1.0 / place for place in range(1, len(ids) + 1)]
-    return str(source.choices([*ids, "blank"], [*weights, 0.3])[0])
+def _random_list(draft: Draft, contest_id: str, random: RandomSource) -> str:
+    """Return the id of a random list of a contest, or "blank"; earlier lists are more likely."""
+    ids = [option.id for option in draft.question(contest_id)[1].options]
+    weights = [1.0 / rank for rank in range(1, len(ids) + 1)]
+    return str(random.choices([*ids, "blank"], [*weights, 0.3])[0])
 
 
-def plan_answers(draft: Draft, voters: int, source: RandomSource) -> Plan:
-    """Let every voter answer the questions of all contests with candidates; one elector in five stays at home."""
+def plan_answers(draft: Draft, voters: int, random: RandomSource) -> Plan:
+    """Plan random answers of `voters` voters in every contest with candidates; one elector in five abstains."""
     ids = [str(FIRST_VOTER + number) for number in range(voters + voters // 4)]
-    held = [one for one in draft.contests if one.has_candidates]
-    choices = {voter: {one.id: _ballot(one, source) for one in held} for voter in ids[:voters]}
-    return Plan(choices, dict.fromkeys(ids[voters:], tuple(one.id for one in draft.contests)))
+    contested = [contest for contest in draft.contests if contest.has_candidates]
+    choices = {
+        voter: {contest.id: _random_ballot(contest, random) for contest in contested}
+        for voter in ids[:voters]
+    }
+    return Plan(choices, dict.fromkeys(ids[voters:], tuple(contest.id for contest in draft.contests)))
 
 
-def _ballot(contest: AnyContest, source: RandomSource) -> str:
-    answers = " ".join(_answer(each, source) for each in contest.questions)
+def _random_ballot(contest: AnyContest, random: RandomSource) -> str:
+    """Return random answers to all of a contest's questions, as `Choice.from_text` reads them."""
+    answers = " ".join(_random_answer(question, random) for question in contest.questions)
     return answers.partition("=")[2] if isinstance(contest, Contest) else answers
 
 
-def _answer(question: Question, source: RandomSource) -> str:
-    """Answer at random. Earlier options are liked more, and many voters dislike the second name of a list."""
-    number = max(question.least + source.randrange(question.most - question.least + 1) for _ in range(2))
+def _random_answer(question: Question, random: RandomSource) -> str:
+    """Return a random answer as text. Earlier options are more likely, and a list's second name is often struck."""
+    number = max(question.least + random.randrange(question.most - question.least + 1) for _ in range(2))
     left, marked = list(question.options), []
-    for _ in range(0 if question.blank and not source.randrange(20) else number):
-        (chosen,) = source.choices(
-            [one.id for one in left], [1 / (1 + place * 1.5) for place in range(len(left))]
+    for _ in range(0 if question.blank and not random.randrange(20) else number):
+        (chosen,) = random.choices(
+            [option.id for option in left], [1 / (1 + rank * 1.5) for rank in range(len(left))]
         )
-        marked.append(left.pop([one.id for one in left].index(chosen)))
-    places = range(1, len(marked[0].candidates) + 1) if marked and question.strike else ()
-    struck = ",".join(str(place) for place in places if not source.randrange(5 if place == 2 else 30))
-    return f"{question.id}={','.join(one.id for one in marked) or 'blank'}{struck and ':'}{struck}"
+        marked.append(left.pop([option.id for option in left].index(chosen)))
+    ranks = range(1, len(marked[0].candidates) + 1) if marked and question.strike else ()
+    struck = ",".join(str(rank) for rank in ranks if not random.randrange(5 if rank == 2 else 30))
+    return f"{question.id}={','.join(option.id for option in marked) or 'blank'}{struck and ':'}{struck}"

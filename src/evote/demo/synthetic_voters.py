@@ -21,15 +21,15 @@ from evote.verify import Engine
 from evote.verify.log_audit import Progress
 
 FIRST_VOTER = 1_000_000_000
-_IN_A_CHUNK = 2  # voters per worker task; few, so that the workers finish together and stop promptly
-_WORTH_WORKERS = 500 * 512  # ballots times bits of the key; fewer take less time than starting workers
+_VOTERS_PER_TASK = 2  # voters per worker task; few, so that the workers finish together and stop promptly
+_MIN_WORK_FOR_WORKERS = 500 * 512  # ballots times bits of the key; fewer take less time than starting workers
 VoterChoices = tuple[str, Mapping[str, str]]
 """A voter and what they choose: contest -> choice."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """What the synthetic voters do.
+    """The electors of a demonstration, and how each synthetic voter will vote.
 
     Attributes:
         choices: Voter -> contest -> choice, as `Choice.from_text` reads it; they vote in this order.
@@ -69,21 +69,22 @@ class Plan:
             for answers in [Choice.from_text(text, contest).answers_to(contest)] * times
         ]
         return tuple(
-            _count(one, [answers[number] for answers in ballots])
-            for number, one in enumerate(contest.questions)
+            _count_answers(question, [answers[number] for answers in ballots])
+            for number, question in enumerate(contest.questions)
         )
 
 
-def _count(question: Question, answers: Sequence[Answer]) -> QuestionCount:
-    blank = sum(question.blank and not one.marked for one in answers)
-    votes = Counter(option for one in answers for option in one.marked)
-    struck = Counter((one.marked[0], place) for one in answers for place in one.struck)
+def _count_answers(question: Question, answers: Sequence[Answer]) -> QuestionCount:
+    """Count the plaintext answers to one question."""
+    blank = sum(question.blank and not answer.marked for answer in answers)
+    votes = Counter(option for answer in answers for option in answer.marked)
+    struck = Counter((answer.marked[0], rank) for answer in answers for rank in answer.struck)
     names = tuple(
-        tuple(struck[one.id, place + 1] for place in range(len(one.candidates)))
-        for one in question.options
+        tuple(struck[option.id, rank + 1] for rank in range(len(option.candidates)))
+        for option in question.options
         if question.strike
     )
-    return QuestionCount(blank, len(answers) - blank, tuple(votes[one] for one in question.ids), names)
+    return QuestionCount(blank, len(answers) - blank, tuple(votes[option] for option in question.ids), names)
 
 
 def cast_all(folder: Path, plan: Plan, engine: Engine, progress: Progress) -> list[str]:
@@ -97,12 +98,13 @@ def cast_all(folder: Path, plan: Plan, engine: Engine, progress: Progress) -> li
 
 
 def _cast_chunks(folder: Path, plan: Plan, engine: Engine) -> Iterator[tuple[int, str]]:
+    """Cast the planned ballots in chunks of voters; yield each chunk's number of ballots and one reference."""
     voters = list(plan.choices.items())
-    chunks = [voters[start : start + _IN_A_CHUNK] for start in range(0, len(voters), _IN_A_CHUNK)]
+    chunks = [voters[start : start + _VOTERS_PER_TASK] for start in range(0, len(voters), _VOTERS_PER_TASK)]
     bits = ElectionFolder(folder).election().key.parameters.modulus_bits
-    if engine.executor is None or plan.ballots * bits < _WORTH_WORKERS:
+    if engine.executor is None or plan.ballots * bits < _MIN_WORK_FOR_WORKERS:
         with BallotBox.open(folder) as box:
-            yield from (_cast(box, chunk) for chunk in chunks)
+            yield from (_cast_ballots(box, chunk) for chunk in chunks)
         return
     futures = [engine.executor.submit(cast_chunk, str(folder), chunk) for chunk in chunks]
     try:
@@ -114,15 +116,17 @@ def _cast_chunks(folder: Path, plan: Plan, engine: Engine) -> Iterator[tuple[int
 
 def cast_chunk(folder: str, voters: Sequence[VoterChoices]) -> tuple[int, str]:
     """Cast ballots in a worker that keeps its box open; return their number and one reference."""
-    return _cast(_own_box(folder), voters)
+    return _cast_ballots(_worker_box(folder), voters)
 
 
 @lru_cache(maxsize=1)
-def _own_box(folder: str) -> BallotBox:
+def _worker_box(folder: str) -> BallotBox:
+    """Open an election's ballot box once per worker process."""
     return BallotBox.open(folder)
 
 
-def _cast(box: BallotBox, voters: Sequence[VoterChoices]) -> tuple[int, str]:
+def _cast_ballots(box: BallotBox, voters: Sequence[VoterChoices]) -> tuple[int, str]:
+    """Encrypt and cast these voters' ballots and check each receipt; return their number and the last reference."""
     election, ballots, reference = box.public, 0, ""
     powers = base_table(election.key)
     for voter, chosen in voters:

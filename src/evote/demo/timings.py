@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measurements shared by `evote bench` and the project's benchmarks.
+"""Timing of encryption, verification and decryption, for `evote bench` and the project's benchmarks.
 
 Every figure is compared with a naive method, measured alternately in the same run. Naive verification takes two
 exponentiations modulo n^2 per option, one exponent as long as n and one of 256 bits. Naive encryption with proof adds
@@ -69,26 +69,26 @@ def time_interleaved(
     tasks: Mapping[str, Task], rounds: int, progress: Progress | None = None
 ) -> dict[str, float]:
     """Run the tasks in turn for several rounds, and return each one's best time in seconds."""
-    least = dict.fromkeys(tasks, float("inf"))
+    best = dict.fromkeys(tasks, float("inf"))
     for turn in range(rounds):
-        for place, (name, task) in enumerate(tasks.items()):
+        for number, (name, task) in enumerate(tasks.items()):
             start = time.perf_counter()
             task()
-            least[name] = min(least[name], time.perf_counter() - start)
+            best[name] = min(best[name], time.perf_counter() - start)
             if progress is not None:
-                progress(name, turn * len(tasks) + place + 1, rounds * len(tasks))
-    return least
+                progress(name, turn * len(tasks) + number + 1, rounds * len(tasks))
+    return best
 
 
 class NaiveMethod:
-    """The naive method, run on full-length random numbers."""
+    """The baseline for timings: an unoptimised proof's exponentiations, run on full-length random numbers."""
 
     def __init__(self, key: PublicKey, options: int) -> None:
         sizes = key.parameters
         self._key, self._options = key, options
         self._base = random_below(key.square)
-        self._long = _full(sizes.modulus_bits)
-        self._short = _full(sizes.challenge_bits)
+        self._long = _random_exponent(sizes.modulus_bits)
+        self._short = _random_exponent(sizes.challenge_bits)
         self._plaintext, self._nonce = random_bits(sizes.capacity_bits), random_below(key.n - 1) + 1
 
     def verify(self) -> None:
@@ -103,7 +103,7 @@ class NaiveMethod:
         self.verify()
 
 
-def _full(bits: int) -> mpz:
+def _random_exponent(bits: int) -> mpz:
     """Return a random exponent of exactly this length."""
     return random_bits(bits - 1) | mpz(1) << (bits - 1)
 
@@ -118,7 +118,9 @@ class Bench:
     """
 
     def __init__(self, parameters: str, lists: int | AnyContest, voters: int) -> None:
-        manifest = _manifest(parameters, _with_lists(lists) if isinstance(lists, int) else lists, voters)
+        manifest = _manifest(
+            parameters, _contest_with_lists(lists) if isinstance(lists, int) else lists, voters
+        )
         sizes = parameter_set(parameters)
         self._share = random_bits(sizes.modulus_bits - 2)
         self.election = _election(manifest, sizes, self._share)
@@ -197,17 +199,17 @@ def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
     return manifest
 
 
-def _with_lists(count: int) -> AnyContest:
+def _contest_with_lists(count: int) -> AnyContest:
     """Return a contest with this many lists of one candidate."""
     contest = demonstration(_OPENS, DEFAULT_PARAMETERS, 3).contests[0]
     model = contest.questions[0].options[0]
     lists = [
         model.replace(
-            id=f"list-{place}",
-            name=f"List {place}",
-            candidates=(model.candidates[0].replace(age_rank=place),),
+            id=f"list-{number}",
+            name=f"List {number}",
+            candidates=(model.candidates[0].replace(age_rank=number),),
         )
-        for place in range(1, count + 1)
+        for number in range(1, count + 1)
     ]
     return contest.replace(lists=tuple(lists))
 
@@ -246,6 +248,7 @@ def _election(manifest: Manifest, sizes: ParameterSet, share: mpz) -> PublicElec
 
 @lru_cache(maxsize=4)
 def _stand_in_key(sizes: ParameterSet) -> PublicKey:
+    """Return a public key made of two ordinary primes, which are quick to find; for timing only."""
     return PublicKey(sizes, _prime(sizes.modulus_bits // 2) * _prime(sizes.modulus_bits // 2))
 
 

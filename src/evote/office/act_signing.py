@@ -32,7 +32,7 @@ from evote.verify.options import VerifyOptions
 from evote.verify.report import no_progress
 from evote.verify.signed_acts import verify_amendment_in_time
 
-_CLOCKS_DIFFER: Final = 300  # seconds
+_MAX_CLOCK_SKEW: Final = 300  # seconds
 
 
 def verify_proposed_amendment(election: PublicElection, amendment: Amendment) -> None:
@@ -89,20 +89,21 @@ def verify_pending_act(
     elif isinstance(act, Amendment):
         election = record.election()
         verify_proposed_amendment(election, act)
-        verify_amendment_in_time(act, _logged(record))
+        verify_amendment_in_time(act, _logged_kinds(record))
         _verify_clock(name, act.time, 0, now)
         _verify_not_closed(election, act, now)
     else:
-        election = _verify_waiting_seal(folder)
+        election = _verify_pending_seal(folder)
     return act, election
 
 
-def _logged(record: RecordFolder) -> set[Kind]:
+def _logged_kinds(record: RecordFolder) -> set[Kind]:
     """Return which kinds of entries the log holds."""
     return {entry.kind for _, entry in record.log(record.election()).entries()}
 
 
-def _verify_waiting_seal(folder: ActsFolder) -> PublicElection:
+def _verify_pending_seal(folder: ActsFolder) -> PublicElection:
+    """Verify a pending seal and return its election; it may replace an earlier seal only before the opening."""
     proposed, drill = folder.proposed_election()
     circle = folder.proposed_circle()
     if circle is None:
@@ -116,17 +117,17 @@ def _verify_waiting_seal(folder: ActsFolder) -> PublicElection:
             check="ACT-1",
             subject=layout.SEAL,
         )
-    if Kind.OPEN in _logged(folder.record):
+    if Kind.OPEN in _logged_kinds(folder.record):
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
     return proposed
 
 
 def _verify_clock(name: str, time: int, known: int, now: float) -> None:
-    """Refuse an act dated in the future, beyond a known time: the sealed opening, or that of the previous act.
+    """Refuse an act dated later than both this machine's clock and `known`, a time that the record already holds.
 
     Spec: ACT-12
     """
-    if time > max(known, now) + _CLOCKS_DIFFER:
+    if time > max(known, now) + _MAX_CLOCK_SKEW:
         raise StateError(
             "The act {name} is dated {time}, but this machine's clock shows {now}. Correct whichever clock is wrong. "
             "If it was the office's, withdraw the act there and propose it again: evote withdraw DIR {name}",

@@ -53,14 +53,14 @@ from evote.storage.location import (
     name_below,
 )
 
-_MIRRORED: Final = ("record", "acts")
-_ADDED: Final = ("ceremony", DRAWS, INBOX)
-_MOST_NAMES: Final = 10_000
+_MIRRORED_FOLDERS: Final = ("record", "acts")  # an export removes from these what the office no longer has
+_MERGED_FOLDERS: Final = ("ceremony", DRAWS, INBOX)
+_MAX_ENTRIES: Final = 10_000
 
 
 @dataclass(slots=True)
 class Collected:
-    """The result of collecting files from a medium; true only if none was refused.
+    """The result of `Office.collect`, which imports trustees' files from a medium; true only if none was refused.
 
     Attributes:
         brought: (trustee's name, file) for each imported file.
@@ -78,7 +78,7 @@ class Collected:
 
 @dataclass(frozen=True, slots=True)
 class Exported:
-    """The number of files exported, and how many of them were new or changed."""
+    """The result of `Office.export`: the number of `files` on the medium, and how many had to be `written`."""
 
     files: int
     written: int
@@ -105,17 +105,17 @@ def collect_posts(
 
     Spec: EXC-2, EXC-3, EXC-5
     """
-    found = Collected()
+    collected = Collected()
     _verify_is_election(directory)
-    _verify_holds_something(folder)
-    key = _look_for_key(directory, folder, found, new_key=new_key)
+    _verify_has_posts(folder)
+    key = _find_new_key(directory, folder, collected, new_key=new_key)
     if key is not None:
         with dealing_lock(directory, again=True):
             save_deal(directory, key, actor=actor, beside=_circle_files(folder, key), clock=clock)
-        found.brought.append(("", DEALT_KEYS))
-    for path, document in _look(directory, folder, found):
+        collected.brought.append(("", DEALT_KEYS))
+    for path, document in _find_new_posts(directory, folder, collected):
         write_durably(path, document.to_bytes())
-    return found
+    return collected
 
 
 def export_election(directory: Location, folder: Location) -> Exported:
@@ -142,7 +142,7 @@ def export_election(directory: Location, folder: Location) -> Exported:
             )
         written = sum(_copy(directory / name, folder / name) for name in names)
         wanted = set(names)
-        for top in _MIRRORED:
+        for top in _MIRRORED_FOLDERS:
             for name in _names_below(folder, top):
                 if name not in wanted:
                     remove_file(folder / name)
@@ -153,27 +153,30 @@ def export_election(directory: Location, folder: Location) -> Exported:
 
 
 def _names_below(folder: Location, top: str) -> list[str]:
+    """Return the paths of all files under `folder / top`, relative to `folder`."""
     return [name_below(folder, entry.path) for entry in walk_files(folder / top)]
 
 
 def _verify_is_election(directory: Location) -> None:
+    """Raise `StateError` if a folder holds neither a draft nor a sealed election (BOX-12)."""
     if not is_file(directory / DRAFT_FILE) and not ElectionFolder(directory).is_sealed:
         read_draft(directory)  # raises: this is not an election folder
 
 
 def _exported_names(directory: Location) -> Iterator[str]:
+    """Yield the relative path of every file to export; trustees' decryption shares are left out."""
     _verify_is_election(directory)
     if is_file(directory / DRAFT_FILE):
         yield DRAFT_FILE
-    files = InboxValidator.of(directory)
-    for top in _MIRRORED:
+    validator = InboxValidator.of(directory)
+    for top in _MIRRORED_FOLDERS:
         yield from _names_below(directory, top)
     known = {f"ceremony/{name}" for name in CEREMONY_FILES}
     yield from (name for name in _names_below(directory, "ceremony") if name in known)
     yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
-    for trustee in files.trustees:
+    for trustee in validator.trustees:
         for name in _names_below(directory, f"{INBOX}/{trustee}"):
-            kind = files.document_type(name.rpartition("/")[2])
+            kind = validator.document_type(name.rpartition("/")[2])
             if kind not in (None, DecryptionShare):
                 yield name
 
@@ -186,7 +189,7 @@ def _verify_target(directory: Location, folder: Location) -> None:
             folder=printable(folder),
             check="EXC-4",
         )
-    for top in (DRAFT_FILE, *_MIRRORED, *_ADDED):
+    for top in (DRAFT_FILE, *_MIRRORED_FOLDERS, *_MERGED_FOLDERS):
         path = folder / top
         links = [entry.path for entry in walk_files(path) if is_link(entry.path)]
         if is_link(path) or links:
@@ -195,15 +198,15 @@ def _verify_target(directory: Location, folder: Location) -> None:
                 path=printable(links[0] if links else path),
                 check="EXC-4",
             )
-    if ElectionFolder(folder).is_sealed and not _is_of(directory, folder):
+    if ElectionFolder(folder).is_sealed and not _holds_same_election(directory, folder):
         raise StateError(
             "{folder} holds another election; choose an empty folder.",
             folder=printable(folder),
             check="EXC-4",
         )
     waiting = Collected()
-    key = _look_for_key(directory, folder, waiting, new_key=False) if is_folder(folder) else None
-    posts = list(_look(directory, folder, waiting)) if is_folder(folder) else []
+    key = _find_new_key(directory, folder, waiting, new_key=False) if is_folder(folder) else None
+    posts = list(_find_new_posts(directory, folder, waiting)) if is_folder(folder) else []
     if key is not None or posts or any(error.check == "EXC-5" for _, error in waiting.refused):
         raise StateError(
             "{folder} holds files not yet collected; first run: evote collect {directory} {folder}",
@@ -221,19 +224,19 @@ def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -
     """
     if not ElectionFolder(folder).is_sealed:
         return
-    for name in (one for one in names if one.startswith("record/")):
+    for name in (name for name in names if name.startswith("record/")):
         data = read_bounded(directory / name, MAX_FILE_BYTES)
-        there = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
-        is_cut = (
-            data != there and there.startswith(data) and "checkpoint" not in name
+        exported = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
+        is_truncated = (
+            data != exported and exported.startswith(data) and "checkpoint" not in name
         )  # checkpoints may gain cosignatures
-        if is_cut or not data:
+        if is_truncated or not data:
             raise damaged_file_error(directory / name)
     record = ElectionFolder(directory).record
     record.log(record.election()).verify_log()
 
 
-def _is_of(directory: Location, folder: Location) -> bool:
+def _holds_same_election(directory: Location, folder: Location) -> bool:
     """Tell whether a medium holds this election, or one that it superseded."""
     try:
         there = ElectionFolder(folder).record.read(layout.SEAL, Seal).digest()
@@ -253,7 +256,8 @@ def _copy(source: Location, target: Location) -> bool:
     return True
 
 
-def _verify_holds_something(folder: Location) -> None:
+def _verify_has_posts(folder: Location) -> None:
+    """Raise `WrongFile` if a medium has neither an inbox nor a dealt key."""
     if not is_folder(folder / INBOX) and not is_file(folder / DEALT_KEYS):
         raise WrongFile(
             "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
@@ -262,10 +266,10 @@ def _verify_holds_something(folder: Location) -> None:
         )
 
 
-def _look_for_key(
-    directory: Location, folder: Location, found: Collected, *, new_key: bool
+def _find_new_key(
+    directory: Location, folder: Location, collected: Collected, *, new_key: bool
 ) -> KeyRecord | None:
-    """Return the key to import, if any; record a refused key in `found`."""
+    """Return the medium's key record if it is valid and should be imported; note a refusal in `collected`."""
     source, here = folder / DEALT_KEYS, directory / DEALT_KEYS
     if not is_file(source) and not is_link(source):
         return None
@@ -285,76 +289,78 @@ def _look_for_key(
                 "Another key is already here; if this one replaces it, add --new-key.", check="EXC-5"
             )
     except REFUSALS as error:
-        found.refused.append((DEALT_KEYS, error))
+        collected.refused.append((DEALT_KEYS, error))
         return None
     return keys
 
 
 def _circle_files(folder: Location, keys: KeyRecord) -> dict[str, bytes]:
-    """Return what comes with a circle's key. Absent holders check for themselves what was sent to them."""
+    """Return the files that accompany a distributed key, by name; absent trustees verify `sent.json` themselves."""
     paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
     if any(map(is_link, paths)):
         raise WrongFile("It is a symbolic link.", check="EXC-2")
     read_circle(folder, keys)
-    return {one.name: read_bounded(one, MAX_FILE_BYTES) for one in paths if is_file(one)}
+    return {path.name: read_bounded(path, MAX_FILE_BYTES) for path in paths if is_file(path)}
 
 
-def _look(directory: Location, folder: Location, found: Collected) -> Iterator[tuple[Location, Document]]:
-    """Yield the destination and content of each file to import; record every file's outcome in `found`."""
-    files = InboxValidator.of(directory)
+def _find_new_posts(
+    directory: Location, folder: Location, collected: Collected
+) -> Iterator[tuple[Location, Document]]:
+    """Yield the destination and content of each file to import; record every file's outcome in `collected`."""
+    validator = InboxValidator.of(directory)
     contributions: dict[str, DrillContribution] = {}
-    for trustee in files.trustees:
-        posted = files.read_valid(directory, trustee, DRILL_CONTRIBUTION)
+    for trustee in validator.trustees:
+        posted = validator.read_valid(directory, trustee, DRILL_CONTRIBUTION)
         if isinstance(posted, DrillContribution):
             contributions[trustee] = posted
-    for trustee, name in _posts(files, folder, found):
+    for trustee, name in _list_posts(validator, folder, collected):
         shown, path = f"{INBOX}/{trustee}/{name}", inbox_folder(directory, trustee) / name
-        kind = files.document_type(name)
-        if files.is_obsolete_signature(name):
-            found.kept.append((files.trustees[trustee], name))
+        kind = validator.document_type(name)
+        if validator.is_obsolete_signature(name):
+            collected.kept.append((validator.trustees[trustee], name))
             continue
         try:
             if kind is None:
                 raise StateError("Trustees post no file of this name.", check="EXC-2")
             data = read_bounded(folder / shown, kind.max_bytes)
             if holds(path, data):
-                found.kept.append((files.trustees[trustee], name))
+                collected.kept.append((validator.trustees[trustee], name))
                 continue
-            new = files.verify_file(trustee, name, data)
+            new = validator.verify_file(trustee, name, data)
         except REFUSALS as error:
-            found.refused.append((shown, error))
+            collected.refused.append((shown, error))
             continue
-        old = files.read_valid(directory, trustee, name)
-        if old is not None and not files.should_replace(new, old, contributions):
-            found.kept.append((files.trustees[trustee], name))
+        old = validator.read_valid(directory, trustee, name)
+        if old is not None and not validator.should_replace(new, old, contributions):
+            collected.kept.append((validator.trustees[trustee], name))
             continue
         if isinstance(new, DrillContribution):
             contributions[trustee] = new
-        found.brought.append((files.trustees[trustee], name))
+        collected.brought.append((validator.trustees[trustee], name))
         yield path, new
 
 
-def _posts(files: InboxValidator, folder: Location, found: Collected) -> list[tuple[str, str]]:
+def _list_posts(validator: InboxValidator, folder: Location, collected: Collected) -> list[tuple[str, str]]:
     """Return (trustee, name) for each regular file posted on a medium, drill contributions first.
 
     Dot files, left by operating systems and interrupted writes, are ignored.
     """
     posts = []
-    for trustee in _entries(folder / INBOX):
+    for trustee in _visible_entries(folder / INBOX):
         shown = f"{INBOX}/{printable(trustee.name)}"
-        if trustee.name not in files.trustees or trustee.kind != "folder":
-            found.refused.append((shown, StateError("It is not a trustee's folder.", check="EXC-2")))
+        if trustee.name not in validator.trustees or trustee.kind != "folder":
+            collected.refused.append((shown, StateError("It is not a trustee's folder.", check="EXC-2")))
             continue
-        for entry in _entries(trustee.path):
+        for entry in _visible_entries(trustee.path):
             if entry.kind == "file":
                 posts.append((trustee.name, entry.name))
             else:
                 name = f"{shown}/{printable(entry.name)}"
-                found.refused.append((name, StateError("It is not a regular file.", check="EXC-2")))
-    return sorted(posts, key=lambda one: (one[1] != DRILL_CONTRIBUTION, one))
+                collected.refused.append((name, StateError("It is not a regular file.", check="EXC-2")))
+    return sorted(posts, key=lambda post: (post[1] != DRILL_CONTRIBUTION, post))
 
 
-def _entries(folder: Location) -> list[FolderEntry[Location]]:
+def _visible_entries(folder: Location) -> list[FolderEntry[Location]]:
     """List a folder on the medium, up to a limit on the number of entries."""
-    found = [] if is_link(folder) else entries_of(folder, most=_MOST_NAMES)
-    return [one for one in found if not one.name.startswith(".")]
+    found = [] if is_link(folder) else entries_of(folder, most=_MAX_ENTRIES)
+    return [entry for entry in found if not entry.name.startswith(".")]

@@ -64,7 +64,7 @@ from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import audit_record
-from evote.verify.local_workers import local_engine, options_with_cache
+from evote.verify.local_workers import local_engine, options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.options import VerifyOptions
 from evote.verify.report import Report, Stage, no_progress
@@ -358,7 +358,7 @@ class Office(Generic[LocationT_co]):
     def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
         """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
         repair_acts(self.folder)
-        with options_with_cache(self.workers) as means:
+        with options_with_cache(workers_for(self.folder, self.workers)) as means:
             return start_tally(self.folder, progress, means, actor=self.actor, clock=self.clock)
 
     def count(self, *, remarks: str | None = None, progress: Progress = no_progress) -> Outcome[LocationT_co]:
@@ -373,7 +373,7 @@ class Office(Generic[LocationT_co]):
         """
         repair_acts(self.folder)
         remarks = Remarks(self.folder).validated_change(remarks)
-        with options_with_cache(self.workers) as means:
+        with options_with_cache(workers_for(self.folder, self.workers)) as means:
             outcome = finish_tally(
                 self.folder,
                 progress,
@@ -387,7 +387,7 @@ class Office(Generic[LocationT_co]):
 
     def verify(self, *, until: Stage = "end", progress: Progress = no_progress) -> Report:
         """Audit the record from its files alone, as anybody can; `until` is as in `audit_record`."""
-        with local_engine(self.workers) as engine:
+        with local_engine(workers_for(self.folder, self.workers)) as engine:
             return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
 
     def write_minutes(

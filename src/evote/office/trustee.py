@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a trustee does, at the office or on a copy of its folder."""
+"""`Trustee`: the steps that need a key share, which are the drill, signing acts, decrypting and destroying it."""
 
 from __future__ import annotations
 
@@ -41,14 +41,14 @@ from evote.record.signatures import SignedAct
 from evote.storage.files import is_folder
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import verify_closing
-from evote.verify.local_workers import options_with_cache
+from evote.verify.local_workers import options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
 
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """An act that waits for signatures, verified against the record. Show the trustee its `summary` first.
+    """A pending act of the bureau, verified against the record. Show the trustee its `summary` before they sign.
 
     Attributes:
         name: `seal`, `open`, `amend-1`, `close` or `minutes`.
@@ -72,10 +72,15 @@ class Proposal:
         progress: Progress = no_progress,
         clock: Clock = system_clock,
     ) -> Self:
-        """Read and verify one act, and check its date against `clock`; this needs no share."""
+        """Read and verify the pending act with this name, and check its date against `clock`; this needs no key share.
+
+        Raises:
+            StateError: No such act is pending (ACT-8), or it is dated in the future (ACT-12).
+            VerificationError: The act or the record is invalid.
+        """
         acts = ActsFolder(as_location(folder))
         _verify_is_election(acts.directory)
-        with options_with_cache(workers) as means:
+        with options_with_cache(workers_for(acts.directory, workers)) as means:
             act, election = verify_pending_act(acts, name, clock(), means=means, progress=progress)
         circle = acts.proposed_circle() if name == SEAL else None
         return cls(name, act, election, tuple(describe_act(act, election, acts.record, circle)))
@@ -83,16 +88,16 @@ class Proposal:
     def summary(self, language: Language = "en") -> str:
         """Describe the act in `en` or `fr`, as the command line does."""
         return "\n".join(
-            one.hex(" ", 2) if isinstance(one, bytes) else say_in(language, one) for one in self.lines
+            line.hex(" ", 2) if isinstance(line, bytes) else say_in(language, line) for line in self.lines
         )
 
 
 @dataclass(frozen=True, slots=True)
 class Duty:
-    """Something that is due from a trustee.
+    """A step that a trustee has yet to take, as `Trustee.duties` lists it.
 
     Attributes:
-        step: The method of `Trustee` that does it.
+        step: The method of `Trustee` to call.
         text: A description for people.
         act: The name of the act to sign, if any.
     """
@@ -104,7 +109,9 @@ class Duty:
 
 @dataclass(frozen=True, slots=True)
 class Trustee(Generic[LocationT_co]):
-    """A trustee whose share is open. They post to the folder's inbox; `Office.collect` brings that in from a copy.
+    """A trustee with their decrypted key share; create one with `Trustee.open`.
+
+    Each step writes (posts) a signed file to the folder's inbox; `Office.collect` imports these files from a copy.
 
     Attributes:
         folder: The election folder, or the copy that `Office.export` wrote.
@@ -155,15 +162,23 @@ class Trustee(Generic[LocationT_co]):
         out: LocationLike | None = None,
         clock: Clock = system_clock,
     ) -> Trustee[Location]:
-        """Open a share file with its activation code, and check it against `keys`: by default those in the folder.
+        """Decrypt a share file with its activation code, check the share, and return its trustee.
+
+        Args:
+            folder: The election folder, or the copy that `Office.export` wrote.
+            file: The share file, in any storage. The record of its use (SHR-5) is kept beside it, and for a file on a
+                disk also in the user's state folder.
+            code: The activation code; secret.
+            keys: A verified key record to check the share against; by default the folder's.
+            out: The folder to post to instead, if the copy is read-only.
 
         Raises:
             StateError: The code is wrong (KEY-9), or the share belongs to another key (KEY-8).
         """
         folder, file = as_location(folder), as_location(file)
-        found = read_share_file(file)
-        keys = keys or key_record_for_share(folder, found)
-        share = open_key_share(keys, found, code)
+        share_file = read_share_file(file)
+        keys = keys or key_record_for_share(folder, share_file)
+        share = open_key_share(keys, share_file, code)
         kind = cast("type[Trustee[Location]]", cls)
         return kind(folder, file, keys, share, as_location(out) if out else None, clock)
 
@@ -173,17 +188,20 @@ class Trustee(Generic[LocationT_co]):
         return self._share.trustee
 
     def duties(self) -> list[Duty]:
-        """Say what is due from this trustee now."""
+        """Return the steps that this trustee has yet to take at the election's current stage."""
         sums = published_sums(ElectionFolder(self.folder).record)
         wanted = list(filter(needs_opening, sums))
         decrypted = (sums and not wanted) or has_posted_shares(
             self.out or self.folder, self.person.id, wanted
         )
         due = pending_duties(self.folder, self._keys, self.person.id)
-        return [one for one in due if not (decrypted and one.step == "decrypt")]
+        return [duty for duty in due if not (decrypted and duty.step == "decrypt")]
 
     def drill(self) -> tuple[bool, bool]:
-        """Do what is due in the drill, and say for each of its two rounds whether it was done now."""
+        """Post this trustee's part of the drill, a test decryption in two rounds: contribution, then shares.
+
+        Return for each round whether this call posted it. The second needs every trustee's contribution.
+        """
         if read_keys(self.folder) != self._keys:
             raise StateError("Another key was dealt in the meantime; this share is void.", check="KEY-8")
         progress = read_drill_progress(self.folder, self._keys, self.out)
@@ -202,14 +220,12 @@ class Trustee(Generic[LocationT_co]):
         Remarks(self.folder).verify_no_draft()
         ActsFolder(self.folder).verify_still_pending(proposal.name, proposal.act)
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
-        return cast(
-            "LocationT_co", ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
-        )
+        return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
 
     def check(self) -> LocationT_co:
-        """State, at any time after the sealing, that the share still opens (KEY-10). Return the file posted."""
+        """Post a signed statement that the key share still opens, any time after sealing (KEY-10). Return its file."""
         statement = sign_share_check(ElectionFolder(self.folder).election(), self._share, self.clock())
-        return cast("LocationT_co", post(self.out or self.folder, self.person.id, CHECKED, statement))
+        return post(self.out or self.folder, self.person.id, CHECKED, statement)
 
     def decrypt(
         self,
@@ -219,7 +235,9 @@ class Trustee(Generic[LocationT_co]):
         workers: int | None = 1,
         progress: Progress = no_progress,
     ) -> int:
-        """Decrypt this trustee's part of every sum, and return the number of sums. A share opens one box only (SHR-5).
+        """Post this trustee's decryption share of every sum, and return the number of sums.
+
+        A key share decrypts for one set of ballots only; any other raises `StateError` (SHR-5).
 
         `closing` is the root that the bureau announced, as bytes or hex; the record is then verified and summed here.
         A closing that this program has verified also works. `common_machine` lets trustees decrypt at the office
@@ -233,11 +251,11 @@ class Trustee(Generic[LocationT_co]):
                     "This record's closing root is not the one announced; nothing was decrypted.",
                     check="SHR-5",
                 )
-        memory = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
-        made = post_decryption_shares(
-            self.folder, closing, self._share, memory, self.clock(), common=common_machine, out=self.out
+        usage_log = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
+        posted = post_decryption_shares(
+            self.folder, closing, self._share, usage_log, self.clock(), common=common_machine, out=self.out
         )
-        return len(made)
+        return len(posted)
 
     def destroy(
         self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = no_progress
@@ -247,43 +265,43 @@ class Trustee(Generic[LocationT_co]):
         With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
         """
         election, target = ElectionFolder(self.folder).election(), self.out or self.folder
-        with options_with_cache(workers) as means:
+        with options_with_cache(workers_for(self.folder, workers)) as means:
             verify_share_not_needed(self.folder, election, self._share, progress, means)
         statement = sign_destruction_statement(
             election, self._share, self.clock(), "by-hand" if by_hand else "overwritten"
         )
         if by_hand:
-            return cast("LocationT_co", post(target, self.person.id, DESTROYED, statement))
+            return post(target, self.person.id, DESTROYED, statement)
         begin_destruction(self.file, statement, target)
         return cast("LocationT_co", finish_destruction(self.file, target))
 
 
 def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
     """Verify a folder's record up to its closing, and add up its ballots; this needs no share."""
-    with options_with_cache(workers) as means:
+    with options_with_cache(workers_for(directory, workers)) as means:
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
 
 
 def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
-    """Yield what is due from a trustee; this needs no share."""
+    """Yield the steps that a trustee, given by id, has yet to take; this needs no key share."""
     record, acts = ElectionFolder(directory).record, ActsFolder(directory)
 
-    def is_due(name: str) -> bool:
+    def needs_signature(name: str) -> bool:
         signing = acts.signatures_received(name, keys)
         return bool(signing.need) and trustee not in signing.act.signers
 
     if not record.has(layout.SEAL) or record.election().keys != keys:
-        place, progress = position_of(keys, trustee), read_drill_progress(directory, keys)
-        if place in progress.without_contribution:
+        position, progress = position_of(keys, trustee), read_drill_progress(directory, keys)
+        if position in progress.without_contribution:
             yield Duty("drill", Phrase("the contribution to the drill"))
-        elif not progress.without_contribution and place in progress.without_shares:
+        elif not progress.without_contribution and position in progress.without_shares:
             yield Duty("drill", Phrase("the drill shares"))
     for name in acts.proposed():
-        if acts.election_of(name).keys == keys and is_due(name):  # else proposed with an earlier key
+        if acts.election_of(name).keys == keys and needs_signature(name):  # else proposed with an earlier key
             yield Duty("sign", Phrase("to sign {act}", act=act_name(name)), name)
     if record.has(layout.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
         yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
-    if record.has(layout.END) or (acts.has(MINUTES) and not is_due(MINUTES)):
+    if record.has(layout.END) or (acts.has(MINUTES) and not needs_signature(MINUTES)):
         yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
 
 
@@ -298,18 +316,18 @@ def key_record_for_share(directory: Location, file: KeyShareFile) -> KeyRecord:
     """Return the key record that a share file belongs to: the sealed, the proposed or the dealt one.
 
     Raises:
-        StateError: None of them (KEY-8).
+        StateError: The share file belongs to none of them (KEY-8).
     """
-    record, folder = ElectionFolder(directory).record, ActsFolder(directory)
+    record, acts = ElectionFolder(directory).record, ActsFolder(directory)
     _verify_is_election(directory)
-    found: list[KeyRecord] = []
+    candidates: list[KeyRecord] = []
     if record.has(layout.SEAL):
-        found.append(record.election().keys)
-    if folder.has(SEAL):
-        found.append(folder.proposed_election()[0].keys)
+        candidates.append(record.election().keys)
+    if acts.has(SEAL):
+        candidates.append(acts.proposed_election()[0].keys)
     if is_key_dealt(directory) and not record.has(layout.OPEN):
-        found = [read_verified_keys(directory, read_draft(directory))]  # it has replaced any other
-    for keys in found:
+        candidates = [read_verified_keys(directory, read_draft(directory))]  # it has replaced any other
+    for keys in candidates:
         if keys.digest() == file.header.keys:
             return keys
     raise StateError(

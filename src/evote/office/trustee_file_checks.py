@@ -36,7 +36,7 @@ from evote.storage.location import Location
 from evote.verify.claims.share_availability import Availability, share_availability
 
 DEALT_KEYS: Final = "ceremony/keys.json"
-_FIXED: Final[Mapping[str, type[Document]]] = {
+_TYPE_BY_FILE_NAME: Final[Mapping[str, type[Document]]] = {
     DRILL_CONTRIBUTION: DrillContribution,
     DRILL_SHARES: DrillShares,
     CHECKED: ShareCheck,
@@ -46,7 +46,7 @@ _FIXED: Final[Mapping[str, type[Document]]] = {
 
 @dataclass(frozen=True)
 class InboxValidator:
-    """The election state against which posted files are checked.
+    """Verifies the files that trustees post to the inbox against an election's key, sums and pending acts.
 
     Attributes:
         keys: The dealt key, or None before the deal.
@@ -61,7 +61,7 @@ class InboxValidator:
 
     @classmethod
     def of(cls, directory: Location) -> InboxValidator:
-        """Read the current state of an election folder."""
+        """Return a validator for the current state of an election folder."""
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
         election = record.election() if record.has(layout.SEAL) else None
@@ -73,15 +73,15 @@ class InboxValidator:
 
     @property
     def trustees(self) -> dict[str, str]:
-        """Id -> name of everybody who may post."""
+        """Id -> name of every trustee of the dealt or the sealed key."""
         records = [self.keys, self.election.keys if self.election else None]
-        return {one.id: one.name for keys in records if keys for one in keys.trustees}
+        return {trustee.id: trustee.name for keys in records if keys for trustee in keys.trustees}
 
     def document_type(self, name: str) -> type[Document] | None:
         """Return the document type for a posted file's name, or None if the name is unknown."""
         if self.election and name in map(share_name, self.election.sum_names):
             return DecryptionShare
-        return ActSignature if act_of_signature(name) else _FIXED.get(name)
+        return ActSignature if act_of_signature(name) else _TYPE_BY_FILE_NAME.get(name)
 
     def verify_file(self, trustee: str, name: str, data: bytes) -> Document:
         """Parse and verify an untrusted file from a trustee's inbox folder; raise `EvoteError` if it is invalid.
@@ -133,6 +133,7 @@ class InboxValidator:
         return self.election
 
     def _verify_owner(self, trustee: str, named: str) -> None:
+        """Refuse a file that names another trustee than the one in whose folder it lies."""
         if trustee != named:
             raise VerificationError(
                 "It is filed under {trustee} but comes from {named}.",
@@ -142,10 +143,12 @@ class InboxValidator:
             )
 
     def _verify_signature(self, act: str, posted: ActSignature) -> None:
+        """Verify a posted signature of the pending act with this name."""
         keys = self.acts.proposed_election()[0].keys if act == SEAL else self.sealed_election().keys
         posted.verify(keys, self.acts.read_any(act))
 
     def _verify_position(self, trustee: str, posted: DrillContribution | DrillShares) -> KeyRecord:
+        """Refuse a drill file made for another key or share index; return the dealt key record."""
         if self.keys is None:
             raise StateError("No key has been dealt here yet.", check="KEY-8")
         position, _ = self.keys.trustee(trustee)
@@ -157,12 +160,13 @@ class InboxValidator:
         return self.keys
 
     def _verify_share(self, trustee: str, name: str, share: DecryptionShare) -> None:
+        """Verify a decryption share's sum, signature and, once the sums are published, proof."""
         election = self.sealed_election()
         self._verify_owner(trustee, share.trustee)
         if share.election != election.id or share_name(share.unit) != name:
             raise VerificationError("The share was made for another sum.", check="SHR-1", subject=trustee)
-        _, holder = election.keys.trustee(trustee)
-        verify_signature(holder.key, share.signed_bytes(), share.signature, check="SHR-3", subject=holder.id)
+        _, signer = election.keys.trustee(trustee)
+        verify_signature(signer.key, share.signed_bytes(), share.signature, check="SHR-3", subject=signer.id)
         if self.sums:  # else its proof is verified when the sums are known
             for failure in find_invalid_shares(election, self.sums, [share]).values():
                 raise failure
@@ -177,9 +181,12 @@ class InboxValidator:
         if isinstance(new, ShareCheck) and isinstance(old, ShareCheck):
             return new.time > old.time
         if isinstance(new, DrillShares) and isinstance(old, DrillShares) and self.keys is not None:
-            by_place = {(one.group, one.member): one for one in contributions.values()}
+            by_position = {
+                (contribution.group, contribution.member): contribution
+                for contribution in contributions.values()
+            }
             try:
-                seed = drill_seed(self.keys, [by_place[place] for place in sorted(by_place)])
+                seed = drill_seed(self.keys, [by_position[position] for position in sorted(by_position)])
             except REFUSALS:
                 return False
             return new.seed == seed != old.seed
@@ -194,12 +201,12 @@ def read_share_availability(directory: Location) -> tuple[PublicElection, Availa
 
     Spec: KEY-10, KEY-12
     """
-    files = InboxValidator.of(directory)
-    election = files.sealed_election()
+    validator = InboxValidator.of(directory)
+    election = validator.sealed_election()
     checked, destroyed = {}, set()
     for trustee in election.keys.trustees:
         for name in (CHECKED, DESTROYED):
-            found = files.read_valid(directory, trustee.id, name)
+            found = validator.read_valid(directory, trustee.id, name)
             if isinstance(found, ShareCheck):
                 checked[trustee.id] = found.time
             elif isinstance(found, ShareDestruction):

@@ -5,15 +5,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 from evote.cpu_count import free_cores
 from evote.crypto.thread_pool import thread_limit
+from evote.storage.location import Location
 from evote.verify.options import VerifyOptions
 from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine
 from evote.verify.parallel.process_pool import RespawningPool
 
 _WORTH_WORKERS = 1000  # entries; fewer take less time than starting a worker
+
+
+def workers_for(folder: Location, workers: int | None) -> int | None:
+    """Return how many workers can verify an election: other processes reach only a folder on a disk."""
+    return workers if isinstance(folder, Path) else 1
 
 
 @contextmanager

@@ -194,7 +194,7 @@ def _unencrypted_files(context: BoxContext, order: ArchiveSettings) -> dict[str,
     files = InboxValidator.of(directory)
     for trustee in context.election.keys.trustees:
         for name in (CHECKED, DESTROYED):
-            statement = files.posted(directory, trustee.id, name)
+            statement = files.read_valid(directory, trustee.id, name)
             if statement is not None:
                 found[f"statements/{trustee.id}/{name}"] = statement.to_bytes()
     found |= {f"documents/{name}": data for name, data in order.documents.items()}

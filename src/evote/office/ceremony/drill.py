@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading the progress of a drill from the trustees' posted files.
+"""The drill in an election folder: a test decryption that shows, before sealing, that every quorum can decrypt.
 
-Spec: DRL-P1, DRL-P2
+Each trustee posts a random contribution, then decryption shares of the values derived from all contributions. A
+*position* is a share's index (group, member); a delegate and their substitute have the same one.
+
+Spec: DRL-P1 to DRL-P3
 """
 
 from __future__ import annotations
@@ -40,7 +43,7 @@ from evote.storage.files import (
 from evote.storage.location import Location
 
 PositionIndex = tuple[int, int]
-Posted = TypeVar("Posted", DrillContribution, DrillShares)
+DrillDocument = TypeVar("DrillDocument", DrillContribution, DrillShares)
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,18 +59,18 @@ class DrillProgress:
 
     @property
     def without_contribution(self) -> tuple[PositionIndex, ...]:
-        """The positions that have not contributed."""
+        """The share indices (group, member) whose trustee has not posted a drill contribution."""
         return tuple(sorted(set(self.keys.positions) - set(self.contributions)))
 
     @property
     def without_shares(self) -> tuple[PositionIndex, ...]:
-        """The positions that have not posted their shares."""
+        """The share indices (group, member) whose trustee has not posted their drill shares."""
         return tuple(sorted(set(self.keys.positions) - set(self.shares)))
 
     @property
     def ordered(self) -> tuple[DrillContribution, ...]:
-        """All contributions, in order of position."""
-        return tuple(self.contributions[place] for place in sorted(self.contributions))
+        """The drill contributions, sorted by share index."""
+        return tuple(self.contributions[index] for index in sorted(self.contributions))
 
 
 def read_drill_progress(directory: Location, keys: KeyRecord, out: Location | None = None) -> DrillProgress:
@@ -77,19 +80,19 @@ def read_drill_progress(directory: Location, keys: KeyRecord, out: Location | No
     """
     folders = (directory,) if out is None else (out, directory)
     contributions = {
-        place: found[-1]
-        for place, found in _posted(folders, keys, DRILL_CONTRIBUTION, DrillContribution).items()
+        index: found[-1]
+        for index, found in _read_posted(folders, keys, DRILL_CONTRIBUTION, DrillContribution).items()
     }
     if set(contributions) != set(keys.positions):
         return DrillProgress(keys, contributions, {})
-    seed = drill_seed(keys, [contributions[place] for place in sorted(contributions)])
+    seed = drill_seed(keys, [contributions[index] for index in sorted(contributions)])
     shares = {}
-    for place, posted in _posted(folders, keys, DRILL_SHARES, DrillShares).items():
-        found = [one for one in posted if one.seed == seed]
+    for index, posted in _read_posted(folders, keys, DRILL_SHARES, DrillShares).items():
+        found = [candidate for candidate in posted if candidate.seed == seed]
         if len(found) > 1:  # both delegate and substitute posted: prefer a valid one
-            found = [one for one in found if has_valid_proofs(keys, one)] or found
+            found = [candidate for candidate in found if has_valid_proofs(keys, candidate)] or found
         if found:
-            shares[place] = found[-1]
+            shares[index] = found[-1]
     return DrillProgress(keys, contributions, shares)
 
 
@@ -102,14 +105,14 @@ def has_valid_proofs(keys: KeyRecord, shares: DrillShares) -> bool:
     return True
 
 
-def _posted(
-    folders: Sequence[Location], keys: KeyRecord, name: str, kind: type[Posted]
-) -> dict[PositionIndex, list[Posted]]:
-    """Return the posted documents by position, in the order of `folders`."""
-    found: dict[PositionIndex, list[Posted]] = {}
+def _read_posted(
+    folders: Sequence[Location], keys: KeyRecord, name: str, kind: type[DrillDocument]
+) -> dict[PositionIndex, list[DrillDocument]]:
+    """Read the trustees' drill files of one name for this key, by share index, in the order of `folders`."""
+    found: dict[PositionIndex, list[DrillDocument]] = {}
     for folder, trustee in product(folders, keys.trustees):
         position, _ = keys.trustee(trustee.id)
-        place = (position.group, position.member)
+        index = (position.group, position.member)
         path = inbox_folder(folder, trustee.id) / name
         if not is_file(path):
             continue
@@ -117,8 +120,8 @@ def _posted(
             posted = read_document(path, kind)
         except (EncodingError, WrongFile):
             continue  # damaged in transit; the trustee posts it again
-        if (posted.keys, (posted.group, posted.member)) == (keys.digest(), place):
-            found.setdefault(place, []).append(posted)
+        if (posted.keys, (posted.group, posted.member)) == (keys.digest(), index):
+            found.setdefault(index, []).append(posted)
     return dict(sorted(found.items()))
 
 
@@ -143,13 +146,13 @@ def take_part_in_drill(
     Spec: DRL-P1, DRL-P2, DKG-9
     """
     read_circle(directory, keys)  # a caller may have opened the share with a key record of its own
-    place = (share.position.group, share.position.member)
-    contributed = place not in progress.contributions
+    index = (share.position.group, share.position.member)
+    contributed = index not in progress.contributions
     if contributed:
         post(out or directory, share.trustee.id, DRILL_CONTRIBUTION, contribute_to_drill(keys, share))
         progress = read_drill_progress(directory, keys, out)
-    mine = progress.shares.get(place)
-    due = not progress.without_contribution and (mine is None or not has_valid_proofs(keys, mine))
+    posted = progress.shares.get(index)
+    due = not progress.without_contribution and (posted is None or not has_valid_proofs(keys, posted))
     if due:
         shares = make_drill_shares(keys, share, progress.ordered)
         post(out or directory, share.trustee.id, DRILL_SHARES, shares)
@@ -159,7 +162,7 @@ def take_part_in_drill(
 def complete_drill(
     directory: Location, keys: KeyRecord, *, actor: str = SERVICE, clock: Clock = system_clock
 ) -> Drill:
-    """Open the drill's values with every required quorum of a verified key, and save the transcript.
+    """Decrypt the drill's test values with every required quorum of a verified key, and save the transcript.
 
     Raises:
         StateError: A position has not posted (DRL-1, DRL-3), or the log of operations is damaged or full (EVT-1).
@@ -194,8 +197,8 @@ def remove_drill_shares(directory: Location, keys: KeyRecord, position: str) -> 
     Spec: DRL-P2
     """
     for trustee in keys.trustees:
-        place, _ = keys.trustee(trustee.id)
-        if f"{place.group}.{place.member}" == position:
+        held, _ = keys.trustee(trustee.id)
+        if f"{held.group}.{held.member}" == position:
             remove_file(inbox_folder(directory, trustee.id) / DRILL_SHARES)
 
 

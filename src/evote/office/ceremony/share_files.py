@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changing the code of a share file, or destroying the file. A crash loses nothing that is needed.
+"""Reading and writing a trustee's share file, changing its activation code, and destroying it, safely against crashes.
 
 Spec: KEY-11, KEY-12
 """
@@ -59,7 +59,7 @@ def create_share_file(path: Location, file: KeyShareFile) -> None:
 
 
 def recode_share_file(path: Location, file: KeyShareFile, old: str, new: str) -> None:
-    """Reseal a share file under a new secret code, keeping the old file until the new one has been opened.
+    """Encrypt a share file under a new activation code, keeping the old file until the new one has been opened.
 
     Raises:
         StateError: The old code is wrong, or the file was altered (KEY-9).
@@ -80,7 +80,7 @@ def recode_share_file(path: Location, file: KeyShareFile, old: str, new: str) ->
         finally:
             remove_file(fresh)
     except OSError as error:
-        raise _cannot_write(path, error) from None
+        raise _write_error(path, error) from None
 
 
 def verify_can_destroy(path: Location) -> None:
@@ -94,7 +94,7 @@ def verify_can_destroy(path: Location) -> None:
             raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
     except OSError as error:
         if error.errno != errno.EROFS and (not isinstance(error, PermissionError) or _is_writable(path)):
-            raise _cannot_write(path, error) from None
+            raise _write_error(path, error) from None
         raise WrongFile(
             "{path} cannot be overwritten ({reason}). Insert a writable medium, or destroy this one by hand "
             "in front of the bureau and declare it with --by-hand.",
@@ -105,6 +105,7 @@ def verify_can_destroy(path: Location) -> None:
 
 
 def _is_writable(path: Path) -> bool:
+    """Tell whether permissions allow writing a file and its folder; if so, a refusal is a fault of the machine."""
     return os.access(path, os.W_OK) and os.access(path.parent, os.W_OK)
 
 
@@ -117,27 +118,27 @@ def destroy_share_file(path: Location) -> int:
     """
     destroyed = 0
     try:
-        for one in sorted(_copies_of(path), key=path.__ne__):
-            doomed = one
-            if not one.name.endswith(_DESTROYED):
-                doomed = one.with_name(f".{path.name}.{secrets.token_hex(8)}{_DESTROYED}")
-                move(one, doomed)
-            if one in (path, doomed) and is_file(_pending(path)):
-                move(_pending(path), staged_statement_path(path))
-            _overwrite(doomed)
-            nameless = _nameless(path)
-            move(doomed, nameless)
-            remove_file(nameless)
+        for file in sorted(_files_of_share(path), key=path.__ne__):  # the share itself first
+            renamed = file
+            if not file.name.endswith(_DESTROYED):
+                renamed = file.with_name(f".{path.name}.{secrets.token_hex(8)}{_DESTROYED}")
+                move(file, renamed)
+            if file in (path, renamed) and is_file(_pending_statement_path(path)):
+                move(_pending_statement_path(path), staged_statement_path(path))
+            _overwrite(renamed)
+            anonymous = _anonymous_path(path)
+            move(renamed, anonymous)
+            remove_file(anonymous)
             if isinstance(path, Path):  # the drive may be unplugged next, so the removal must reach it
                 sync_folder(path.parent)
             destroyed += 1
     except OSError as error:
-        raise _cannot_write(path, error) from None
+        raise _write_error(path, error) from None
     return destroyed
 
 
 def begin_destruction(path: Location, statement: ShareDestruction, directory: Location) -> None:
-    """Save the signed statement next to the share file, ready for `finish_destruction`.
+    """Check that a share file can be destroyed, and save the signed statement beside it for `finish_destruction`.
 
     Raises:
         CouldNotCheck: The medium is missing or unwritable.
@@ -145,16 +146,16 @@ def begin_destruction(path: Location, statement: ShareDestruction, directory: Lo
     Spec: KEY-12
     """
     if not is_file(path):  # the mount point may outlive an unplugged medium
-        raise _gone(path)
+        raise _medium_missing_error(path)
     verify_can_destroy(path)
-    trial = inbox_folder(directory, statement.trustee) / f".{DESTROYED}{_TEMPORARY}"
-    write_durably(trial, b"")  # destroy nothing unless the statement can be posted
-    remove_file(trial)
-    write_durably(_pending(path), statement.to_bytes())
+    probe = inbox_folder(directory, statement.trustee) / f".{DESTROYED}{_TEMPORARY}"
+    write_durably(probe, b"")  # destroy nothing unless the statement can be posted
+    remove_file(probe)
+    write_durably(_pending_statement_path(path), statement.to_bytes())
 
 
-def _pending(path: Location) -> Location:
-    """Return the statement's path while the share is still intact."""
+def _pending_statement_path(path: Location) -> Location:
+    """Return where the statement of destruction is saved while the share file is still intact."""
     return path.with_name(f".{path.name}.pending")
 
 
@@ -168,7 +169,7 @@ def finish_destruction(path: Location, directory: Location) -> Location:
     """
     destroy_share_file(path)
     if not is_file(staged_statement_path(path)) or exists(path):
-        raise _gone(path)
+        raise _medium_missing_error(path)
     statement = read_document(staged_statement_path(path), ShareDestruction)
     try:
         posted = post(directory, statement.trustee, DESTROYED, statement)
@@ -184,7 +185,8 @@ def finish_destruction(path: Location, directory: Location) -> Location:
     return posted
 
 
-def _gone(path: Location) -> CouldNotCheck:
+def _medium_missing_error(path: Location) -> CouldNotCheck:
+    """Return the error for a share file whose drive was unplugged during its destruction."""
     return CouldNotCheck(
         "The medium holding {path} is gone, so no statement was made; reinsert it and run the command again.",
         path=printable(path),
@@ -192,41 +194,43 @@ def _gone(path: Location) -> CouldNotCheck:
     )
 
 
-def _nameless(path: Location) -> Location:
+def _anonymous_path(path: Location) -> Location:
+    """Return the last name of a destroyed file, so that the deleted directory entry does not name its trustee."""
     return path.with_name(f".{hashlib.sha256(os.fsencode(path.name)).hexdigest()[:16]}{_DESTROYED}")
 
 
-def _copies_of(path: Location) -> Sequence[Location]:
+def _files_of_share(path: Location) -> Sequence[Location]:
     """Return the share file, its usage history, and any leftovers of interrupted commands."""
     beside = paths_in(path.parent, leftovers=True)
     return [
-        one
-        for one in beside
-        if not is_link(one)
-        and is_file(one)
+        file
+        for file in beside
+        if not is_link(file)
+        and is_file(file)
         and (
-            one in (path, _nameless(path))
-            or (one.name.startswith(f"{path.name}.") and one.name.endswith((".served", ".served.lock")))
-            or (one.name.startswith(f".{path.name}.") and one.name.endswith((_TEMPORARY, _DESTROYED)))
+            file in (path, _anonymous_path(path))
+            or (file.name.startswith(f"{path.name}.") and file.name.endswith((".served", ".served.lock")))
+            or (file.name.startswith(f".{path.name}.") and file.name.endswith((_TEMPORARY, _DESTROYED)))
         )
     ]
 
 
 def staged_statement_path(path: Location) -> Location:
-    """Return the statement's path on the share's medium while destruction is under way."""
+    """Return where the statement of destruction is kept from when the share file is gone until it is posted."""
     return path.with_name(f".{path.name}.statement")
 
 
 def is_half_destroyed(path: Location) -> bool:
-    """Tell whether a destruction of this file was interrupted after it had begun."""
+    """Tell whether the destruction of a share file has begun and was interrupted."""
     if exists(path):
         return False
     return is_file(staged_statement_path(path)) or any(
-        one.name.endswith(_DESTROYED) for one in _copies_of(path)
+        file.name.endswith(_DESTROYED) for file in _files_of_share(path)
     )
 
 
 def _overwrite(path: Location) -> None:
+    """Overwrite a file's contents in place with random bytes; on a disk, twice, and then truncate it."""
     if not isinstance(path, Path):  # other storages erase in their own way
         overwrite(path, secrets.token_bytes(len(read_bounded(path, KeyShareFile.max_bytes))), sync=True)
         return
@@ -240,7 +244,8 @@ def _overwrite(path: Location) -> None:
         os.fsync(file.fileno())
 
 
-def _cannot_write(path: Location, error: OSError) -> StorageError:
+def _write_error(path: Location, error: OSError) -> StorageError:
+    """Return the error for a share file that cannot be written."""
     return storage_error(
         error,
         "{path} cannot be written ({reason}); insert a writable medium and run the command again.",
@@ -249,7 +254,7 @@ def _cannot_write(path: Location, error: OSError) -> StorageError:
     )
 
 
-def read_share_file(path: Path) -> KeyShareFile:
+def read_share_file(path: Location) -> KeyShareFile:
     """Read a share file; raise `ParameterError` if it is malformed (KEY-9)."""
     try:
         return read_document(path, KeyShareFile)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee states that their share opens, or that it is destroyed.
+"""Trustees' signed statements that their key share still opens, or that it has been destroyed.
 
 Spec: KEY-10, KEY-12
 """
@@ -34,8 +34,8 @@ def sign_share_check(election: PublicElection, share: KeyShare, now: float) -> S
     Spec: KEY-10
     """
     verify_own_share(election.keys, share)
-    bare = ShareCheck.make(election=election.id, trustee=share.trustee.id, time=int(now), signature=b"")
-    return sign_statement(bare, share.signing_key)
+    unsigned = ShareCheck.make(election=election.id, trustee=share.trustee.id, time=int(now), signature=b"")
+    return sign_statement(unsigned, share.signing_key)
 
 
 def verify_share_not_needed(
@@ -83,10 +83,10 @@ def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: Ke
 def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> Iterator[str]:
     """Yield the trustees whose valid signature is on the act or in the inbox."""
     message = act.signed_bytes()
-    for one in act.signatures:
+    for signature in act.signatures:
         with suppress(*REFUSALS):
-            verify_trustee_signature(election.keys, message, one)
-            yield one.trustee
+            verify_trustee_signature(election.keys, message, signature)
+            yield signature.trustee
     for trustee in election.keys.trustees:
         with suppress(*REFUSALS):
             if (posted := folder.posted(MINUTES, trustee.id)) is not None:
@@ -110,10 +110,10 @@ def sign_destruction_statement(
 
     Spec: KEY-12
     """
-    bare = ShareDestruction.make(
+    unsigned = ShareDestruction.make(
         election=election.id, trustee=share.trustee.id, time=int(now), method=method, signature=b""
     )
-    return sign_statement(bare, share.signing_key)
+    return sign_statement(unsigned, share.signing_key)
 
 
 def read_destructions(

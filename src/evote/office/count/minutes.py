@@ -35,33 +35,33 @@ def adopt_minutes(
 
     Spec: MIN-2, ACT-8
     """
-    folder, election = ActsFolder(directory), closing.election
-    if folder.record.has(layout.MINUTES):  # interrupted before the end
-        act = folder.record.read(layout.MINUTES, MinutesAct)
-        verify_minutes_act(folder.record, election, closing.closing, act)
+    acts, election = ActsFolder(directory), closing.election
+    if acts.record.has(layout.MINUTES):  # interrupted before the end
+        act = acts.record.read(layout.MINUTES, MinutesAct)
+        verify_minutes_act(acts.record, election, closing.closing, act)
         return act
-    waiting = folder.read(MINUTES, MinutesAct) if folder.has(MINUTES) else None
+    pending = acts.read(MINUTES, MinutesAct) if acts.has(MINUTES) else None
     remarks = Remarks(directory).proposed() if remarks is None else remarks
     act = MinutesAct.make(
         election=election.id,
         time=max(int(now), closing.closing.time),
-        minutes=expected_minutes(folder.record, election),
+        minutes=expected_minutes(acts.record, election),
         remarks=remarks,
         signatures=(),
     )
-    act = folder.first_not_withdrawn(MINUTES, lambda time: act.replace(time=time), act.time)
-    if election.manifest.mode != "REAL" and not signed and waiting is None:
+    act = acts.first_not_withdrawn(MINUTES, lambda time: act.replace(time=time), act.time)
+    if election.manifest.mode != "REAL" and not signed and pending is None:
         return act
-    if waiting is None:
-        folder.propose(MINUTES, act)
-    elif waiting.replace(time=act.time, signatures=()) != act:
-        if folder.is_signed(MINUTES, election.keys):
+    if pending is None:
+        acts.propose(MINUTES, act)
+    elif pending.replace(time=act.time, signatures=()) != act:
+        if acts.is_signed(MINUTES, election.keys):
             raise StateError(
                 "Somebody has signed the minutes with different observations or figures. To change them, "
                 "withdraw them first: evote withdraw {directory} minutes",
                 directory=directory,
                 check="ACT-8",
             )
-        folder.propose(MINUTES, act)
-    folder.require(MINUTES, election.keys)
-    return folder.read(MINUTES, MinutesAct)
+        acts.propose(MINUTES, act)
+    acts.require(MINUTES, election.keys)
+    return acts.read(MINUTES, MinutesAct)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeping observations and complaints safe until the bureau signs the minutes.
+"""The observations and complaints for the minutes: validating them, and keeping their draft until the bureau signs.
 
 Spec: MIN-2
 """
@@ -30,7 +30,7 @@ from evote.storage.files import (
 from evote.storage.location import Location
 
 MAX_REMARKS_CHARACTERS: Final = 100_000
-_MOST_BYTES: Final = 16 << 20
+_MAX_BYTES: Final = 16 << 20
 
 
 def tidy_remarks(text: str) -> tuple[str, list[int]]:
@@ -38,7 +38,9 @@ def tidy_remarks(text: str) -> tuple[str, list[int]]:
     lines = without_marks(text).replace("\t", " ").splitlines()
     faulty = [number for number, line in enumerate(lines, 1) if not is_visible(line)]
     for number in faulty:
-        lines[number - 1] = "".join(one if is_visible(one) else " " for one in lines[number - 1])
+        lines[number - 1] = "".join(
+            character if is_visible(character) else " " for character in lines[number - 1]
+        )
     return "\n".join(lines), faulty
 
 
@@ -60,7 +62,7 @@ def publishable_remarks(text: str) -> str:
 
 
 class Remarks:
-    """The remarks in the pending minutes and in `private/remarks/`.
+    """The observations and complaints for the minutes: those proposed, and the draft in `private/remarks/`.
 
     Attributes:
         file: The bureau's draft, including earlier remarks.
@@ -106,7 +108,7 @@ class Remarks:
         _write(self._withdrawn, self.proposed())
 
     def has_draft(self) -> bool:
-        """Tell whether the bureau has an unfinished draft."""
+        """Tell whether the bureau has typed remarks that are not yet in the minutes."""
         return is_file(self.file)
 
     def verify_no_draft(self) -> None:
@@ -122,8 +124,8 @@ class Remarks:
     def editing(self) -> Iterator[None]:
         """Lock the remarks for editing; raise `StateError` if somebody else is editing them (MIN-2)."""
         make_folder(self._folder, mode=0o700)
-        with try_lock(self._folder / "writing.lock") as alone:
-            if not alone:
+        with try_lock(self._folder / "writing.lock") as acquired:
+            if not acquired:
                 raise StateError(
                     "Observations are being entered in another window; finish there, or close it.",
                     check="MIN-2",
@@ -142,7 +144,7 @@ class Remarks:
         return text
 
     def save_draft(self, text: str) -> None:
-        """Save the bureau's draft."""
+        """Save the bureau's draft of the remarks."""
         _write(self.file, text)
 
     def move_draft_to_annex(self) -> None:
@@ -153,16 +155,18 @@ class Remarks:
         self.discard_draft()
 
     def discard_draft(self) -> None:
-        """Remove the draft once the minutes contain it."""
+        """Remove the draft of the remarks, once the minutes contain it."""
         remove_file(self.file)
         remove_file(self._known)
 
 
 def _read(path: Location) -> str:
-    return text_of(read_bounded(path, _MOST_BYTES), printable(path), "MIN-2") if is_file(path) else ""
+    """Read a file of remarks; a missing one is empty."""
+    return text_of(read_bounded(path, _MAX_BYTES), printable(path), "MIN-2") if is_file(path) else ""
 
 
 def _write(path: Location, text: str) -> None:
+    """Write a private file of remarks, unless it is unchanged."""
     if not holds(path, text.encode()):
         make_folder(path.parent, mode=0o700)
         write_durably(path, text.encode(), mode=0o600)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A share decrypts for one election and one closing root only; these are recorded before it is used.
+"""Files that record which election and closing root a key share has decrypted for, so that it serves no other.
 
 Spec: SHR-5
 """
@@ -19,7 +19,7 @@ from evote.verify.parallel.cache import state_folder
 
 
 class ShareUsage(Document):
-    """The election and closing root for which a key has been used."""
+    """The contents of a usage file: the election and closing root for which a key has been used."""
 
     type: Literal["evote/served"] = "evote/served"
     version: Literal[1] = 1
@@ -29,14 +29,14 @@ class ShareUsage(Document):
 
 
 class FileShareUsageLog:
-    """A share's usage history, kept in several files. All are checked, and one successful write is enough."""
+    """A `ShareUsageLog` kept in redundant files. All are checked, and one successful write is enough."""
 
-    def __init__(self, places: Sequence[Location]) -> None:
-        self._places = tuple(places)
+    def __init__(self, files: Sequence[Location]) -> None:
+        self._files = tuple(files)
 
     @classmethod
     def of_share_file(cls, share_file: Location, trustee: str, keys_digest: bytes) -> FileShareUsageLog:
-        """Return a share's history, kept in the user's state folder and next to the share file."""
+        """Return a share's usage log: a file beside the share and, for a share on a disk, one in the state folder."""
         key = keys_digest.hex()[:16]
         beside = share_file.with_name(f"{share_file.name}.{key}.served")
         if not isinstance(share_file, Path):  # a share in another storage leaves nothing on this machine
@@ -54,53 +54,55 @@ class FileShareUsageLog:
         """
         wanted = ShareUsage.make(keys=keys, election=election, closing_root=closing_root)
         with ExitStack() as locks:
-            for place in self._places:  # two runs at once must not serve two boxes
-                with suppress(OSError):  # one of the places may be read-only
-                    make_folder(place.parent)
-                    locks.enter_context(hold_lock(place.with_name(f"{place.name}.lock")))
+            for path in self._files:  # two concurrent runs must not decrypt two sets of ballots
+                with suppress(OSError):  # one of the folders may be read-only
+                    make_folder(path.parent)
+                    locks.enter_context(hold_lock(path.with_name(f"{path.name}.lock")))
             self._bind(wanted)
 
     def _bind(self, wanted: ShareUsage) -> None:
-        for place in self._places:
-            known = _recall(place)
+        """Check every usage file against the wanted use, then record that use; the caller holds the locks."""
+        for path in self._files:
+            known = _read_usage(path)
             if known is not None and known != wanted:
                 raise StateError(
                     "This key share was used for another box (see {place}); it opens one box only. Compare "
                     "the closing root aloud with the bureau.",
-                    place=place,
+                    place=path,
                     check="SHR-5",
                 )
-        self._verify_remembered()
-        if not [place for place in self._places if _remember(place, wanted.to_bytes())]:
+        self._verify_readable()
+        if not [path for path in self._files if _try_write(path, wanted.to_bytes())]:
             raise CouldNotCheck(
                 "Neither the state folder nor the share's folder is writable, so the share cannot be bound; "
                 "nothing was computed. Make one of them writable.",
                 check="SHR-5",
             )
 
-    def _verify_remembered(self) -> None:
+    def _verify_readable(self) -> None:
         """Raise `StateError` if history files exist but all are damaged."""
-        there = [place for place in self._places if exists(place)]
-        if there and not any(map(_recall, there)):
+        existing = [path for path in self._files if exists(path)]
+        if existing and not any(map(_read_usage, existing)):
             raise StateError(
                 "This share's usage history cannot be read: {place} is damaged. Compare the closing root "
                 "aloud with the bureau; if it is the same, remove that file and run the command again.",
-                place=there[0],
+                place=existing[0],
                 check="SHR-5",
             )
 
 
-def _recall(place: Location) -> ShareUsage | None:
+def _read_usage(path: Location) -> ShareUsage | None:
     """Read a history file; return None if it is missing or damaged."""
     try:
-        return read_document(place, ShareUsage)
+        return read_document(path, ShareUsage)
     except (WrongFile, EncodingError):
         return None
 
 
-def _remember(place: Location, data: bytes) -> bool:
+def _try_write(path: Location, data: bytes) -> bool:
+    """Write a usage file, and tell whether that succeeded."""
     try:
-        write_durably(place, data)
-    except OSError:  # the other place may be writable
+        write_durably(path, data)
+    except OSError:  # the other folder may be writable
         return False
     return True

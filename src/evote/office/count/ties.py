@@ -33,7 +33,7 @@ def decide_contests(
 
     Spec: SEA-6, SEA-12
     """
-    found: dict[str, Drawing] = {}
+    drawings: dict[str, Drawing] = {}
     waiting: list[DrawingTable] = []
     outcomes: dict[str, AnyOutcome] = {}
     for counted in counting_order(counts, outcomes):
@@ -45,12 +45,12 @@ def decide_contests(
                 call_for_tie(directory, subject)
                 waiting.append(table)
             else:
-                found[name] = drawing
-        if ties.keys() <= found.keys():
-            outcomes[counted.contest.id] = derive_outcome(election, counted, found, outcomes)
+                drawings[name] = drawing
+        if ties.keys() <= drawings.keys():
+            outcomes[counted.contest.id] = derive_outcome(election, counted, drawings, outcomes)
     if waiting:
-        raise _waiting(directory, waiting)
-    return {one.contest.id: outcomes[one.contest.id] for one in counts}, found
+        raise _undecided_ties_error(directory, waiting)
+    return {count.contest.id: outcomes[count.contest.id] for count in counts}, drawings
 
 
 def open_ties(directory: Location, election: PublicElection) -> tuple[DrawingTable, ...]:
@@ -58,7 +58,7 @@ def open_ties(directory: Location, election: PublicElection) -> tuple[DrawingTab
 
     Spec: SEA-12, BOX-18
     """
-    tables = [DrawingTable(directory, one) for one in tie_subjects(directory, election).values()]
+    tables = [DrawingTable(directory, subject) for subject in tie_subjects(directory, election).values()]
     return tuple(table for table in tables if table.drawn() is None)
 
 
@@ -68,13 +68,18 @@ def tie_subjects(directory: Location, election: PublicElection) -> dict[str, Dra
     Spec: SEA-12
     """
     subjects = {name: called_tie(directory, name) for name in election.manifest.questions}
-    return {contest: one for contest, one in subjects.items() if one and one.election == election.id}
+    return {
+        contest: subject
+        for contest, subject in subjects.items()
+        if subject and subject.election == election.id
+    }
 
 
-def _waiting(directory: Location, ties: Sequence[DrawingTable]) -> StateError:
+def _undecided_ties_error(directory: Location, ties: Sequence[DrawingTable]) -> StateError:
+    """Return the error that lists the ties that need a drawing of lots, and the command to run next (SEA-6)."""
     needs = [
-        Phrase("{lists} in {contest}", lists=", ".join(one.subject.items), contest=one.subject.contest)
-        for one in ties
+        Phrase("{lists} in {contest}", lists=", ".join(tie.subject.items), contest=tie.subject.contest)
+        for tie in ties
     ]
     return StateError(
         "Lists are tied, and lots must be drawn between them: {needs}. Next: {command}",
