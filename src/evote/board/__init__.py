@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The public append-only log of an election on disk: reading and writing.
+"""The bulletin board: an election's public append-only log, and the folders that hold its record.
 
-What a reader does not need is loaded on first use.
+Names that a reader of the log does not need are imported on first use.
 
 Spec: BRD
 """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restoring emptied or truncated acts and proposals from the office's copies.
+"""Repairing emptied or truncated files of signed acts and proposals from the office's backups.
 
 Spec: ANS-4
 """
@@ -27,43 +27,50 @@ from evote.storage.location import Location, name_below
 
 
 def repair_acts(directory: Location) -> None:
-    """Restore each file that is only the beginning of its copy; in the record, only if the log vouches for the copy.
+    """Restore each truncated act from its backup; in the record, only if the signed log names the backup's digest.
 
     An altered file is left as it is, for the verifier to report.
     """
-    home = ElectionFolder(directory)
-    for path, data in _truncated(home):
-        if name_below(directory, path).partition("/")[0] != home.record.path.name:
+    election_folder = ElectionFolder(directory)
+    for path, data in _truncated_files(election_folder):
+        if name_below(directory, path).partition("/")[0] != election_folder.record.path.name:
             write_durably(path, data)
             notice(
                 "{path} was incomplete; it has been restored from the office's copy.", path=printable(path)
             )
             continue
         with suppress(*REFUSALS):  # the step that needs the file names it
-            if hashlib.sha256(data).digest() in _signed_digests(home):
-                restore_signed_file(home.record.path, name_below(home.record.path, path), data)
+            if hashlib.sha256(data).digest() in _signed_digests(election_folder):
+                restore_signed_file(
+                    election_folder.record.path, name_below(election_folder.record.path, path), data
+                )
 
 
-def _truncated(home: ElectionFolder) -> Iterator[tuple[Location, bytes]]:
-    """Yield each emptied or truncated file, with its copy's bytes."""
-    copies = []
+def _truncated_files(election_folder: ElectionFolder) -> Iterator[tuple[Location, bytes]]:
+    """Yield each file that is empty or a proper prefix of its backup, with the backup's bytes."""
+    backups = []
     with suppress(OSError):  # another user may read the record, but not the private folder
-        copies = list(walk_files(home.copies, leftovers=True))
-    for copy in copies:
-        path = home.path / name_below(home.copies, copy.path)
+        backups = list(walk_files(election_folder.copies, leftovers=True))
+    for backup in backups:
+        path = election_folder.path / name_below(election_folder.copies, backup.path)
         with suppress(WrongFile):  # the step that needs the file reports that it is missing
-            found, kept = file_info(path), file_info(copy.path)
-            is_shorter = found and kept and found.size < kept.size
-            data = read_bounded(copy.path, MAX_FILE_BYTES) if is_shorter else b""
+            found, saved = file_info(path), file_info(backup.path)
+            is_shorter = found and saved and found.size < saved.size
+            data = read_bounded(backup.path, MAX_FILE_BYTES) if is_shorter else b""
             if data and data.startswith(read_bounded(path, MAX_FILE_BYTES)):
                 yield path, data
 
 
-def _signed_digests(home: ElectionFolder) -> set[bytes]:
-    """Return the digests that the log has signed: its own entries, and what its seal and its end name."""
-    log = LogReader(home.record.path, load_key(home.private / LOG_KEY, NoteSigner).note_key)
+def _signed_digests(election_folder: ElectionFolder) -> set[bytes]:
+    """Return the file digests that the signed log commits to, directly or through the seal and `end.json`."""
+    log = LogReader(
+        election_folder.record.path, load_key(election_folder.private / LOG_KEY, NoteSigner).note_key
+    )
     digests = {entry.digest for _, entry in log.entries() if entry.kind != Kind.BALLOT}
-    for folder in (home.record, RecordFolder(home.copy_of(home.record.path))):
+    for folder in (
+        election_folder.record,
+        RecordFolder(election_folder.backup_path(election_folder.record.path)),
+    ):
         with suppress(*REFUSALS):
             if (seal := folder.read(layout.SEAL, Seal)).digest() in digests:
                 digests |= {seal.manifest, seal.keys, seal.drill, seal.circle or b""}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ballots, bundle by bundle, from a folder or from a web server that serves one.
+"""Reading the files that hold a log's ballots, from a storage or from a web server.
 
 Spec: BRD-12
 """
@@ -17,16 +17,16 @@ from evote.record.log_tiles import BALLOT_LENGTH_BYTES, MAX_BALLOT_BYTES, ballot
 from evote.storage.files import open_plain
 from evote.storage.location import Location, as_location
 
-_SECONDS: Final = 60  # timeout for a silent web server
+_TIMEOUT_SECONDS: Final = 60  # timeout for a silent web server
 
 
 def open_file(source: Location | str, path: str) -> BinaryIO:
-    """Open a record's file from a folder or an http(s) address."""
+    """Open one of a record's files for reading, from its folder or from an http(s) address."""
     if not isinstance(source, str) or not source.startswith(("http://", "https://")):
         return open_plain(as_location(source) / path)
     address = source.rstrip("/")
     try:
-        return cast("BinaryIO", urlopen(f"{address}/{path}", timeout=_SECONDS))  # noqa: S310 - checked above
+        return cast("BinaryIO", urlopen(f"{address}/{path}", timeout=_TIMEOUT_SECONDS))  # noqa: S310 - checked above
     except (OSError, ValueError, HTTPException) as error:
         raise CouldNotCheck(
             "{address}/{path} cannot be read ({error}).",
@@ -40,7 +40,7 @@ def open_file(source: Location | str, path: str) -> BinaryIO:
 def read_ballots(
     source: Location | str, number: int, width: int, skip: int, digests: Sequence[bytes]
 ) -> Iterator[bytes]:
-    """Yield the ballots of a bundle, each compared with the digest that its entry names.
+    """Yield the ballots of one bundle file, each checked against the digest in its log entry.
 
     Args:
         source: The record's folder or address; untrusted.
@@ -58,22 +58,24 @@ def read_ballots(
     try:
         file = open_file(source, path)
     except WrongFile:
-        raise _refuse(path, "{path} is missing or not a regular file.") from None
+        raise _bundle_error(path, "{path} is missing or not a regular file.") from None
     with file:
         for _ in range(skip):
             _next_ballot(file, path)
         for digest in digests:
             ballot = _next_ballot(file, path)
             if not digest and ballot:
-                raise _refuse(path, "{path} holds bytes for an entry that is not a ballot.")
+                raise _bundle_error(path, "{path} holds bytes for an entry that is not a ballot.")
             if digest and (not ballot or hashlib.sha256(ballot).digest() != digest):
-                raise _refuse(path, "{path} holds a ballot that is not the one its entry names.")
+                raise _bundle_error(path, "{path} holds a ballot that is not the one its entry names.")
             yield ballot
         if _read(file, 1, path):
-            raise _refuse(path, "{path} has bytes after its last ballot.", EncodingError)
+            raise _bundle_error(path, "{path} has bytes after its last ballot.", EncodingError)
 
 
-def _refuse(path: str, sentence: LiteralString, kind: type[EvoteError] = BoardInconsistency) -> EvoteError:
+def _bundle_error(
+    path: str, sentence: LiteralString, kind: type[EvoteError] = BoardInconsistency
+) -> EvoteError:
     return kind(sentence, path=path, check="BRD-12", subject=path)
 
 
@@ -90,8 +92,8 @@ def _next_ballot(file: BinaryIO, path: str) -> bytes:
     head = _read(file, BALLOT_LENGTH_BYTES, path)
     length = int.from_bytes(head, "big")
     if len(head) < BALLOT_LENGTH_BYTES or length > MAX_BALLOT_BYTES:
-        raise _refuse(path, "{path} is truncated or holds a ballot that is too long.", EncodingError)
+        raise _bundle_error(path, "{path} is truncated or holds a ballot that is too long.", EncodingError)
     ballot = _read(file, length, path)
     if len(ballot) < length:
-        raise _refuse(path, "{path} is truncated.", EncodingError)
+        raise _bundle_error(path, "{path} is truncated.", EncodingError)
     return ballot

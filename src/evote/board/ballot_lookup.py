@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finding a voter's ballot in a record, by reference or by short code; offline.
+"""Finding a voter's ballot in a record, offline, by signed reference or by tracking code.
 
 A found ballot is proven by inclusion under the signed checkpoint. A missing one is stated only after the whole
 log was read and verified.
@@ -78,7 +78,7 @@ _STOLEN: Final = Phrase(
 
 @dataclass(frozen=True, slots=True)
 class ReferenceVerdict:
-    """Two separate verdicts on a reference: its signature, and the presence of its ballot.
+    """Two separate verdicts on a ballot reference: whether its signature is valid, and whether its ballot is published.
 
     It is true only if the signature is valid and the ballot is found, or is pending and not overdue.
 
@@ -89,9 +89,9 @@ class ReferenceVerdict:
         college: College of the contest.
         contest: Title of the contest.
         section: Names of the sections that the ballot's unit counts, once it is published.
-        code: The short code.
+        code: The tracking code.
         publish_by: POSIX seconds by which the ballot is in the log.
-        index: Place in the log, once it is published.
+        index: Index in the log, once it is published.
         withdrawn: Whether the key that signed was withdrawn since, as lost or stolen.
         overdue: Pending, and late only by the local clock, so no verdict is possible (ANS-1).
 
@@ -119,7 +119,7 @@ class ReferenceVerdict:
 
     @property
     def signature_phrase(self) -> Phrase:
-        """The verdict on the signature, as a translatable text."""
+        """The verdict on the reference's signature, as a translatable text."""
         if self.withdrawn:
             return Phrase("The signature is valid, but this election has since withdrawn the key.")
         if self.signature:
@@ -128,27 +128,27 @@ class ReferenceVerdict:
 
     @property
     def signature_sentence(self) -> str:
-        """The verdict on the signature, in English."""
+        """The verdict on the reference's signature, in English."""
         return str(self.signature_phrase)
 
     @property
     def presence_sentence(self) -> str:
-        """The verdict on the ballot's presence, in English."""
+        """The verdict on whether the ballot is in the log, in English."""
         return str(self.presence_phrase)
 
     @property
     def presence_phrase(self) -> Phrase:
-        """The verdict on the ballot's presence, as a translatable text."""
+        """The verdict on whether the ballot is in the log, as a translatable text."""
         if self.signature and self.presence == "unknown":
             return _STOLEN
         return _OVERDUE if self.overdue else _PRESENCE[self.presence]
 
     def to_dict(self) -> dict[str, object]:
-        """Return the verdict for JSON."""
+        """Return the verdict's fields as a dictionary that can be written as JSON."""
         return asdict(self)
 
 
-class _Incomplete(ReferenceVerdict):
+class _IncompleteVerdict(ReferenceVerdict):
     """The verdict on a text that is too short for a reference."""
 
     __slots__ = ()
@@ -157,7 +157,7 @@ class _Incomplete(ReferenceVerdict):
     )
 
 
-class _Foreign(ReferenceVerdict):
+class _ForeignVerdict(ReferenceVerdict):
     """The verdict on a reference that names another election."""
 
     __slots__ = ()
@@ -169,10 +169,10 @@ class _Foreign(ReferenceVerdict):
 
 @dataclass(frozen=True, slots=True)
 class FoundBallot:
-    """A published ballot.
+    """A ballot that was found in the public log: its index, contest and counting unit.
 
     Attributes:
-        index: Place in the log.
+        index: Index in the log.
         contest: Contest id.
         unit: Counting unit id.
         college: College of the contest.
@@ -189,7 +189,7 @@ class FoundBallot:
 def check_reference_in(
     folder: RecordFolder, election: PublicElection, text: str, now: float, known: LogCache | None = None
 ) -> ReferenceVerdict:
-    """Check a reference against a record.
+    """Verify the signature of a voter's ballot reference, and look for its ballot in a record's log.
 
     Args:
         folder: The record; untrusted.
@@ -208,24 +208,26 @@ def check_reference_in(
     try:
         reference = Reference.parse(text)
     except EncodingError:
-        unread = _Incomplete if is_incomplete(text) else ReferenceVerdict
+        unread = _IncompleteVerdict if is_incomplete(text) else ReferenceVerdict
         return unread(signature=False, presence="unknown")
     if reference.election_prefix != election.id[:8]:
-        return _Foreign(signature=False, presence="unknown")
-    found = _find_signed(folder, election, reference, known)
+        return _ForeignVerdict(signature=False, presence="unknown")
+    found = _verified_reference(folder, election, reference, known)
     if found is None:
         return ReferenceVerdict(signature=False, presence="unknown")
     log = folder.log(election)
     contest = election.manifest.contest(found.contest)
-    index = _place_of(log, reference.leaf_hash, known)
+    index = _index_of(log, reference.leaf_hash, known)
     presence: Presence = "found"
     section = ""
     if index >= 0:
         section = _ballot_at(log, election, index, reference.leaf_hash).section
     else:  # verify the log before reporting a missing ballot; nothing is pending after the closing
-        acts = _verify_amended(log, election, known)
+        acts = _verify_log_and_amendments(log, election, known)
         closed = any(entry.kind == Kind.CLOSE for entry in acts)
-        late = closed or (now > reference.publish_by and _date_of(folder, acts) > reference.publish_by)
+        late = closed or (
+            now > reference.publish_by and _latest_event_time(folder, acts) > reference.publish_by
+        )
         presence = "missing" if late else "pending"
         if found.key.withdrawn == "stolen":  # the thief could have forged it
             presence = "unknown"
@@ -244,8 +246,8 @@ def check_reference_in(
     )
 
 
-def _date_of(folder: RecordFolder, acts: list[Entry]) -> int:
-    """Return the time of the log's latest event, which the service has signed as having passed."""
+def _latest_event_time(folder: RecordFolder, acts: list[Entry]) -> int:
+    """Return the time of the latest journal event in the log, which the service has signed as having passed."""
     events = [entry.digest for entry in acts if entry.kind == Kind.EVENT]
     if not events:
         return 0
@@ -256,23 +258,27 @@ def _date_of(folder: RecordFolder, acts: list[Entry]) -> int:
     return newest.time
 
 
-def _find_signed(
+def _verified_reference(
     folder: RecordFolder, election: PublicElection, reference: Reference, known: LogCache | None
 ) -> SignedReference | None:
     """Return the verified reference, or None if no key of this election signed it."""
     try:
         return verify_reference(election, reference)
     except VerificationError:
-        if reference.key_id not in {one.key.id for one in election.reference_keys}:
-            _verify_amended(folder.log(election), election, known)  # its key may have been withheld
+        if reference.key_id not in {entry.key.id for entry in election.reference_keys}:
+            _verify_log_and_amendments(
+                folder.log(election), election, known
+            )  # its key may have been withheld
         return None
 
 
-def _verify_amended(log: LogReader, election: PublicElection, known: LogCache | None) -> list[Entry]:
+def _verify_log_and_amendments(
+    log: LogReader, election: PublicElection, known: LogCache | None
+) -> list[Entry]:
     """Verify the whole log and its list of amendments (ACT-7), and return its non-ballot entries."""
     acts = (known or LogCache()).acts(log)
     amended = [entry.digest for entry in acts if entry.kind == Kind.AMEND]
-    if amended != [one.digest() for one in election.amendments]:
+    if amended != [amendment.digest() for amendment in election.amendments]:
         raise BoardInconsistency(
             "The log and the record list different amendments; get a complete copy.", check="ACT-7"
         )
@@ -282,7 +288,7 @@ def _verify_amended(log: LogReader, election: PublicElection, known: LogCache | 
 def find_code_in(
     folder: RecordFolder, election: PublicElection, code: str, known: LogCache | None = None
 ) -> tuple[FoundBallot, ...]:
-    """Return every published ballot with this short code. A code is a label, never evidence.
+    """Return every published ballot with this tracking code. A code is a label, never evidence.
 
     Args:
         folder: The record; untrusted.
@@ -300,61 +306,64 @@ def find_code_in(
     log = folder.log(election)
     return tuple(
         _ballot_at(log, election, index, leaf)
-        for index, leaf in _matches(log, wanted, code_of, known)
+        for index, leaf in _entries_with_code(log, wanted, code_of, known)
         if _entry_at(log, index, leaf).kind == Kind.BALLOT
     )
 
 
-def _matches(
+def _entries_with_code(
     log: LogReader, code: bytes, code_of: Callable[[bytes], bytes], known: LogCache | None
 ) -> list[tuple[int, bytes]]:
-    """Return the index and leaf hash of every entry with this code."""
+    """Return the index and leaf hash of every log entry with this tracking code."""
     if known:
         with suppress(*_DAMAGED):
             return known.find_code(log, code, code_of)
     leaves = (
-        (first + place, leaf) for first, tile in _tiles(log) for place, leaf in enumerate(split_hashes(tile))
+        (first + offset, leaf)
+        for first, tile in _leaf_tiles(log)
+        for offset, leaf in enumerate(split_hashes(tile))
     )
     return [(index, leaf) for index, leaf in leaves if code_of(leaf) == code]
 
 
-def _place_of(log: LogReader, leaf: bytes, known: LogCache | None) -> int:
-    """Return the index of a leaf hash, or -1."""
+def _index_of(log: LogReader, leaf: bytes, known: LogCache | None) -> int:
+    """Return the log index of the entry with this leaf hash, or -1."""
     if known:
         with suppress(*_DAMAGED):
             return known.find(log, leaf)
-    return next((first + place for first, tile in _tiles(log) for place in indices_of(leaf, tile)), -1)
+    return next((first + offset for first, tile in _leaf_tiles(log) for offset in indices_of(leaf, tile)), -1)
 
 
-def _tiles(log: LogReader) -> Iterator[tuple[int, bytes]]:
+def _leaf_tiles(log: LogReader) -> Iterator[tuple[int, bytes]]:
     """Yield the first index and the leaf hashes of each tile; unverified, for searching only."""
     for number, width in tile_widths(log.checkpoint.size):
         yield number * TILE_WIDTH, read_bounded(log.folder / tile_path(0, number, width), TILE_BYTES)
 
 
 def _entry_at(log: LogReader, index: int, leaf: bytes) -> Entry:
-    """Return an entry whose inclusion under the checkpoint is proven."""
+    """Return the log entry at an index, after verifying its inclusion under the checkpoint."""
     log.inclusion_proof(index)
-    number, place = divmod(index, TILE_WIDTH)
+    number, offset = divmod(index, TILE_WIDTH)
     width = width_at(0, number, log.checkpoint.size)
     path = entries_path(number, width)
     lines = unpack_entries(read_bounded(log.folder / path, MAX_ENTRY_BUNDLE_BYTES), width)
-    if leaf_hash(lines[place]) != leaf:
+    if leaf_hash(lines[offset]) != leaf:
         raise BoardInconsistency(
             "{path} does not belong to its tile.", path=path, check="BRD-10", subject=path
         )
-    return Entry.from_bytes(lines[place])
+    return Entry.from_bytes(lines[offset])
 
 
 def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes) -> FoundBallot:
+    """Describe the published ballot at a log index, after checking its bytes against its entry."""
     entry = _entry_at(log, index, leaf)
-    number, place = divmod(index, TILE_WIDTH)
+    number, offset = divmod(index, TILE_WIDTH)
     path = ballots_path(number, width_at(0, number, log.checkpoint.size))
     try:
         bundle = read_bounded(log.folder / path, MAX_BALLOT_BUNDLE_BYTES)
     except WrongFile:  # ballots are withdrawn when the archive period ends; the entry stays
         return FoundBallot(index, "", "", "", "")
-    data = _nth_ballot(bundle, place)
+    data = _nth_ballot(bundle, offset)
     if not bundle:
         raise BoardInconsistency(
             "{kind}: it is empty; get a complete copy.", kind=path, check="BRD-12", subject=path
@@ -373,10 +382,10 @@ def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes
     return FoundBallot(index, contest.id, ballot.unit, contest.college, names)
 
 
-def _nth_ballot(bundle: bytes, place: int) -> bytes:
-    """Return a ballot of a bundle; the caller compares its digest."""
+def _nth_ballot(bundle: bytes, offset: int) -> bytes:
+    """Return the ballot at an offset in a bundle file, unverified; the caller compares its digest."""
     position = 0
-    for _ in range(place + 1):
+    for _ in range(offset + 1):
         start = position + BALLOT_LENGTH_BYTES
         position = start + int.from_bytes(bundle[position:start], "big")
     return bundle[start:position]

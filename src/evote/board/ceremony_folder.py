@@ -44,10 +44,10 @@ def read_keys(directory: Location) -> KeyRecord:
 
 
 def is_key_dealt(directory: Location) -> bool:
-    """Tell whether an election folder holds a key record."""
+    """Tell whether the key ceremony has left a public key record in an election folder."""
     return is_file(ceremony_folder(directory) / KEYS_FILE)
 
 
 def is_dealt_anew(directory: Location, sealed: KeyRecord) -> bool:
-    """Tell whether an election folder's dealt key differs from the sealed one."""
+    """Tell whether the key ceremony has produced a key other than the sealed one."""
     return is_key_dealt(directory) and read_keys(directory) != sealed

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Comparing a saved checkpoint with the published one, in a folder or over the web.
+"""Monitoring a published log: checking that its checkpoint extends the one saved by the previous run.
 
 Spec: WIT-9, BRD-15
 """
@@ -25,7 +25,7 @@ from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT, TILE_BYTES, tile_nodes
 from evote.storage.files import exists, holds, paths_in, read_bounded, remove_file, write_durably
 
-_SECONDS = 10.0
+_TIMEOUT_SECONDS = 10.0
 _SHORTER = ".shorter-"
 Fetch = Callable[[str, int], bytes]
 """(path in the record, size limit) -> bytes; raises StorageError."""
@@ -33,37 +33,37 @@ Fetch = Callable[[str, int], bytes]
 
 @dataclass(frozen=True, slots=True)
 class CheckpointUpdate:
-    """The previously saved checkpoint (None on the first run) and the published one that replaced it."""
+    """The result of monitoring a log: the checkpoint saved before (None on the first run), and the current one."""
 
     saved: Checkpoint | None
     current: Checkpoint
 
 
-def record_fetcher(place: str) -> Fetch:
+def record_fetcher(source: str) -> Fetch:
     """Return a function that reads a record's untrusted files from a folder or an http(s) address."""
-    if not place.startswith(("http://", "https://")):
-        return lambda path, limit: read_bounded(Path(place) / path, limit)
-    base, asked = place.rstrip("/"), set[str]()
+    if not source.startswith(("http://", "https://")):
+        return lambda path, limit: read_bounded(Path(source) / path, limit)
+    base, requested = source.rstrip("/"), set[str]()
 
     def fetch(path: str, limit: int) -> bytes:
-        past_caches = f"?{secrets.token_hex(8)}" if path == CHECKPOINT and path in asked else ""
-        asked.add(path)
-        answer = http_request(f"{base}/{path}{past_caches}", limit, _SECONDS)
-        if answer.status != 200:
+        cache_buster = f"?{secrets.token_hex(8)}" if path == CHECKPOINT and path in requested else ""
+        requested.add(path)
+        response = http_request(f"{base}/{path}{cache_buster}", limit, _TIMEOUT_SECONDS)
+        if response.status != 200:
             raise CouldNotCheck(
                 "{base}/{path}: status {status}.",
                 base=printable(base),
                 path=path,
-                status=answer.status,
+                status=response.status,
                 subject=path,
             )
-        return answer.body
+        return response.body
 
     return fetch
 
 
 def sealed_log_key(fetch: Fetch) -> NoteKey:
-    """Return the log's key that the record's own seal names.
+    """Fetch a record's seal and return the log's public key from it; the seal is not verified.
 
     Raises:
         StorageError: There is no seal.
@@ -108,32 +108,36 @@ def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> CheckpointUpdate:
             path=printable(kept),
             check="WIT-9",
         )
-    if saved is not None and not _continues(saved, current, fetch):
-        raise _conflict(saved_file, saved.size, read_bounded(saved_file, MAX_NOTE_BYTES), note)
+    if saved is not None and not _log_extends(saved, current, fetch):
+        raise _save_conflict(saved_file, saved.size, read_bounded(saved_file, MAX_NOTE_BYTES), note)
     write_durably(saved_file, note)
     for path in paths_in(saved_file.parent, f"{escape(saved_file.name)}{_SHORTER}*[0-9a-f]", leftovers=True):
         if (shorter := _read_saved(path, key)).size > current.size:
             continue
-        if not _continues(shorter, current, fetch):
-            raise _conflict(saved_file, shorter.size, note, read_bounded(path, MAX_NOTE_BYTES))
+        if not _log_extends(shorter, current, fetch):
+            raise _save_conflict(saved_file, shorter.size, note, read_bounded(path, MAX_NOTE_BYTES))
         remove_file(path)  # it was a stale copy
     return CheckpointUpdate(saved, current)
 
 
-def _conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> BoardInconsistency:
-    """Save two conflicting notes under unique names and return the error."""
+def _save_conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> BoardInconsistency:
+    """Save two conflicting signed checkpoints as evidence, and return the error that names their files."""
     names = (f"{saved_file.name}.conflict" + (f"-{number}" if number > 1 else "") for number in count(1))
-    path = next(one for one in map(saved_file.with_name, names) if not exists(one) or holds(one, other))
-    beside = path.with_name(f"{path.name}.saved")
-    if not exists(path) or not exists(beside):
-        write_durably(beside, known)
+    path = next(
+        candidate
+        for candidate in map(saved_file.with_name, names)
+        if not exists(candidate) or holds(candidate, other)
+    )
+    saved_copy = path.with_name(f"{path.name}.saved")
+    if not exists(path) or not exists(saved_copy):
+        write_durably(saved_copy, known)
         write_durably(path, other)
     return BoardInconsistency(
         "{reason} The log's key has signed both checkpoints: keep {path} and {conflict}, they are the evidence.",
         reason=Phrase(
             "The published log has a different history: its first {before} entries differ.", before=size
         ),
-        path=printable(beside),
+        path=printable(saved_copy),
         conflict=printable(path),
         check="BRD-15",
         subject=CHECKPOINT,
@@ -157,8 +161,8 @@ def _read_saved(path: Path, key: NoteKey) -> Checkpoint:
         ) from None
 
 
-def _continues(saved: Checkpoint, current: Checkpoint, fetch: Fetch) -> bool:
-    """Tell whether the log extends a checkpoint of at most its size."""
+def _log_extends(saved: Checkpoint, current: Checkpoint, fetch: Fetch) -> bool:
+    """Tell whether the log at checkpoint `current` extends `saved`, which must not be larger."""
     root = current.root
     if current.size > saved.size:
         nodes = tile_nodes(current.size, cache(lambda path: fetch(path, TILE_BYTES)))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checking the office's own record files against its signed log before building on them.
+"""Detecting and repairing damage to the office's own record files, by comparing them with its signed log.
 
 Spec: ANS-4
 """
@@ -35,7 +35,7 @@ EVIDENCE: Final = "evidence"
 
 
 def damaged_file_error(path: Location) -> StateError:
-    """Return the error for a damaged file."""
+    """Return the StateError for a record file that is damaged or missing (ANS-4)."""
     name = printable(path)
     return StateError(
         "{path} is damaged or missing, so nothing can be added; replace it with a good copy.",
@@ -46,7 +46,7 @@ def damaged_file_error(path: Location) -> StateError:
 
 
 def restore_signed_file(record: Location, name: str, data: bytes) -> None:
-    """Restore a file to the contents the log signed and tell the user; altered bytes are kept as evidence."""
+    """Rewrite a record file with the bytes that the log signed and tell the user; keep altered bytes as evidence."""
     path, found = record / name, b""
     with suppress(WrongFile):
         found = read_bounded(path, MAX_BALLOT_BUNDLE_BYTES)
@@ -62,7 +62,7 @@ def restore_signed_file(record: Location, name: str, data: bytes) -> None:
 
 
 def read_intact_entries(folder: Location, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
-    """Return the entries of a bundle, if they have these leaf hashes."""
+    """Return the entries of a bundle file; None if it is missing or they do not have these leaf hashes."""
     with suppress(*REFUSALS):
         data = read_bounded(folder / entries_path(number, len(leaves)), MAX_ENTRY_BUNDLE_BYTES)
         lines = unpack_entries(data, len(leaves))
@@ -72,7 +72,7 @@ def read_intact_entries(folder: Location, number: int, leaves: Sequence[bytes]) 
 
 
 def read_intact_ballots(folder: Location, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
-    """Return the ballots of a bundle, if they match its entries."""
+    """Return the ballots of a bundle file; None if it is missing or they do not match these entries."""
     digests = [entry.ballot_digest for entry in entries]
     with suppress(*REFUSALS):
         return list(read_ballots(folder, number, len(entries), 0, digests))
@@ -80,7 +80,7 @@ def read_intact_ballots(folder: Location, number: int, entries: Sequence[Entry])
 
 
 def read_intact_bundles(folder: Location, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
-    """Return an entry bundle and its ballot bundle; raise StateError unless they match the leaves (ANS-4)."""
+    """Return the bytes of an entry bundle and its ballot bundle; raise StateError if either is damaged (ANS-4)."""
     if (entries := read_intact_entries(folder, number, leaves)) is None:
         raise damaged_file_error(folder / entries_path(number, len(leaves)))
     if (ballots := read_intact_ballots(folder, number, entries)) is None:

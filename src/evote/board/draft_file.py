@@ -19,19 +19,21 @@ from evote.storage.files import is_file, read_bounded, write_durably
 from evote.storage.location import Location, LocationLike, as_location
 
 DRAFT_FILE: Final = "manifest.json"
-_BYTES_OF_A_ROLL: Final = 256  # added per counting unit at sealing
-_HOURS: Final = ("opens", "closes", "grace_ends")
+_ROLL_COMMITMENT_BYTES: Final = 256  # added per counting unit at sealing
+_TIMETABLE_FIELDS: Final = ("opens", "closes", "grace_ends")
 
 
-def _written_hours(directory: Location) -> list[datetime]:
+def _times_as_written(directory: Location) -> list[datetime]:
     """Return the draft's times with their offsets as written; none if it is missing or malformed."""
     try:
         data = decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)).encode()
         Draft.from_edited_text(data)  # arbitrary JSON could take fifty times its size (ENC-6)
         fields = json.loads(data)
-        texts = [*(fields["timetable"][name] for name in _HOURS), *fields["publication"]["times"]]
+        texts = [*(fields["timetable"][name] for name in _TIMETABLE_FIELDS), *fields["publication"]["times"]]
         return [
-            hour for one in texts if isinstance(one, str) and (hour := datetime.fromisoformat(one)).tzinfo
+            moment
+            for text in texts
+            if isinstance(text, str) and (moment := datetime.fromisoformat(text)).tzinfo
         ]
     except (EncodingError, WrongFile, LookupError, RecursionError, TypeError, ValueError):
         return []
@@ -42,7 +44,9 @@ def odd_hours(directory: Location) -> list[Phrase]:
 
     Spec: BOX-17
     """
-    return [doubt for one in dict.fromkeys(_written_hours(directory)) if (doubt := odd_offset(one))]
+    return [
+        warning for moment in dict.fromkeys(_times_as_written(directory)) if (warning := odd_offset(moment))
+    ]
 
 
 def write_draft(directory: LocationLike, draft: Draft) -> None:
@@ -53,19 +57,21 @@ def write_draft(directory: LocationLike, draft: Draft) -> None:
     directory = as_location(directory)
     _verify_size(draft)
     fields: dict[str, Any] = draft.model_dump(mode="json", exclude_none=True)
-    written = {int(one.timestamp()): one for one in _written_hours(directory)}  # keeps an odd offset visible
+    written = {
+        int(time.timestamp()): time for time in _times_as_written(directory)
+    }  # keeps an odd offset visible
 
     def iso(moment: int) -> str:
         return (written.get(moment) or datetime.fromtimestamp(moment, own_zone())).isoformat()
 
-    fields["timetable"] = {name: iso(fields["timetable"][name]) for name in _HOURS}
+    fields["timetable"] = {name: iso(fields["timetable"][name]) for name in _TIMETABLE_FIELDS}
     fields["publication"]["times"] = [iso(moment) for moment in fields["publication"]["times"]]
     text = json.dumps(fields, indent=2, ensure_ascii=False) + "\n"
     write_durably(directory / DRAFT_FILE, text.encode())
 
 
 def read_draft(directory: LocationLike) -> Draft:
-    """Read and check `manifest.json`.
+    """Read an election folder's editable `manifest.json`, and check it against the rules for manifests.
 
     Raises:
         StateError: The file is missing, so this is not an election folder (BOX-12).
@@ -102,7 +108,7 @@ def _verify_size(draft: Draft) -> None:
 
     Spec: ENC-6
     """
-    size = len(draft.to_bytes()) + _BYTES_OF_A_ROLL * len(draft.counting.units)
+    size = len(draft.to_bytes()) + _ROLL_COMMITMENT_BYTES * len(draft.counting.units)
     if size > Manifest.max_bytes:
         raise EncodingError(
             "{file} is too long to be sealed: {size} KiB, limit {most}.",

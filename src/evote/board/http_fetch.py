@@ -21,6 +21,8 @@ _CHUNK: Final = 1 << 16
 
 
 class _NoRedirect(urllib.request.HTTPRedirectHandler):
+    """A urllib handler that returns redirects as errors instead of following them."""
+
     def redirect_request(self, *_: Any) -> None:
         """Never follow a redirect."""
 
@@ -35,6 +37,7 @@ class HttpResponse:
 
 
 def _opener() -> urllib.request.OpenerDirector:
+    """Build a URL opener that speaks only HTTP and HTTPS, and follows no redirect."""
     opener = urllib.request.OpenerDirector()
     for handler in (
         urllib.request.ProxyHandler(),
@@ -49,7 +52,7 @@ def _opener() -> urllib.request.OpenerDirector:
 
 
 def http_request(url: str, limit: int, seconds: float, body: bytes | None = None) -> HttpResponse:
-    """Send one request and read the answer.
+    """Send one HTTP request to an untrusted server and return the response, whatever its status.
 
     Args:
         limit: Maximum size of an answer in bytes.
@@ -71,40 +74,45 @@ def http_request(url: str, limit: int, seconds: float, body: bytes | None = None
     try:
         request = urllib.request.Request(url, data=body, headers=headers)  # noqa: S310 - checked above
         try:
-            with _opener().open(request, timeout=seconds) as answer:
-                return HttpResponse(answer.status, _kind(answer.headers), _read(answer, limit, seconds))
+            with _opener().open(request, timeout=seconds) as response:
+                return HttpResponse(
+                    response.status, _content_type(response.headers), _read_body(response, limit, seconds)
+                )
         except urllib.error.HTTPError as error:
             with error:
-                return HttpResponse(error.code, _kind(error.headers), _read(error, limit, seconds))
+                return HttpResponse(
+                    error.code, _content_type(error.headers), _read_body(error, limit, seconds)
+                )
     except (OSError, ValueError, HTTPException) as error:
         raise CouldNotCheck(
             "{url} does not answer ({reason}).",
             url=printable(url),
-            reason=_reason(error),
+            reason=_failure_reason(error),
             subject=printable(url),
         ) from None
 
 
-def _reason(error: Exception) -> Phrase | str:
+def _failure_reason(error: Exception) -> Phrase | str:
     reason = getattr(error, "reason", error)
     if isinstance(reason, EvoteError):
         return reason.phrase
     return printable(str(reason) or type(error).__name__)
 
 
-def _kind(headers: Message) -> str:
+def _content_type(headers: Message) -> str:
     return str(headers.get("Content-Type", "")).partition(";")[0].strip().lower()
 
 
-def _read(answer: IO[bytes], limit: int, seconds: float) -> bytes:
+def _read_body(response: IO[bytes], limit: int, seconds: float) -> bytes:
+    """Read a response's body; raise ParameterError if it is too long, too slow or truncated."""
     deadline = time.monotonic() + seconds
     data = b""
-    while chunk := answer.read1(min(_CHUNK, limit + 1 - len(data))):  # type: ignore[attr-defined]
+    while chunk := response.read1(min(_CHUNK, limit + 1 - len(data))):  # type: ignore[attr-defined]
         data += chunk
         if len(data) > limit:
             raise ParameterError("its answer exceeds the limit of {limit} bytes", limit=limit)
         if time.monotonic() > deadline:
             raise ParameterError("its answer is too slow")
-    if getattr(answer, "length", None):  # fewer bytes arrived than announced
+    if getattr(response, "length", None):  # fewer bytes arrived than announced
         raise ParameterError("its answer is truncated")
     return data

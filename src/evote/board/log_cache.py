@@ -15,7 +15,7 @@ from evote.crypto.merkle import HASH_BYTES
 from evote.errors import BoardInconsistency
 from evote.record.log_entry import Entry, Kind
 
-_ANOTHER_LOG: Final = ("BRD-3", "BRD-15")
+_REPLACED_LOG_CHECKS: Final = ("BRD-3", "BRD-15")
 
 
 class LogCache:
@@ -27,51 +27,51 @@ class LogCache:
 
     def __init__(self) -> None:
         self._lock = Lock()
-        self._forget()
+        self._clear()
 
-    def _forget(self) -> None:
+    def _clear(self) -> None:
         self._prefix = LogPrefix()
         self._leaves, self._codes = bytearray(), bytearray()
         self._acts: list[Entry] = []
 
     def find(self, log: LogReader, leaf: bytes) -> int:
-        """Return the index of a leaf hash, or -1."""
+        """Return the log index of the entry with this leaf hash, or -1."""
         with self._lock:
-            self._follow(log)
+            self._catch_up(log)
             return next(indices_of(leaf, self._leaves), -1)
 
     def find_code(
         self, log: LogReader, code: bytes, code_of: Callable[[bytes], bytes]
     ) -> list[tuple[int, bytes]]:
-        """Return the index and leaf hash of every entry with this code; `code_of` must be the same on every call."""
+        """Return the index and leaf hash of every entry with this tracking code; `code_of` must never change."""
         with self._lock:
-            self._follow(log)
-            for place in range(len(self._codes) // len(code), self._prefix.size):
-                self._codes += code_of(self._leaf(place))
-            return [(place, self._leaf(place)) for place in indices_of(code, self._codes)]
+            self._catch_up(log)
+            for index in range(len(self._codes) // len(code), self._prefix.size):
+                self._codes += code_of(self._leaf(index))
+            return [(index, self._leaf(index)) for index in indices_of(code, self._codes)]
 
-    def _leaf(self, place: int) -> bytes:
-        return bytes(self._leaves[place * HASH_BYTES : (place + 1) * HASH_BYTES])
+    def _leaf(self, index: int) -> bytes:
+        return bytes(self._leaves[index * HASH_BYTES : (index + 1) * HASH_BYTES])
 
     def acts(self, log: LogReader) -> list[Entry]:
         """Return every entry of a log that is not a ballot."""
         with self._lock:
-            self._follow(log)
+            self._catch_up(log)
             return list(self._acts)
 
-    def _follow(self, log: LogReader) -> None:
-        """Verify the new entries, or all of them if the log was replaced."""
+    def _catch_up(self, log: LogReader) -> None:
+        """Verify and cache the log's new entries, or all of them if the log was replaced."""
         if (log.checkpoint.size, log.checkpoint.root) == (self._prefix.size, self._prefix.root):
             return
         try:
-            self._read(log)
+            self._read_new_entries(log)
         except BoardInconsistency as error:
-            if not self._prefix.size or error.check not in _ANOTHER_LOG:
+            if not self._prefix.size or error.check not in _REPLACED_LOG_CHECKS:
                 raise
-            self._forget()
-            self._read(log)
+            self._clear()
+            self._read_new_entries(log)
 
-    def _read(self, log: LogReader) -> None:
+    def _read_new_entries(self, log: LogReader) -> None:
         leaves, acts, prefix = bytearray(), list[Entry](), self._prefix
         for bundle in log.bundles(prefix):
             leaves += b"".join(bundle.leaves)
@@ -82,10 +82,10 @@ class LogCache:
         self._prefix = prefix
 
 
-def indices_of(item: bytes, row: bytes | bytearray) -> Iterator[int]:
+def indices_of(item: bytes, items: bytes | bytearray) -> Iterator[int]:
     """Yield every index of an item in a concatenation of items of the same length."""
-    at = row.find(item)
-    while at >= 0:
-        if at % len(item) == 0:
-            yield at // len(item)
-        at = row.find(item, at + 1)
+    offset = items.find(item)
+    while offset >= 0:
+        if offset % len(item) == 0:
+            yield offset // len(item)
+        offset = items.find(item, offset + 1)

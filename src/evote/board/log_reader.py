@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading and verifying an untrusted log, bundle by bundle.
+"""Reading and verifying an untrusted append-only log, one bundle of entries at a time.
 
 Spec: BRD
 """
@@ -50,7 +50,7 @@ from evote.storage.location import Location, LocationLike, RecordSource, as_loca
 
 @dataclass(frozen=True, slots=True)
 class LogItem:
-    """An entry with its index and, for a ballot, its bytes."""
+    """A log entry with its index and, if it is a ballot's entry, the ballot's bytes."""
 
     index: int
     entry: Entry
@@ -59,7 +59,7 @@ class LogItem:
 
 @dataclass(frozen=True, slots=True)
 class Bundle:
-    """The entries stored in one file.
+    """The consecutive log entries that are stored in one file.
 
     Attributes:
         width: How many entries the file holds.
@@ -80,7 +80,7 @@ class Bundle:
 
     @property
     def end(self) -> int:
-        """Index after the last entry."""
+        """The log index that follows the bundle's last entry."""
         return self.first + len(self.entries)
 
 
@@ -93,7 +93,7 @@ class LogPrefix:
     phase: LogPhase = LogPhase.EMPTY
 
 
-def _refuse(check: str, file: str, sentence: LiteralString, /, **values: object) -> BoardInconsistency:
+def _inconsistency(check: str, file: str, sentence: LiteralString, /, **values: object) -> BoardInconsistency:
     return BoardInconsistency(sentence, file=file, check=check, subject=file, **values)
 
 
@@ -101,11 +101,11 @@ def _read_file(folder: Location, path: str, limit: int, check: str) -> bytes:
     try:
         return read_bounded(folder / path, limit)
     except WrongFile:
-        raise _refuse(check, path, "{file} is missing, too long or not a regular file.") from None
+        raise _inconsistency(check, path, "{file} is missing, too long or not a regular file.") from None
 
 
 def read_checkpoint(path: LocationLike, key: NoteKey) -> Checkpoint:
-    """Read and verify a current or earlier checkpoint file.
+    """Read a checkpoint file and verify the log's signature on it.
 
     Args:
         path: The file; untrusted.
@@ -124,7 +124,7 @@ def read_checkpoint(path: LocationLike, key: NoteKey) -> Checkpoint:
 
 
 class LogReader:
-    """A log on disk, as of its checkpoint.
+    """A verifying reader of an election's public log, as of the checkpoint found when it was opened.
 
     `entries` and `items` verify as they go, so their output can be trusted only once they are
     exhausted. Roots and proofs are checked against the checkpoint before they are returned.
@@ -135,10 +135,10 @@ class LogReader:
     """
 
     def __init__(self, folder: RecordSource, key: NoteKey) -> None:
-        """Read and verify the checkpoint.
+        """Open a log by reading and verifying its checkpoint.
 
         Args:
-            folder: The record's folder; its content is untrusted.
+            folder: The record: a path, a storage, a `StoragePath` or a mapping of names to bytes; untrusted.
             key: The log's key, pinned by the seal.
 
         Raises:
@@ -151,7 +151,7 @@ class LogReader:
         self.checkpoint = read_checkpoint(self.folder / CHECKPOINT, key)
 
     def entries(self) -> Iterator[tuple[int, Entry]]:
-        """Yield every entry with its index, without reading ballots.
+        """Yield every log entry with its index, without reading ballots.
 
         Raises:
             EncodingError: A bundle or an entry is malformed (BRD-8, BRD-11).
@@ -162,7 +162,7 @@ class LogReader:
             yield from enumerate(bundle.entries, bundle.first)
 
     def items(self) -> Iterator[LogItem]:
-        """Yield every entry with its ballot.
+        """Yield every log entry with its index and its ballot.
 
         Raises:
             EncodingError: A bundle or an entry is malformed (BRD-8, BRD-11, BRD-12).
@@ -185,7 +185,7 @@ class LogReader:
             pass
 
     def bundles(self, prefix: LogPrefix = LogPrefix()) -> Iterator[Bundle]:
-        """Yield the entries bundle by bundle, without reading ballots; afterwards check root and files.
+        """Yield the log's entries bundle by bundle, without ballots; then verify the Merkle root and the set of files.
 
         Args:
             prefix: The part of the log that is already verified; only later entries are read.
@@ -196,15 +196,20 @@ class LogReader:
         """
         size, phase = self.checkpoint.size, prefix.phase
         self._verify_not_shorter(prefix.size)
+        # The stored tiles are untrusted: those of the prefix must give its root, and later ones are recomputed.
         edge = TileEdge.load(prefix.size, self._read_tile, size)
         if edge.root() != prefix.root:
-            raise _refuse("BRD-3", CHECKPOINT, "{file} does not extend the log that was verified before.")
+            raise _inconsistency(
+                "BRD-3", CHECKPOINT, "{file} does not extend the log that was verified before."
+            )
         for number, width in tile_widths(size, prefix.size // TILE_WIDTH):
             path, lines = entries_path(number, width), self._read_lines(number, width)
             first, leaves = max(prefix.size, number * TILE_WIDTH), [leaf_hash(line) for line in lines]
             known = first - number * TILE_WIDTH
             if leaves[:known] != (edge.levels[0] if known else []):
-                raise _refuse("BRD-3", path, "{file} does not extend the log that was verified before.")
+                raise _inconsistency(
+                    "BRD-3", path, "{file} does not extend the log that was verified before."
+                )
             entries = [Entry.from_bytes(line) for line in lines[known:]]
             for leaf, entry in zip(leaves[known:], entries, strict=True):
                 phase = phase_after(phase, entry.kind, failure=BoardInconsistency)
@@ -215,12 +220,12 @@ class LogReader:
         for tile in edge.partial_tiles():
             self._verify_tile(tile)
         if edge.root() != self.checkpoint.root:
-            raise _refuse("BRD-13", CHECKPOINT, "{file} has a root that does not match the entries.")
+            raise _inconsistency("BRD-13", CHECKPOINT, "{file} has a root that does not match the entries.")
         self.verify_files()
 
     def _verify_not_shorter(self, before: int) -> None:
         if before > self.checkpoint.size:
-            raise _refuse(
+            raise _inconsistency(
                 "BRD-15", CHECKPOINT, "{file} has lost entries: there were {before} before.", before=before
             )
 
@@ -234,7 +239,7 @@ class LogReader:
 
     def _verify_tile(self, tile: Tile) -> None:
         if self._read_tile(tile.path) != tile.data:
-            raise _refuse("BRD-10", tile.path, "{file} has hashes that do not match the entries.")
+            raise _inconsistency("BRD-10", tile.path, "{file} has hashes that do not match the entries.")
 
     def paths(self) -> Iterator[str]:
         """Yield the relative path of every file that the log consists of.
@@ -252,18 +257,18 @@ class LogReader:
         Spec: BRD-14
         """
         count = 0
-        for found in self._found_files():
+        for found in self._stored_files():
             path = name_below(self.folder, found.path)
             belongs = is_log_path(path, self.checkpoint.size)
             if not belongs and is_log_name(path):
-                raise _refuse(
+                raise _inconsistency(
                     "BRD-14",
                     path,
                     "{file} is from a log of a different size, as in a copy made during a publication; get "
                     "a fresh copy.",
                 )
             if not belongs or found.kind != "file":
-                raise _refuse(
+                raise _inconsistency(
                     "BRD-14",
                     printable(path),
                     "{file} does not belong to the log; if a copy or a crash left it here, remove it.",
@@ -271,13 +276,14 @@ class LogReader:
             count += 1
         if count != count_paths(self.checkpoint.size):
             missing = next(path for path in self.paths() if not is_file(self.folder / path))
-            raise _refuse("BRD-14", missing, "{file} is missing.")
+            raise _inconsistency("BRD-14", missing, "{file} is missing.")
 
-    def _found_files(self) -> Iterator[FolderEntry[Location]]:
+    def _stored_files(self) -> Iterator[FolderEntry[Location]]:
+        """Yield everything stored in the log's folders; refuse a link or a file in place of such a folder."""
         for name in LOG_FOLDERS:
             folder = self.folder / name
             if is_link(folder) or (exists(folder) and not is_folder(folder)):
-                raise _refuse("BRD-14", name, "{file} is not a folder.")
+                raise _inconsistency("BRD-14", name, "{file} is not a folder.")
             if is_folder(folder):
                 yield from walk_files(folder)
 
@@ -299,7 +305,7 @@ class LogReader:
         return root
 
     def consistency_proof(self, old: int, new: int | None = None) -> list[bytes]:
-        """Return the proof that the log of `new` entries (by default all) continues that of `old` entries.
+        """Return the Merkle proof that the log at size `new` (by default its full size) extends the log at size `old`.
 
         Raises:
             ParameterError: Not 0 <= old <= new <= size of the log (BRD-3).
@@ -313,7 +319,7 @@ class LogReader:
         return tree_consistency(old, newer, self._nodes())
 
     def inclusion_proof(self, index: int) -> list[bytes]:
-        """Return the proof that an entry is in the log, checked against the checkpoint.
+        """Return the Merkle proof that the entry at `index` is in the log, checked against the checkpoint.
 
         Raises:
             ParameterError: No such entry (BRD-2).
@@ -327,7 +333,7 @@ class LogReader:
         return proof
 
     def ballots_head(self) -> BallotsHead:
-        """Return size and root that this log had right after its last ballot; size 0 without one.
+        """Return the size and Merkle root that this log had right after its last ballot; size 0 if it has none.
 
         Raises:
             EncodingError: A bundle or an entry is malformed (BRD-8, BRD-11).
@@ -355,7 +361,11 @@ class LogReader:
         Spec: BRD-15
         """
         if earlier.origin != self.checkpoint.origin:
-            raise _refuse("BRD-15", CHECKPOINT, "{file} and the earlier checkpoint are from different logs.")
+            raise _inconsistency(
+                "BRD-15", CHECKPOINT, "{file} and the earlier checkpoint are from different logs."
+            )
         self._verify_not_shorter(earlier.size)
         if self.root_at(earlier.size) != earlier.root:
-            raise _refuse("BRD-15", CHECKPOINT, "{file} has a different history from the earlier checkpoint.")
+            raise _inconsistency(
+                "BRD-15", CHECKPOINT, "{file} has a different history from the earlier checkpoint."
+            )

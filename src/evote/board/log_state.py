@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The log writer's state and lock, kept outside the record.
+"""The log writer's durable state and its lock, both kept outside the published record.
 
 Spec: BRD-16, BRD-17
 """
@@ -21,7 +21,7 @@ LOCK_FILE: Final = "log.lock"
 
 
 class LogState(Document):
-    """`log.json`, outside the record: the last (size, root) that may be signed."""
+    """`private/log.json`: the log's latest size and Merkle root, saved before they are signed."""
 
     type: Literal["evote/log-state"] = "evote/log-state"
     version: Literal[1] = 1

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writing the log, one sequencer at a time. Every step is safe to repeat after a crash.
+"""Appending to the public log, one writer at a time. Every step is safe to repeat after a crash.
 
 Safety depends on the order: tiles and bundles, then the state (compare and set), then the signature, then the
 checkpoint, then the removal of partial tiles that the checkpoint no longer needs. A root is signed only after the state
@@ -63,7 +63,8 @@ LogLine = tuple[Entry, bytes]
 """An entry and, for a ballot, its bytes; b"" for every other entry."""
 
 
-def _restored(reason: LiteralString, /, **values: object) -> StateError:
+def _rollback_error(reason: LiteralString, /, **values: object) -> StateError:
+    """Return the error for a writer's state that is older than the published log, or conflicts with it."""
     return StateError(
         "The log refuses to sign: {reason}. Was a backup restored? Restore the latest state.",
         reason=Phrase(reason, **values),
@@ -72,7 +73,7 @@ def _restored(reason: LiteralString, /, **values: object) -> StateError:
 
 
 class LogWriter:
-    """The sole writer of a log. Use it as a context manager, which holds the lock.
+    """The sole writer of an election's public log. Use it as a context manager, which releases its lock.
 
     Attributes:
         folder: The record.
@@ -82,10 +83,11 @@ class LogWriter:
     def __init__(
         self, folder: LocationLike, private: LocationLike, signer: NoteSigner, *, witnessed_size: int = 0
     ) -> None:
-        """Take the lock, compare state, tiles and checkpoint, and finish what a crash interrupted.
+        """Take the writer's lock, compare its state with the published log, and finish an interrupted append.
 
         Args:
-            private: The folder of state and lock; on the server only.
+            folder: The record.
+            private: The folder of the writer's state and lock, which is never published.
             signer: The log's key; its name is the origin; secret.
             witnessed_size: The greatest size that any witness knows.
 
@@ -100,7 +102,7 @@ class LogWriter:
         self.folder = folder
         self.signer = signer
         self._state_path = private / STATE_FILE
-        self._tidy_at: int | None = None  # last size known to have no leftover files
+        self._clean_at: int | None = None  # last size known to have no leftover files
         with ExitStack() as stack:
             stack.enter_context(writer_lock(private))
             self._state = self._read_state()
@@ -112,7 +114,7 @@ class LogWriter:
 
     @classmethod
     def create(cls, folder: LocationLike, private: LocationLike, signer: NoteSigner) -> Self:
-        """Create a log, or reopen one that is still empty.
+        """Create an empty log, or reopen one that is still empty, and return its writer.
 
         Raises:
             StateError: There is a log already (BRD-18), or another process has the lock (BRD-17).
@@ -140,35 +142,35 @@ class LogWriter:
         self.close()
 
     def close(self) -> None:
-        """Release the lock."""
+        """Release the writer's lock; nothing can be appended afterwards."""
         lock, self._lock = self._lock, None
         if lock is not None:
             lock.close()
 
     @property
     def size(self) -> int:
-        """Number of entries."""
+        """The number of entries in the log."""
         return self._state.size
 
     @property
     def phase(self) -> LogPhase:
-        """The phase that the log has reached."""
+        """The phase of the election that the log's entries have reached, such as voting or closed."""
         return LogPhase(self._state.phase)
 
     @property
     def checkpoint(self) -> Checkpoint:
-        """The head of the log, without its signature."""
+        """The log's current origin, size and Merkle root, unsigned."""
         return Checkpoint(self.signer.name, self._state.size, self._state.root)
 
     def signed_checkpoint(self) -> bytes:
-        """Return the head of the log as a signed note; its state is durable."""
+        """Return the log's current checkpoint as a signed note; the state that it signs is already durable."""
         return self.checkpoint.sign(self.signer)
 
     def append(self, lines: Sequence[LogLine], *, at: int | None = None) -> Checkpoint:
-        """Append entries and publish the new checkpoint.
+        """Append entries to the log and publish the new checkpoint.
 
         With `at`, the call can be repeated after a crash: entries that are in the log already, at this
-        place, are not appended again.
+        index, are not appended again.
 
         Args:
             lines: Entries in order, each with its ballot's bytes or b"".
@@ -179,7 +181,7 @@ class LogWriter:
 
         Raises:
             ParameterError: A ballot does not match its entry or is too long (BRD-12).
-            StateError: An entry cannot follow (BRD-9), other entries are at this place (BRD-16), or the
+            StateError: An entry cannot follow (BRD-9), other entries are at this index (BRD-16), or the
                 state was changed by somebody else (BRD-17); the last bundles are damaged (ANS-4).
             StorageError: A file cannot be written; open the log again.
 
@@ -189,15 +191,15 @@ class LogWriter:
             raise StateError("This log was closed; open it again.", check="BRD-17")
         for line in lines:
             _verify_line(line)
-        new = self._missing(lines, self.size if at is None else at)
+        new = self._not_yet_logged(lines, self.size if at is None else at)
         phase = self.phase
         for entry, _ in new:
             phase = phase_after(phase, entry.kind, failure=StateError)
         if new:
-            tidy_at, self._tidy_at = self._tidy_at, None  # stays None if a write fails
+            clean_at, self._clean_at = self._clean_at, None  # stays None if a write fails
             edge = self._write_bundles(new)
             self._set_state(edge, phase)
-            self._tidy_at = tidy_at
+            self._clean_at = clean_at
         self._publish()
         return self.checkpoint
 
@@ -214,7 +216,7 @@ class LogWriter:
             yield from map(Entry.from_bytes, lines)
 
     def acts(self) -> Iterator[Entry]:
-        """Yield every entry that is not a ballot, skipping bundles that contain only ballots.
+        """Yield every log entry that is not a ballot, skipping bundles that contain only ballots.
 
         Raises:
             EncodingError: A bundle is damaged (BRD-8, BRD-11).
@@ -227,12 +229,12 @@ class LogWriter:
                 yield from (Entry.from_bytes(line) for line in lines if not line.startswith(BALLOT_LINE))
 
     def _bundle(self, number: int) -> tuple[bytes, int]:
-        """Return an entry bundle and how many entries it must hold."""
+        """Return the bytes of an entry bundle and the number of entries that it must hold."""
         width = width_at(0, number, self.size)
         return read_bounded(self.folder / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
 
-    def _missing(self, lines: Sequence[LogLine], at: int) -> Sequence[LogLine]:
-        """Return the lines that the log does not hold yet."""
+    def _not_yet_logged(self, lines: Sequence[LogLine], at: int) -> Sequence[LogLine]:
+        """Return the lines that are still to be appended, given that the first belongs at index `at`."""
         if not 0 <= at <= self.size:
             raise StateError("The log has {size} entries, not {at}.", size=self.size, at=at, check="BRD-16")
         there = list(self.entries(at, min(self.size, at + len(lines))))
@@ -241,7 +243,7 @@ class LogWriter:
         return lines[len(there) :]
 
     def _write_bundles(self, lines: Sequence[LogLine]) -> TileEdge:
-        """Write all tiles and bundles of the log with the lines appended; return its edge."""
+        """Write the bundles and Merkle tiles for the appended lines, and return the tree's new right edge."""
         edge = self._edge.fork()
         number, width = divmod(edge.size, TILE_WIDTH)
         entries, ballots = read_intact_bundles(self.folder, number, edge.levels[0]) if width else (b"", b"")
@@ -264,7 +266,7 @@ class LogWriter:
             self._write(tile.path, tile.data)
 
     def _set_state(self, edge: TileEdge, phase: LogPhase) -> None:
-        """Replace the state by compare-and-set: only this writer's own last state may be replaced."""
+        """Save the log's new size, root and phase, provided the state file still holds this writer's last state."""
         if self._read_state() != self._state:
             raise StateError("The state of the log was changed by somebody else.", check="BRD-17")
         state = self._state.replace(size=edge.size, root=edge.root(), phase=phase.value)
@@ -272,22 +274,22 @@ class LogWriter:
         self._state, self._edge = state, edge
 
     def _publish(self) -> None:
-        """Sign and publish the checkpoint, then remove obsolete files."""
+        """Sign and publish the log's checkpoint, then remove the partial tiles and bundles that it no longer needs."""
         if self._published != self.checkpoint:
             with checkpoint_lock(self._state_path.parent):  # somebody may be adding cosignatures
                 self._write(CHECKPOINT, self.signed_checkpoint())
             self._published = self.checkpoint
-        for path in list(self._leftovers()):
+        for path in list(self._obsolete_files()):
             remove_file(path)
             with suppress(OSError):  # the folder of partial tiles, when this was the last one
                 remove_empty_folder(path.parent)
-        self._tidy_at = self.size
+        self._clean_at = self.size
 
-    def _leftovers(self) -> Iterator[Location]:
-        """Yield obsolete partial files and anything left by a crash."""
-        if self._tidy_at is not None:
+    def _obsolete_files(self) -> Iterator[Location]:
+        """Yield the log's files that its current size does not need: older partial files, and those of a crash."""
+        if self._clean_at is not None:
             yield from (
-                self.folder / name for name in {*partial_paths(self._tidy_at)} - {*partial_paths(self.size)}
+                self.folder / name for name in {*partial_paths(self._clean_at)} - {*partial_paths(self.size)}
             )
             return
         for folder in (self.folder / name for name in LOG_FOLDERS):
@@ -297,9 +299,9 @@ class LogWriter:
                     yield path
 
     def _verify_published(self, witnessed_size: int) -> Checkpoint | None:
-        """Refuse a state that is behind the published log or conflicts with it."""
+        """Return the published checkpoint, if any; raise StateError if the state is behind it or conflicts."""
         if witnessed_size > self.size:
-            raise _restored(
+            raise _rollback_error(
                 "witnesses have seen {known} entries, but the state has {size}",
                 known=witnessed_size,
                 size=self.size,
@@ -308,7 +310,7 @@ class LogWriter:
             return None
         published = read_checkpoint(self.folder / CHECKPOINT, self.signer.note_key)
         if published.size > self.size:
-            raise _restored(
+            raise _rollback_error(
                 "{published} entries are published, but the state has {size}",
                 published=published.size,
                 size=self.size,
@@ -316,18 +318,19 @@ class LogWriter:
         try:
             root = tree_root(published.size, tile_nodes(self.size, self._read_tile))
         except (BoardInconsistency, WrongFile):
-            raise _restored("tiles of the published log are missing") from None
+            raise _rollback_error("tiles of the published log are missing") from None
         if published.root != root:
-            raise _restored("the published checkpoint has a different history")
+            raise _rollback_error("the published checkpoint has a different history")
         return published
 
     def _load_edge(self) -> TileEdge:
+        """Load the right edge of the Merkle tree from the tiles, and check it against the state's root."""
         try:
             edge = TileEdge.load(self.size, self._read_tile)
         except (BoardInconsistency, WrongFile):
-            raise _restored("tiles at the end of the log are missing") from None
+            raise _rollback_error("tiles at the end of the log are missing") from None
         if edge.root() != self._state.root:
-            raise _restored("the tiles do not belong to the state")
+            raise _rollback_error("the tiles do not belong to the state")
         return edge
 
     def _read_state(self) -> LogState:
@@ -347,6 +350,7 @@ class LogWriter:
 
 
 def _verify_line(line: LogLine) -> None:
+    """Raise ParameterError unless a line has a ballot exactly if its entry names one, with that digest."""
     entry, ballot = line
     if entry.kind != Kind.BALLOT:
         if ballot:
@@ -356,6 +360,6 @@ def _verify_line(line: LogLine) -> None:
 
 
 def open_log(directory: Location) -> LogWriter:
-    """Open the log of an election folder with the office's key."""
+    """Open the writer of an election folder's log, with the signing key in its private folder."""
     folder = ElectionFolder(directory)
     return LogWriter(folder.record.path, folder.private, load_key(folder.private / LOG_KEY, NoteSigner))

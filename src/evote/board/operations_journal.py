@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The log of operations, kept outside the record and published with it.
+"""The hash-chained journal of operations on an election, kept in the private folder and published in the record.
 
 The private copy is authoritative, and is published whenever the log accepts events. Every step is safe to repeat after
 a crash.
@@ -33,9 +33,9 @@ if TYPE_CHECKING:  # a verifier does not load the writer
     from evote.board.log_writer import LogWriter
 
 SERVICE: Final = "service"  # the actor where no person is named
-_NAME: Final = re.compile(r"([1-9][0-9]{0,5})\.json", re.ASCII)
-_RESERVED: Final = 1000  # the last events are reserved for the bureau's acts
-_ACTS: Final = (
+_EVENT_FILE: Final = re.compile(r"([1-9][0-9]{0,5})\.json", re.ASCII)
+_RESERVED_EVENTS: Final = 1000  # the last events are reserved for the bureau's acts
+_BUREAU_OPERATIONS: Final = (
     "sealed",
     "opened",
     "published",
@@ -45,11 +45,11 @@ _ACTS: Final = (
     "tally-finished",
     "share-destroyed",
 )
-_TAKES_EVENTS: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
+_PUBLISHING_PHASES: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
 def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
-    """Yield each event of an untrusted folder with its bytes, checking the chain; a missing folder has none.
+    """Yield each journal event in an untrusted folder with its bytes, verifying the hash chain; none if it is missing.
 
     Raises:
         VerificationError: An event is missing or out of sequence (EVT-1).
@@ -58,7 +58,7 @@ def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
     Spec: EVT-1
     """
     end = ChainEnd()
-    for number in range(1, _count(folder) + 1):
+    for number in range(1, _count_events(folder) + 1):
         data = read_bounded(folder / f"{number}.json", Event.max_bytes)
         with concerning(layout.event_path(number), *REFUSALS):
             event = Event.from_bytes(data)
@@ -66,11 +66,11 @@ def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
         yield event, data
 
 
-def _count(folder: Location) -> int:
-    """Count a folder's events; raise VerificationError if there is a gap (EVT-1)."""
+def _count_events(folder: Location) -> int:
+    """Count a folder's event files; raise VerificationError if their numbers have a gap (EVT-1)."""
     names = (entry.name for entry in entries_of(folder))
-    numbers = {int(found[1]) for name in names if (found := _NAME.fullmatch(name))}
-    if missing := next((place for place in range(1, len(numbers) + 1) if place not in numbers), 0):
+    numbers = {int(found[1]) for name in names if (found := _EVENT_FILE.fullmatch(name))}
+    if missing := next((number for number in range(1, len(numbers) + 1) if number not in numbers), 0):
         name = layout.event_path(missing)
         raise VerificationError(
             "{name} is missing, but a later event exists.", name=name, check="EVT-1", subject=name
@@ -79,26 +79,26 @@ def _count(folder: Location) -> int:
 
 
 class Journal:
-    """The operations on one election folder, in `private/events/<n>.json`; safe among threads and processes."""
+    """An election's journal of operations, in `private/events/<n>.json`; safe among threads and processes."""
 
     def __init__(self, private: Location) -> None:
         self.folder = private / layout.EVENTS
         self._lock = private / "events.lock"
 
     def events(self) -> Iterator[Event]:
-        """Yield every event in order; raise StateError if the chain is broken (EVT-1)."""
+        """Yield every journal event in order; raise StateError if the hash chain is broken (EVT-1)."""
         for event, _ in self.chain():
             yield event
 
     def chain(self) -> Iterator[tuple[Event, bytes]]:
-        """Yield every event with its bytes; raise StateError if the chain is broken.
+        """Yield every journal event with its bytes; raise StateError if the hash chain is broken.
 
         Spec: EVT-1
         """
         try:
             yield from read_chain(self.folder)
         except REFUSALS as error:
-            raise _broken(error) from None
+            raise _damaged_journal_error(error) from None
 
     def record(
         self,
@@ -110,7 +110,7 @@ class Journal:
         detail: str = "",
         once: bool = False,
     ) -> Event:
-        """Append an event atomically and durably, and return it.
+        """Append an event to the journal, atomically and durably, and return it.
 
         Args:
             actor: Published; never a voter.
@@ -130,8 +130,8 @@ class Journal:
             for event in self.events() if once else ():
                 if (event.operation, event.detail) == (operation, detail):
                     return event
-            end = self._end()
-            if end.number >= layout.MAX_EVENTS - (0 if operation in _ACTS else _RESERVED):
+            end = self._chain_end()
+            if end.number >= layout.MAX_EVENTS - (0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS):
                 raise StateError(
                     "The log of operations is full: {events} events; further operations are not logged.",
                     events=end.number,
@@ -149,10 +149,10 @@ class Journal:
             write_durably(self.folder / f"{event.number}.json", event.to_bytes(), mode=0o600)
             return event
 
-    def _end(self) -> ChainEnd:
-        """Return the end of the chain, checking only the last two events."""
+    def _chain_end(self) -> ChainEnd:
+        """Return the number, digest and time of the journal's last event, verifying only its link to the one before."""
         try:
-            number = _count(self.folder)
+            number = _count_events(self.folder)
             if number == 0:
                 return ChainEnd()
             last = read_document(self.folder / f"{number}.json", Event)
@@ -162,10 +162,10 @@ class Journal:
                 before = ChainEnd(number - 1, hashlib.sha256(data).digest())
             return before.after(last)
         except REFUSALS as error:
-            raise _broken(error) from None
+            raise _damaged_journal_error(error) from None
 
 
-def _broken(error: EvoteError) -> StateError:
+def _damaged_journal_error(error: EvoteError) -> StateError:
     return StateError(
         "The log of operations in private/events is damaged: {error} Put back what is missing; events "
         "that were published are in record/events.",
@@ -176,7 +176,7 @@ def _broken(error: EvoteError) -> StateError:
 
 
 def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> int:
-    """Publish the journal's new events and return their number. Safe to repeat after a crash.
+    """Copy the journal's new events into the record and the log, and return their number; safe to repeat.
 
     Nothing is published before the seal or after the end.
 
@@ -185,7 +185,7 @@ def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> in
 
     Spec: EVT-3
     """
-    if log.phase not in _TAKES_EVENTS:
+    if log.phase not in _PUBLISHING_PHASES:
         return 0
     logged = [entry.digest for entry in log.acts() if entry.kind == Kind.EVENT]
     known, missing = 0, []

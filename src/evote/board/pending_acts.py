@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pending acts in `acts/`, and the bureau's signatures of them in `inbox/`.
+"""Proposed acts (seal, opening, amendment, closing, minutes) in `acts/`, and their signatures in `inbox/`.
 
 A proposal and its signatures travel as files between the office and the machines of the trustees.
 
@@ -33,7 +33,7 @@ from evote.storage.files import is_file, is_folder, paths_in, read_document, rem
 from evote.storage.location import Location
 
 SEAL, OPEN, CLOSE, MINUTES = "seal", "open", "close", "minutes"
-_NAMES: Final = {
+_DISPLAY_NAMES: Final = {
     SEAL: Phrase("the seal"),
     OPEN: Phrase("the opening"),
     CLOSE: Phrase("the closing"),
@@ -52,14 +52,14 @@ AnyAct = TypeVar("AnyAct", bound=SignedAct)
 
 
 def amendment_name(number: int) -> str:
-    """Return the name of a pending amendment."""
+    """Return the name under which an amendment is proposed, such as "amend-1"."""
     return f"amend-{number}"
 
 
 def act_name(name: str) -> Phrase:
     """Return the display name of an act, given its file stem."""
     number = amendment_number(name)
-    return Phrase("amendment {amendment}", amendment=number) if number else _NAMES[name]
+    return Phrase("amendment {amendment}", amendment=number) if number else _DISPLAY_NAMES[name]
 
 
 def amendment_number(name: str) -> int:
@@ -69,7 +69,7 @@ def amendment_number(name: str) -> int:
 
 
 def signature_file(name: str) -> str:
-    """Return the name of a posted signature of an act."""
+    """Return the name of the inbox file that holds a trustee's signature of this act."""
     return f"sign-{name}.json"
 
 
@@ -83,17 +83,17 @@ def _is_act(name: str) -> bool:
     return name in _KINDS or bool(amendment_number(name))
 
 
-def _rank(name: str) -> tuple[int, int]:
+def _procedural_order(name: str) -> tuple[int, int]:
     number = amendment_number(name)
     return _ORDER.index("amend" if number else name), number
 
 
 @dataclass(slots=True)
 class CollectedSignatures:
-    """An act with the valid signatures received so far.
+    """A proposed act with the valid bureau signatures received so far.
 
     Attributes:
-        need: Who is still needed; false for a lawful quorum.
+        need: Describes the signatures that are missing; empty once a lawful quorum has signed.
         refused: One message per invalid signature.
     """
 
@@ -103,12 +103,12 @@ class CollectedSignatures:
 
 
 class ActsFolder(Generic[Location_co]):
-    """The pending acts in an election folder or a trustee's copy; the contents are untrusted."""
+    """The acts that await the bureau's signatures, in an election folder or a trustee's copy; untrusted."""
 
     def __init__(self, directory: Location_co) -> None:
         self.directory = directory
-        self._home = ElectionFolder(directory)
-        self.record = self._home.record
+        self._election_folder = ElectionFolder(directory)
+        self.record = self._election_folder.record
         self._acts = directory / "acts"
         self._proposed = RecordFolder(self._acts / "proposed")
 
@@ -125,27 +125,27 @@ class ActsFolder(Generic[Location_co]):
         return cast("Location_co", self._acts / f"{name}.json")
 
     def has(self, name: str) -> bool:
-        """Tell whether an act is proposed, in force or not."""
+        """Tell whether a proposal of this act exists, even if the act is already in force."""
         return is_file(self.path(name))
 
     def proposed(self) -> tuple[str, ...]:
         """Return the names of the pending acts, in procedural order."""
         known = filter(_is_act, (path.name.removesuffix(".json") for path in paths_in(self._acts, "*.json")))
-        return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
+        return tuple(name for name in sorted(known, key=_procedural_order) if not self.is_in_force(name))
 
     def is_still_pending(self, name: str, act: SignedAct) -> bool:
-        """Tell whether the pending act is still this one, whoever has signed it since."""
+        """Tell whether the proposal of this name is still `act`, ignoring signatures added since."""
         return self.has(name) and self.read_any(name).signed_bytes() == act.signed_bytes()
 
     def verify_still_pending(self, name: str, act: SignedAct) -> None:
-        """Raise StateError if the pending act has changed (ACT-8)."""
+        """Raise StateError if the proposal of this name was removed or no longer matches `act` (ACT-8)."""
         if not self.is_still_pending(name, act):
             raise StateError(
                 "The act has changed since it was shown, so nothing was signed; read it again.", check="ACT-8"
             )
 
     def is_in_force(self, name: str) -> bool:
-        """Tell whether the record holds this act."""
+        """Tell whether the act of this name has been published in the record."""
         if name == SEAL:
             return (
                 self.record.has(layout.SEAL)
@@ -155,7 +155,7 @@ class ActsFolder(Generic[Location_co]):
         return self.record.has(layout.amendment_path(number) if number else f"{name}.json")
 
     def read(self, name: str, kind: type[AnyAct]) -> AnyAct:
-        """Read a pending act."""
+        """Read the proposal of this name as an act of class `kind`, without verifying it."""
         return read_document(self.path(name), kind)
 
     def read_any(self, name: str) -> SignedAct:
@@ -165,18 +165,18 @@ class ActsFolder(Generic[Location_co]):
         return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
 
     def election_of(self, name: str) -> PublicElection:
-        """Return the election of a pending act: for a seal, the one that it would seal."""
+        """Return the election that a proposed act belongs to; for a proposed seal, the election that it would seal."""
         return self.proposed_election()[0] if name == SEAL else self.record.election()
 
     def proposed_election(self) -> tuple[PublicElection, Drill]:
-        """Read the pending seal with its manifest and keys, which must match it (ACT-1), and its drill."""
+        """Return the election that the proposed seal would seal, and its key drill; the digests must match (ACT-1)."""
         folder = self._proposed
         manifest = folder.read(layout.MANIFEST, Manifest)
         keys, drill = folder.read(layout.KEYS, KeyRecord), folder.read(layout.DRILL, Drill)
         return PublicElection(self.read(SEAL, Seal), manifest, keys), drill
 
     def proposed_circle(self) -> CircleRecord | None:
-        """Read the `circle.json` of the pending seal, unverified; None if there is none, or a dealer made the key."""
+        """Read the proposed seal's record of distributed key generation, unverified; None if absent or dealt."""
         folder = self._proposed
         if not folder.has(layout.CIRCLE) or not folder.read(layout.KEYS, KeyRecord).is_distributed:
             return None  # a proposal with an earlier key may have left its file
@@ -185,7 +185,7 @@ class ActsFolder(Generic[Location_co]):
     # The office
 
     def propose(self, name: str, act: SignedAct, documents: Mapping[str, Document] | None = None) -> None:
-        """Write a proposal, replacing any earlier one; signatures of a different act do not count for it.
+        """Write an act for the bureau to sign, replacing any earlier proposal, whose signatures then do not count.
 
         Args:
             act: Without signatures.
@@ -197,18 +197,20 @@ class ActsFolder(Generic[Location_co]):
 
     def _write(self, path: Location, document: Document) -> None:
         data = document.to_bytes()
-        self._home.keep_copy(path, data)
+        self._election_folder.back_up(path, data)
         write_durably(path, data)
 
     def first_not_withdrawn(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
-        """Call `make` with the first second from `moment` on at which the act differs from all withdrawn proposals.
+        """Return the act `make(time)` for the earliest time from `moment` on that matches no withdrawn proposal.
+
+        Otherwise the signatures of a withdrawn proposal would be valid for the new one.
 
         Raises:
             VerificationError: The log of operations is damaged (EVT-1).
 
         Spec: ACT-11
         """
-        withdrawn = self._withdrawn()
+        withdrawn = self._withdrawals()
         return next(act for act in map(make, count(moment)) if withdrawal(name, act) not in withdrawn)
 
     def is_withdrawn(self, name: str) -> bool:
@@ -216,7 +218,7 @@ class ActsFolder(Generic[Location_co]):
 
         Spec: ACT-11
         """
-        return name != SEAL and withdrawal(name, self.read_any(name)) in self._withdrawn()
+        return name != SEAL and withdrawal(name, self.read_any(name)) in self._withdrawals()
 
     def verify_not_withdrawn(self, name: str) -> None:
         """Raise StateError if the pending act was withdrawn.
@@ -232,12 +234,12 @@ class ActsFolder(Generic[Location_co]):
                 subject=name,
             )
 
-    def _withdrawn(self) -> set[str]:
+    def _withdrawals(self) -> set[str]:
         """Return the details of all withdrawal events, private and published."""
         return {
             event.detail
-            for home in (ElectionFolder(self.directory).private, self.record.path)
-            for event, _ in read_chain(home / layout.EVENTS)
+            for folder in (ElectionFolder(self.directory).private, self.record.path)
+            for event, _ in read_chain(folder / layout.EVENTS)
             if event.operation == "act-withdrawn"
         }
 
@@ -251,12 +253,12 @@ class ActsFolder(Generic[Location_co]):
         found = self.read_any(name)
         message, refused = found.signed_bytes(), []
         act = found.replace(signatures=())
-        for one in found.signatures:
+        for signature in found.signatures:
             try:
-                verify_trustee_signature(keys, message, one)
-                act = act.with_signatures(one)
+                verify_trustee_signature(keys, message, signature)
+                act = act.with_signatures(signature)
             except REFUSALS as error:
-                refused.append(Phrase("{trustee}: {error}", trustee=one.trustee, error=error))
+                refused.append(Phrase("{trustee}: {error}", trustee=signature.trustee, error=error))
         for trustee in keys.trustees if describe_need(keys, act.signers) else ():
             try:
                 posted = self.posted(name, trustee.id)
@@ -267,7 +269,7 @@ class ActsFolder(Generic[Location_co]):
         return CollectedSignatures(act, describe_need(keys, act.signers), refused)
 
     def collect(self, name: str, keys: KeyRecord) -> CollectedSignatures:
-        """Save the posted signatures into the pending act; see `signatures_received`.
+        """Add the valid signatures from the inbox to the proposal's file, and return them; see `signatures_received`.
 
         Spec: ACT-8
         """
@@ -302,22 +304,22 @@ class ActsFolder(Generic[Location_co]):
         )
 
     def is_signed(self, name: str, keys: KeyRecord) -> bool:
-        """Tell whether somebody has signed the pending act."""
+        """Tell whether the proposed act has at least one valid signature."""
         return bool(self.signatures_received(name, keys).act.signatures)
 
     def clear(self, name: str) -> None:
-        """Remove a proposal and its signatures once it is in force or withdrawn. Safe to repeat."""
+        """Remove a proposal, its backup and its signatures, once it is in force or withdrawn. Safe to repeat."""
         for folder in filter(is_folder, paths_in(self.directory / INBOX)):
             remove_file(folder / signature_file(name))
         documents = (*layout.SET_UP_FILES, layout.CIRCLE) if name == SEAL else ()
         for path in (self.path(name), *(self._proposed.path / file for file in documents)):
-            remove_file(self._home.copy_of(path))
+            remove_file(self._election_folder.backup_path(path))
             remove_file(path)
 
     # The trustees
 
     def posted(self, name: str, trustee: str) -> ActSignature | None:
-        """Return a trustee's posted signature, unverified, or None; refuse one filed under another name (ACT-8)."""
+        """Return a trustee's signature from the inbox, unverified, or None; refuse one under another name (ACT-8)."""
         path = self.signature_path(name, trustee)
         if not is_file(path):
             return None
@@ -327,9 +329,9 @@ class ActsFolder(Generic[Location_co]):
         return found
 
     def post_signature(self, name: str, signature: ActSignature) -> Location_co:
-        """Post a trustee's signature of an act and return its file (EXC-1)."""
+        """Write a trustee's signature of an act into the inbox, and return the file's path (EXC-1)."""
         return post(self.directory, signature.trustee, signature_file(name), signature)
 
     def signature_path(self, name: str, trustee: str) -> Location:
-        """Return where a trustee's signature of an act is posted."""
+        """Return the path in the inbox of a trustee's signature of an act."""
         return inbox_folder(self.directory, trustee) / signature_file(name)

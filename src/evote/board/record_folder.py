@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record and the election folder on disk; every read is typed and bounded.
+"""Access to the files of a published record and of an election folder; every read is typed and size-limited.
 
 Spec: REC
 """
@@ -50,8 +50,8 @@ from evote.storage.files import (
 from evote.storage.location import Location, RecordSource, as_location, name_below
 
 MAX_FILE_BYTES = 64 << 20
-_ATTEMPTS, _PAUSE = 4, 0.05  # seconds
-_COPIED = (
+_ATTEMPTS, _PAUSE_SECONDS = 4, 0.05
+_BACKED_UP = (
     *layout.SET_UP_FILES,
     layout.CIRCLE,
     layout.SEAL,
@@ -65,10 +65,13 @@ Location_co = TypeVar("Location_co", bound=Location, covariant=True, default=Loc
 
 
 class RecordFolder(Generic[Location_co]):
-    """A record on disk.
+    """The published files of an election, in a folder of any storage.
+
+    Args:
+        path: A path, a storage, a `StoragePath`, or a mapping of relative names to contents, which is copied.
 
     Attributes:
-        path: The folder; what it holds is untrusted.
+        path: The folder, whose contents are untrusted; a `Path` if a path was given.
     """
 
     @overload
@@ -82,17 +85,21 @@ class RecordFolder(Generic[Location_co]):
 
     @property
     def office_private(self) -> Location | None:
-        """The private folder next to this record if it is the office's own; None for a copy."""
-        home = ElectionFolder(self.path.parent)
+        """The `private` folder next to this record if the record is the office's own; None for a copy."""
+        election_folder = ElectionFolder(self.path.parent)
         # A root is its own parent, and a folder `private` inside a record must not pass for the office's.
-        return home.private if home.path != self.path and home.is_office else None
+        return (
+            election_folder.private
+            if election_folder.path != self.path and election_folder.is_office
+            else None
+        )
 
     def has(self, name: str) -> bool:
-        """Tell whether a file exists."""
+        """Tell whether the record has a regular file of this relative name."""
         return is_file(self.path / name)
 
     def bytes_of(self, name: str, limit: int = MAX_FILE_BYTES) -> bytes:
-        """Read a file.
+        """Return the contents of one of the record's files, which may have at most `limit` bytes.
 
         Raises:
             VerificationError: It is missing, not a plain file or too long (REC-2).
@@ -103,7 +110,7 @@ class RecordFolder(Generic[Location_co]):
             return read_bounded(self.path / name, limit)
         except WrongFile:
             if not is_folder(self.path):
-                raise NoRecord(self._why_not_sealed(), check="REC-2", subject=name) from None
+                raise NoRecord(self._explain_missing_seal(), check="REC-2", subject=name) from None
             raise VerificationError(
                 "{name} is missing, too long or not a regular file.",
                 name=printable(name),
@@ -112,7 +119,7 @@ class RecordFolder(Generic[Location_co]):
             ) from None
 
     def read(self, name: str, kind: type[AnyDocument]) -> AnyDocument:
-        """Read a published object.
+        """Read one of the record's files and parse it as a document of class `kind`.
 
         Raises:
             VerificationError: See `bytes_of` (REC-2).
@@ -122,20 +129,20 @@ class RecordFolder(Generic[Location_co]):
             return kind.from_bytes(self.bytes_of(name, kind.max_bytes))
 
     def write(self, name: str, document: Document) -> bytes:
-        """Write a published object durably and return its bytes."""
+        """Write a document into the record, atomically and durably, and return its bytes."""
         data = document.to_bytes()
         write_durably(self.path / name, data)
         return data
 
     def head(self) -> bytes:
-        """Return the current text of the checkpoint, unverified; b"" if there is none."""
+        """Return the text of the log's current checkpoint without its signatures, unverified; b"" if there is none."""
         try:
             return self.bytes_of(CHECKPOINT, MAX_NOTE_BYTES).partition(b"\n\n")[0]
         except VerificationError:
             return b""
 
     def while_still(self, read: Callable[[], T]) -> T:
-        """Call `read`, retrying if it fails while a publication is replacing the log's files.
+        """Return `read()`, retrying if it fails while a publication is replacing the log's files.
 
         Raises:
             CouldNotCheck: The publication is still running, or was interrupted.
@@ -143,32 +150,32 @@ class RecordFolder(Generic[Location_co]):
         Spec: ANS-1
         """
         for attempt in range(_ATTEMPTS):
-            time.sleep(attempt * _PAUSE)
+            time.sleep(attempt * _PAUSE_SECONDS)
             head = self.head()
             try:
                 return read()
             except REFUSALS as error:
                 if self.head() == head and not (
-                    error.check == "BRD-14" and self._is_passing(error.subject, head)
+                    error.check == "BRD-14" and self._is_from_other_log_size(error.subject, head)
                 ):
                     raise
         raise self.unfinished()
 
     def unfinished(self) -> CouldNotCheck:
-        """Return the error for an office's record that is in the middle of a publication."""
+        """Return the `CouldNotCheck` error for an office's record that is in the middle of a publication."""
         return CouldNotCheck(
             "A publication is under way or was interrupted. Verify again after: evote status {folder}",
             folder=self.path.parent,
             check="ANS-1",
         )
 
-    def _is_passing(self, name: str, head: bytes) -> bool:
+    def _is_from_other_log_size(self, name: str, head: bytes) -> bool:
         """Tell whether this is the office's record and the file belongs to its log at another size."""
         size = Checkpoint.from_text(head.decode() + "\n").size
         return is_log_name(name) and not is_log_path(name, size) and self.office_private is not None
 
     def files(self) -> Iterator[str]:
-        """Yield the relative path of everything that is not a folder.
+        """Yield the relative name of every file in the record, including links and special files.
 
         Raises:
             StorageError: The folder cannot be read.
@@ -182,7 +189,7 @@ class RecordFolder(Generic[Location_co]):
         return sorted(name_below(self.path, entry.path) for entry in found)
 
     def election(self) -> PublicElection:
-        """Read seal, manifest, keys and amendments.
+        """Read the record's seal, manifest, keys and amendments, and return them as a `PublicElection`.
 
         Raises:
             StateError: Nothing is sealed here (ACT-1).
@@ -190,7 +197,7 @@ class RecordFolder(Generic[Location_co]):
             EncodingError: A file is not canonical (ENC).
         """
         if not self.has(layout.SEAL):
-            raise StateError(self._why_not_sealed(), check="ACT-1")
+            raise StateError(self._explain_missing_seal(), check="ACT-1")
         return PublicElection(
             self.read(layout.SEAL, Seal),
             self.read(layout.MANIFEST, Manifest),
@@ -199,7 +206,7 @@ class RecordFolder(Generic[Location_co]):
         )
 
     def verify_is_record(self) -> None:
-        """Refuse a path that nobody could take for a record. One that has only lost its seal passes.
+        """Raise an error if the folder is clearly not a record; a record that has only lost its seal passes.
 
         Raises:
             TooEarly: It is the record of an election that is not sealed yet (ACT-1).
@@ -208,15 +215,18 @@ class RecordFolder(Generic[Location_co]):
         Spec: ANS-7
         """
         if not any(exists(self.path / name) for name in (layout.SEAL, layout.KEYS, CHECKPOINT)):
-            kind = TooEarly if self._is_of_an_election() else NoRecord
-            raise kind(self._why_not_sealed(), check="ACT-1")
+            kind = TooEarly if self._is_in_election_folder() else NoRecord
+            raise kind(self._explain_missing_seal(), check="ACT-1")
 
-    def _is_of_an_election(self) -> bool:
-        """Tell whether this is where an election folder, or a trustee's copy of it, has its record."""
-        home = ElectionFolder(self.path.parent)
-        return home.record.path == self.path and (home.is_office or is_file(home.path / layout.MANIFEST))
+    def _is_in_election_folder(self) -> bool:
+        """Tell whether this is the `record` subfolder of an election folder, or of a trustee's copy of one."""
+        election_folder = ElectionFolder(self.path.parent)
+        return election_folder.record.path == self.path and (
+            election_folder.is_office or is_file(election_folder.path / layout.MANIFEST)
+        )
 
-    def _why_not_sealed(self) -> Phrase:
+    def _explain_missing_seal(self) -> Phrase:
+        """Return the message for a path that holds no seal, with the likeliest cause."""
         where = printable(self.path)
         if is_file(self.path):
             return Phrase(
@@ -227,7 +237,7 @@ class RecordFolder(Generic[Location_co]):
             return Phrase(
                 "{folder} is an election folder; its record is {record}.", folder=where, record=record
             )
-        if self._is_of_an_election():
+        if self._is_in_election_folder():
             parent = printable(self.path.parent)
             return Phrase(
                 "The election is not sealed yet; evote status {folder} says what comes next.", folder=parent
@@ -246,11 +256,11 @@ class RecordFolder(Generic[Location_co]):
             yield self.read(name, Amendment)
 
     def log(self, election: PublicElection) -> LogReader:
-        """Open the log under the key that the seal pins."""
+        """Open a reader of the record's log, verifying its checkpoint with the key that the seal pins."""
         return LogReader(self.path, log_key(election))
 
     def closing_checkpoint(self, election: PublicElection) -> Checkpoint:
-        """Read the closing checkpoint; its signature is checked, its place in the log is not."""
+        """Read the checkpoint saved at the closing and verify its signature, but not that the log extends it."""
         return read_checkpoint(self.path / layout.CLOSING_CHECKPOINT, log_key(election))
 
 
@@ -259,20 +269,20 @@ class ElectionFolder(Generic[Location_co]):
 
     Attributes:
         private: Keys, stores and the state of the log; a copy has none.
-        copies: A second copy of each act and proposal, under its path in the election folder.
-        professions: The lists' statements, until they are sealed.
+        copies: A backup of each act and proposal, under its path in the election folder.
+        professions: The candidate lists' campaign statements, until they are sealed.
     """
 
     def __init__(self, path: Location_co) -> None:
         self.path = path
-        self.record: RecordFolder[Location_co] = _OwnRecord(cast("Location_co", path / "record"))
+        self.record: RecordFolder[Location_co] = _BackedUpRecord(cast("Location_co", path / "record"))
         self.private = cast("Location_co", path / "private")
         self.copies = cast("Location_co", self.private / "copies")
         self.professions = cast("Location_co", path / "professions")
 
     @property
     def is_office(self) -> bool:
-        """Whether this is the office's own folder."""
+        """Whether this is the election office's own folder, with its `private` subfolder, and not a copy."""
         return is_folder(self.private)
 
     @property
@@ -284,40 +294,40 @@ class ElectionFolder(Generic[Location_co]):
         """Read the sealed election; see `RecordFolder.election`."""
         return self.record.election()
 
-    def keep_copy(self, path: Location, data: bytes) -> None:
-        """At the office, keep a copy of a file that is about to be written and cannot be made again without the bureau.
+    def back_up(self, path: Location, data: bytes) -> None:
+        """In the office's folder, back up a file that is about to be written and that only the bureau could sign again.
 
         Spec: ANS-4
         """
         if self.is_office:
-            write_durably(self.copy_of(path), data, mode=0o600)
+            write_durably(self.backup_path(path), data, mode=0o600)
 
-    def copy_of(self, path: Location) -> Location:
-        """Return where the copy of a file of this folder is kept."""
+    def backup_path(self, path: Location) -> Location:
+        """Return the location of the backup of one of this election folder's files."""
         return self.copies / name_below(self.path, path)
 
 
-class _OwnRecord(RecordFolder[Location_co]):
-    """The record in an election folder."""
+class _BackedUpRecord(RecordFolder[Location_co]):
+    """The record inside an election folder; signed acts are backed up before they are written."""
 
     def write(self, name: str, document: Document) -> bytes:
-        """Write a published object durably and return its bytes; keep a copy of an act, or of what it seals."""
-        if name in _COPIED or name.startswith(f"{layout.AMENDMENTS}/"):
-            ElectionFolder(self.path.parent).keep_copy(self.path / name, document.to_bytes())
+        """Write a document durably and return its bytes, first backing it up if it is an act or a sealed file."""
+        if name in _BACKED_UP or name.startswith(f"{layout.AMENDMENTS}/"):
+            ElectionFolder(self.path.parent).back_up(self.path / name, document.to_bytes())
         return super().write(name, document)
 
 
 def fallback_count_folder(directory: Location, manifest: Manifest) -> RecordFolder | None:
-    """Return the folder of a count made while the log was unwritable; None until it is complete.
+    """Return the folder of a count that was made while the log was unwritable; None until that count is complete.
 
     Spec: RES-5
     """
-    beside = RecordFolder(directory / layout.OPENED)
-    return beside if beside.has(layout.minutes_path(manifest.contests[-1].id)) else None
+    fallback = RecordFolder(directory / layout.OPENED)
+    return fallback if fallback.has(layout.minutes_path(manifest.contests[-1].id)) else None
 
 
 def log_key(election: PublicElection) -> NoteKey:
-    """Return the log key pinned by the seal; it must be named after the origin (ACT-1)."""
+    """Return the log's public key from the seal; raise VerificationError unless it has the origin's name (ACT-1)."""
     key = NoteKey.from_text(election.seal.log_key)
     if key.name != election.manifest.origin:
         raise VerificationError(

@@ -21,17 +21,17 @@ DESTROYED: Final = "destroyed.json"
 
 
 def inbox_folder(directory: AnyLocation, trustee: str) -> AnyLocation:
-    """Return where a trustee's files are posted."""
+    """Return the folder of an election's inbox that holds one trustee's files."""
     return cast("AnyLocation", directory / INBOX / trustee)
 
 
 def share_name(unit: str) -> str:
-    """Return the name of a decryption share in its trustee's folder."""
+    """Return the file name of the decryption share for a counting unit."""
     return f"{unit}.json"
 
 
 def post(directory: AnyLocation, trustee: str, name: str, document: Document) -> AnyLocation:
-    """Atomically write or replace a trustee's document and return its path; symlinked folders are refused.
+    """Write a trustee's document into the inbox atomically and return its path; symlinked folders are refused.
 
     `directory` may be any folder with the same inbox layout.
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verification of an election record. It needs no secret and calls no prover.
 
-Spec: the catalogue of checks in record.md
+Spec: the catalogue of checks in checks.md
 """
 
 from __future__ import annotations

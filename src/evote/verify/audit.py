@@ -3,7 +3,7 @@
 
 Everything is recomputed from the record alone. A step that depends on a failed one is skipped.
 
-Spec: the catalogue of checks in record.md
+Spec: the catalogue of checks in checks.md
 """
 
 from __future__ import annotations
@@ -72,12 +72,13 @@ def audit_record(
     """Verify a record and report every finding; never raises on bad evidence.
 
     Args:
-        path: The record's folder; untrusted.
+        path: The record; untrusted. A path, a storage, a `StoragePath`, or a mapping of relative names to bytes.
         until: "end" for a finished record. For one in progress, the stage it must have reached: "sealed", "open" or
             "closed"; the count is then not checked.
         election: The expected election id (32 bytes), as announced by the bureau; b"" accepts any.
         progress: Called as ballots are verified.
-        means: Workers, a cluster or earlier verifications to use; by default this process does everything.
+        means: Workers and a cache to use. Without them, or for a record outside the file system, this process
+            verifies everything.
 
     Returns:
         The report; true, and `verified`, only if the stage was reached and nothing is wrong.
@@ -85,10 +86,10 @@ def audit_record(
     Raises:
         NoRecord: The path holds no record (ACT-1).
         TooEarly: The election is not sealed yet (ACT-1).
-        ParameterError: `until` is no stage, or `election` no election id.
+        ParameterError: `until` is no stage, `election` no election id, or `path` a mapping that no folder could hold.
         CouldNotCheck: The machine failed; this says nothing about the record.
 
-    Spec: the catalogue of checks in record.md
+    Spec: the catalogue of checks in checks.md
     """
     election = election_id(election)
     report = run_audit(path, until, means or VerifyOptions(), progress)[0]
@@ -102,7 +103,7 @@ def audit_record(
 def verify_record(
     path: RecordSource, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = no_progress
 ) -> None:
-    """Verify a record, raising an error if it is invalid.
+    """Verify a record, raising an error if it is invalid. The arguments are those of `audit_record`.
 
     Raises:
         VerificationError: The first finding.
@@ -118,7 +119,7 @@ def verify_closing(
     """Verify a record up to its closing and recompute the sums that the sealed plan opens.
 
     Args:
-        path: The record's folder; untrusted.
+        path: The record, as in `audit_record`; untrusted.
         progress: Called as ballots are verified.
         means: As in `audit_record`.
 
@@ -140,7 +141,7 @@ def verify_closing(
 
 
 def run_audit(
-    path: RecordSource, until: Stage, means: VerifyOptions, progress: Progress
+    path: RecordSource, until: Stage, options: VerifyOptions, progress: Progress
 ) -> tuple[Report, AuditState | None]:
     """Verify an untrusted record; return the report and the audit state, or None if it stopped before the log.
 
@@ -152,12 +153,12 @@ def run_audit(
         )
     report, folder = Report(until), RecordFolder(path)
     if isinstance(folder.path, StoragePath):  # workers cannot read it, and it must leave no trace on a disk
-        means = replace(means, engine=Engine(), certificates=None)
+        options = replace(options, engine=Engine(), certificates=None)
     folder.verify_is_record()
     head = folder.head()
     try:
         with gathered() as noticed:
-            state = _examine(report, folder, means, progress)
+            state = _run_steps(report, folder, options, progress)
     except EvoteError:
         raise
     except OSError as error:  # for example in the temporary folder
@@ -169,23 +170,24 @@ def run_audit(
     return report, state
 
 
-def _examine(
-    report: Report, folder: RecordFolder, means: VerifyOptions, progress: Progress
+def _run_steps(
+    report: Report, folder: RecordFolder, options: VerifyOptions, progress: Progress
 ) -> AuditState | None:
+    """Run the verification's steps in order, adding their findings to the report."""
     with report.step("Seal, manifest and keys belong together", "ACT-1 ENC") as step:
         election = _read_election(folder, step)
     if election is None:
         return None
     report.election = election.id.hex()
-    state = AuditState(folder, replace(election, amendments=()), election, means)
-    state.certificate = _certificate(state)
+    state = AuditState(folder, replace(election, amendments=()), election, options)
+    state.certificate = _cached_certificate(state)
     if not _audit_manifest(report, election):  # later steps rely on a valid manifest
         return None
     if not _audit_keys(report, state):  # shares cannot be checked against an invalid key
         return None
-    log_is_whole = _audit_log(report, state, progress)
+    log_is_intact = _audit_log(report, state, progress)
     _audit_acts(report, state)
-    if log_is_whole:
+    if log_is_intact:
         _audit_files(report, state)
         audit_events(report, state)
     if report.until == "end" and state.ballots is not None and Kind.END in state.kinds():
@@ -196,16 +198,17 @@ def _examine(
     return state
 
 
-def _certificate(state: AuditState) -> Certificate | None:
-    """Return this user's latest certificate for the log, if `means` trusts certificates."""
-    means = state.means
-    if means.trusting and means.certificates is not None:
+def _cached_certificate(state: AuditState) -> Certificate | None:
+    """Return the cache's certificate for the longest verified prefix of the log, if the options trust the cache."""
+    options = state.options
+    if options.trusting and options.certificates is not None:
         with suppress(EvoteError, OSError):  # fall back to verifying everything
-            return means.certificates.latest(state.election.id, state.folder.log(state.election))
+            return options.certificates.latest(state.election.id, state.folder.log(state.election))
     return None
 
 
 def _read_election(folder: RecordFolder, step: Step) -> PublicElection | None:
+    """Read the seal, manifest and keys and check that they belong together; None after a finding."""
     election = None
     with step.finding(layout.SEAL, "ACT-1"):
         found = folder.election()
@@ -222,6 +225,7 @@ def _audit_manifest(report: Report, election: PublicElection) -> bool:
 
 
 def _audit_keys(report: Report, state: AuditState) -> bool:
+    """Verify the public key, its generation and the drill; return False if the key itself is invalid."""
     election = state.election
     with report.step("The key is sound and follows the policy", "KEY MOD") as step, step.finding(layout.KEYS):
         if state.certificate is None:  # a certificate covers the keys through the election id
@@ -237,14 +241,14 @@ def _audit_keys(report: Report, state: AuditState) -> bool:
         if drill.digest() != election.seal.drill:
             raise VerificationError("The seal names another drill.", check="ACT-1", subject=layout.DRILL)
         if state.certificate is None:
-            verify_drill(election.keys, drill, trusting=state.means.trusting)
+            verify_drill(election.keys, drill, trusting=state.options.trusting)
     report.stage = "sealed"
     return True
 
 
 def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
-    """Read the log once; return whether it is intact."""
-    means, election = state.means, state.election
+    """Verify the log and its ballots in one pass, filling in `state`; return whether the log is intact."""
+    options, election = state.options, state.election
     with (
         report.step("The log is complete and signed", "BRD") as log_step,
         report.step("Every ballot is canonical, known, proved and unique", "BAL SEL") as ballot_step,
@@ -253,15 +257,15 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
         if reader is None:
             state.tallies = empty_tallies(election)
             return False
-        keeper = None if report.failures else means.certificates  # never certify after a failed drill
-        kept = keeper.journal(election.id) if keeper else nullcontext(None)
-        with kept as journal:
+        cache = None if report.failures else options.certificates  # never certify after a failed drill
+        open_journal = cache.journal(election.id) if cache else nullcontext(None)
+        with open_journal as journal:
             log = LogAudit(
-                election, reader, means.engine, progress, means.certificates, state.certificate, journal
+                election, reader, options.engine, progress, options.certificates, state.certificate, journal
             )
             log.run(log_step, ballot_step)
         state.tallies = log.tallies
-        state.entries = [(one.kind, one.digest) for one in log.files]
+        state.entries = [(file.kind, file.digest) for file in log.files]
         audit_cosignatures(state.folder, election, report, log_step)
         with log_step.finding("checkpoint"):  # under a certificate, older bundles are first read here
             if log.closing_size:
@@ -271,12 +275,12 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
             if not log_step.failures and not ballot_step.failures:
                 state.ballots = reader.ballots_head()
     log.add_notes(report)
-    if means.earlier is not None:
-        _audit_growth(report, reader, means.earlier)
+    if options.earlier is not None:
+        _audit_consistency(report, reader, options.earlier)
     return not log_step.failures
 
 
-def _audit_growth(report: Report, reader: LogReader, earlier: Checkpoint) -> None:
+def _audit_consistency(report: Report, reader: LogReader, earlier: Checkpoint) -> None:
     """Check that the log just verified extends an older copy's checkpoint."""
     with report.step("The log has only grown since the older copy", "BRD-15") as step:
         step.count = reader.checkpoint.size - 1
@@ -292,6 +296,7 @@ def _open_log(state: AuditState, step: Step) -> LogReader | None:
 
 
 def _audit_acts(report: Report, state: AuditState) -> None:
+    """Verify the amendments, the opening and the closing, and the bureau's signatures."""
     kinds = state.kinds()
     with report.step("The acts are signed and agree with the ballots", "ACT AMD") as step:
         state.election = audit_amendments(state.amended, state.entries, step)
@@ -299,8 +304,8 @@ def _audit_acts(report: Report, state: AuditState) -> None:
             with step.finding(layout.OPEN):
                 state.opening = state.folder.read(layout.OPEN, Opening)
                 before = state.kinds_before(Kind.OPEN).count(Kind.AMEND)
-                then = replace(state.election, amendments=state.election.amendments[:before])
-                verify_opening_act(then, state.opening, signed=False)
+                at_opening = replace(state.election, amendments=state.election.amendments[:before])
+                verify_opening_act(at_opening, state.opening, signed=False)
                 report.stage = "open"
         if state.point is not None:
             with step.finding(layout.CLOSE):
@@ -318,6 +323,7 @@ def _audit_acts(report: Report, state: AuditState) -> None:
 
 
 def _audit_files(report: Report, state: AuditState) -> None:
+    """Verify that every file of the record is expected, and matches the digest that commits to it."""
     with report.step("Every file is known and committed", "REC") as step:
         with step.finding("record", "REC-1"):
             verify_known_files(state.folder, state.election, step)
@@ -329,7 +335,7 @@ def _audit_files(report: Report, state: AuditState) -> None:
 
 
 def audit_count(report: Report, state: AuditState) -> None:
-    """Check the published sums, shares, openings, seats and minutes; do nothing without a closing.
+    """Verify the published sums, decryption shares, results, seats and minutes; does nothing before the closing.
 
     Spec: SUM, SHR, RES, SEA, MIN-1
     """
@@ -342,15 +348,16 @@ def audit_count(report: Report, state: AuditState) -> None:
             sums = expected_sums(election, state.point, state.tallies)
         audit_sums(folder, sums, step)
     with report.step("Every decryption share is valid", "SHR DEC") as step:
-        holders = audit_shares(folder, election, sums, step)
+        trustees = audit_shares(folder, election, sums, step)
     with report.step("Every opening is valid and gives its counts", "RES OPN") as step:
         counts = audit_results(folder, election, sums, step)
     with report.step("Seats and minutes follow from the counts", "SEA MIN") as step:
-        course = MinutesContext(state.opening, state.closing, state.point, holders)
+        course = MinutesContext(state.opening, state.closing, state.point, trustees)
         state.outcomes, state.ties = audit_outcomes(folder, election, counts, course, step)
 
 
 def _audit_end(report: Report, state: AuditState) -> None:
+    """Verify the adopted minutes, the statements of share destruction and the final list of files."""
     folder, election, closing = state.folder, state.election, state.closing
     if closing is None:
         return

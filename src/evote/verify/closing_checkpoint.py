@@ -19,7 +19,7 @@ from evote.verify.report import Report, Step
 def audit_closing_checkpoint(
     folder: RecordFolder, election: PublicElection, point: ClosingPoint, report: Report, step: Step
 ) -> None:
-    """Check the closing checkpoint and its cosignatures; a quorum is required from the stage "closed" on.
+    """Check the closing checkpoint and its witness cosignatures; a quorum is required from the stage "closed" on.
 
     Spec: ACT-5, ACT-6, WIT-3
     """
@@ -37,7 +37,7 @@ def audit_closing_checkpoint(
 
 
 def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: Report, step: Step) -> None:
-    """Check the cosignatures on the log's head, and note their number unless the closing checkpoint is checked.
+    """Check the witness cosignatures on the current checkpoint; before the closing, note their number.
 
     Spec: WIT-3
     """

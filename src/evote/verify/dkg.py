@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The circle behind a sealed key: the seal binds its file, and readers are told who took part.
+"""Checking `circle.json`, the participants' statement that they generated the sealed key without a dealer.
 
 Spec: ACT-1, DKG-9, REC-6
 """
@@ -36,7 +36,10 @@ def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) 
 
 
 def audit_circle(report: Report, state: AuditState, step: Step) -> None:
-    """Check the circle of a record, if it has one, and note who vouches; nobody can prove that there was no dealer."""
+    """Check a record's `circle.json`, if its key was generated without a dealer, and note who took part.
+
+    The file is only the participants' statement: nobody can prove that there was no dealer.
+    """
     election = state.election
     with step.finding(layout.CIRCLE):
         circle = state.folder.read(layout.CIRCLE, CircleRecord) if election.keys.is_distributed else None
@@ -56,11 +59,11 @@ def audit_circle(report: Report, state: AuditState, step: Step) -> None:
 
 
 def describe_circle(keys: KeyRecord, circle: CircleRecord) -> Phrase:
-    """Name the trustees who took part, the observers and the absent trustees of a verified circle, each apart."""
+    """Return a sentence that lists the trustees, observers and absent trustees of a distributed key generation."""
     nobody = Phrase("nobody")
     return Phrase(
         "Trustees who took part: {trustees}. Observers, without a share: {observers}. Absent trustees: {absent}.",
-        trustees=", ".join(one.name for one in circle.participants if one.trustee),
-        observers=", ".join(one.name for one in circle.participants if not one.trustee) or nobody,
-        absent=", ".join(keys.trustee(one.trustee)[1].name for one in circle.absent) or nobody,
+        trustees=", ".join(person.name for person in circle.participants if person.trustee),
+        observers=", ".join(person.name for person in circle.participants if not person.trustee) or nobody,
+        absent=", ".join(keys.trustee(person.trustee)[1].name for person in circle.absent) or nobody,
     )

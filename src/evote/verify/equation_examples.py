@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both sides of a check's equation, for one example from a record.
+"""The values on both sides of a verification equation, for one example from a record (`evote verify --explain`).
 
 The example is the ballot, share or file that failed the check, or else the first one.
 
@@ -32,16 +32,16 @@ NamedValue = tuple[str, object]
 
 
 def equation_values(rule: str, report: Report, state: AuditState) -> Iterator[NamedValue]:
-    """Yield the values, if any, that a rule such as `SEL-4` compares; raise EvoteError if they are unreadable.
+    """Yield the labelled values that a rule such as `SEL-4` compares; raise EvoteError if they are unreadable.
 
     Spec: REC-6
     """
-    subject = next((one.subject for one in report.failures if one.check == rule), "")
-    if rule in _SEEN:
-        yield from _SEEN[rule](state, subject)
+    subject = next((finding.subject for finding in report.failures if finding.check == rule), "")
+    if rule in _VALUES_BY_RULE:
+        yield from _VALUES_BY_RULE[rule](state, subject)
 
 
-def _seal(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+def _seal_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     seal = state.election.seal
     yield "SHA-256 of seal.json, the election id", state.election.id
     digests = dict(zip(layout.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True))
@@ -50,34 +50,34 @@ def _seal(state: AuditState, _subject: str) -> Iterator[NamedValue]:
         yield f"SHA-256 of {name}", file_digest(state.folder, name)
 
 
-def _root(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+def _merkle_root_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     log = state.folder.log(state.election)
     yield "size of the checkpoint", log.checkpoint.size
     yield "root of the checkpoint", log.checkpoint.root
     yield "root over the entries", root_of([leaf_hash(entry.to_bytes()) for _, entry in log.entries()])
 
 
-def _marks(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+def _attendance_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     for marks in state.closing.marks if state.closing else ():
         tally = state.tallies[marks.unit]
         yield f"{marks.unit}: marks, their weight", f"{marks.voters}, {marks.weight}"
         yield f"{marks.unit}: ballots, their weight", f"{tally.ballots}, {tally.weight}"
 
 
-def _ballot(
+def _example_ballot(
     state: AuditState, subject: str
 ) -> Iterator[tuple[SelectionStatement, SelectionProof, NamedValue]]:
-    """Yield the one ballot to be shown, and its name."""
-    items = (one for one in state.folder.log(state.election).items() if one.ballot)
-    item = next((one for one in items if subject in ("", f"ballot {one.index}")), None)
+    """Yield the statement, proof and label of the ballot named by `subject`, or else of the first ballot."""
+    items = (logged for logged in state.folder.log(state.election).items() if logged.ballot)
+    item = next((logged for logged in items if subject in ("", f"ballot {logged.index}")), None)
     if item is not None:
         statement, proof = state.election.selection_item(Ballot.from_bytes(item.ballot))
         where = f"entry {item.index} of the log, contest {statement.contest}, unit {statement.unit}"
         yield statement, proof, ("ballot", where)
 
 
-def _challenge(state: AuditState, subject: str) -> Iterator[NamedValue]:
-    for statement, proof, name in _ballot(state, subject):
+def _challenge_values(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _example_ballot(state, subject):
         yield name
         modulus = mpz(1) << statement.key.parameters.challenge_bits
         for span in statement.clauses.spans:
@@ -85,10 +85,10 @@ def _challenge(state: AuditState, subject: str) -> Iterator[NamedValue]:
         yield "H(evote/v1/selection, …)", selection_challenge(statement, proof.commitments)
 
 
-def _selection(state: AuditState, subject: str) -> Iterator[NamedValue]:
-    for statement, proof, name in _ballot(state, subject):
+def _selection_values(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _example_ballot(state, subject):
         yield name
-        yield from ((f"c_{k}", one) for k, one in enumerate(statement.ciphertexts, 1))
+        yield from ((f"c_{k}", ciphertext) for k, ciphertext in enumerate(statement.ciphertexts, 1))
         square, powers = statement.key.square, plain_power(statement.key)
         moves = proof.commitments, proof.challenges, proof.responses
         for i, (form, a, e, z) in enumerate(zip(statement.clauses.forms, *moves, strict=True)):
@@ -99,30 +99,30 @@ def _selection(state: AuditState, subject: str) -> Iterator[NamedValue]:
             )
 
 
-def _sums(state: AuditState) -> dict[str, Sum]:
+def _recomputed_sums(state: AuditState) -> dict[str, Sum]:
     return expected_sums(state.election, state.point, state.tallies) if state.point else {}
 
 
-def _sum(state: AuditState, _subject: str) -> Iterator[NamedValue]:
-    for unit, total in _sums(state).items():
+def _sum_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    for unit, total in _recomputed_sums(state).items():
         yield f"{unit}: units, ballots, weight", f"{', '.join(total.units)}; {total.ballots}; {total.weight}"
         yield f"C_{unit}, recomputed", total.ciphertext
         yield f"C_{unit}, published", state.folder.read(layout.sum_path(unit), Sum).ciphertext
 
 
-def _share(
+def _example_share(
     state: AuditState, subject: str
 ) -> Iterator[tuple[DecryptionStatement, DecryptionProof, NamedValue]]:
-    """Yield the one decryption share to be shown, and its name."""
-    names = [one for one in state.folder.names_in("shares") if subject in one] if state.point else []
+    """Yield the statement, proof and label of the decryption share named by `subject`, or else of the first one."""
+    names = [name for name in state.folder.names_in("shares") if subject in name] if state.point else []
     if names:
         share = state.folder.read(names[0], DecryptionShare)
-        if total := _sums(state).get(share.unit):
+        if total := _recomputed_sums(state).get(share.unit):
             yield *share_item(state.election, total, share), ("share", names[0])
 
 
-def _decryption(state: AuditState, subject: str) -> Iterator[NamedValue]:
-    for statement, proof, name in _share(state, subject):
+def _decryption_values(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _example_share(state, subject):
         n, two = statement.key.n, mpz(2)
         e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
         left = power(statement.context.value, 4 * statement.clearing * proof.response, n)
@@ -131,8 +131,8 @@ def _decryption(state: AuditState, subject: str) -> Iterator[NamedValue]:
         yield "(t₁·(X_gi²)^e)²", power(proof.value_commitment * power(statement.share, 2 * e, n), two, n)
 
 
-def _holder(state: AuditState, subject: str) -> Iterator[NamedValue]:
-    for statement, proof, name in _share(state, subject):
+def _verification_key_values(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _example_share(state, subject):
         n, two, key = statement.key.n, mpz(2), statement.position.verification_key
         e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
         yield name
@@ -140,23 +140,23 @@ def _holder(state: AuditState, subject: str) -> Iterator[NamedValue]:
         yield "(t₂·v_gi^e)²", power(proof.key_commitment * power(key, e, n), two, n)
 
 
-def _opened(state: AuditState) -> Iterator[tuple[str, Sum, Result]]:
-    for unit, total in _sums(state).items():
+def _decrypted_sums(state: AuditState) -> Iterator[tuple[str, Sum, Result]]:
+    for unit, total in _recomputed_sums(state).items():
         if needs_opening(total):
             yield unit, total, state.folder.read(layout.result_path(unit), Result)
 
 
-def _openings(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+def _opening_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     key = state.election.key
-    for unit, total, result in _opened(state):
+    for unit, total, result in _decrypted_sums(state):
         value, root = key.read_number(result.value), key.read_number(result.nonce)
         opened = key.message_power(value) * power(root, key.n, key.square) % key.square
         yield f"{unit}: (1 + mn)·R^n mod n²", opened
         yield f"C_{unit}", opening_statement(state.election, total).ciphertext
 
 
-def _counts(state: AuditState, _subject: str) -> Iterator[NamedValue]:
-    for unit, total, result in _opened(state):
+def _count_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    for unit, total, result in _decrypted_sums(state):
         value = state.election.key.read_number(result.value)
         try:
             digits = ", ".join(map(str, decode_counts(opening_statement(state.election, total), value)))
@@ -167,16 +167,16 @@ def _counts(state: AuditState, _subject: str) -> Iterator[NamedValue]:
         yield f"{unit}: weight of its ballots", total.weight
 
 
-_SEEN: Final[dict[str, Callable[[AuditState, str], Iterator[NamedValue]]]] = {
-    "ACT-1": _seal,
-    "ACT-4": _marks,
-    "BRD-13": _root,
-    "DEC-3": _decryption,
-    "DEC-4": _holder,
-    "OPN-2": _openings,
-    "OPN-4": _counts,
-    "RES-2": _counts,
-    "SEL-3": _challenge,
-    "SEL-4": _selection,
-    "SUM-3": _sum,
+_VALUES_BY_RULE: Final[dict[str, Callable[[AuditState, str], Iterator[NamedValue]]]] = {
+    "ACT-1": _seal_values,
+    "ACT-4": _attendance_values,
+    "BRD-13": _merkle_root_values,
+    "DEC-3": _decryption_values,
+    "DEC-4": _verification_key_values,
+    "OPN-2": _opening_values,
+    "OPN-4": _count_values,
+    "RES-2": _count_values,
+    "SEL-3": _challenge_values,
+    "SEL-4": _selection_values,
+    "SUM-3": _sum_values,
 }

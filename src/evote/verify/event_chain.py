@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checking that no event of a record is missing, altered or out of order.
+"""Checking that no event of a record's journal of operations is missing, altered or out of order.
 
 Spec: EVT, ACT-11
 """
@@ -22,7 +22,7 @@ from evote.verify.report import Report
 
 
 def audit_events(report: Report, state: AuditState) -> None:
-    """Check the chain of events against an intact log, and that no withdrawn act came into force.
+    """Check the journal's hash chain against an intact log, and that no withdrawn act came into force.
 
     Also set `state.withdrawn` and note any alerts in the report.
 
@@ -38,7 +38,7 @@ def audit_events(report: Report, state: AuditState) -> None:
             if found != state.digests(Kind.EVENT):
                 raise BoardInconsistency("The events, or their order, do not match the log.", check="EVT-1")
         state.withdrawn = tuple(withdrawn)
-        for kind, name, act in _acts(state):
+        for kind, name, act in _withdrawable_acts(state):
             events = state.kinds_before(kind, act.digest()).count(Kind.EVENT)
             with step.finding(
                 layout.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
@@ -49,7 +49,7 @@ def audit_events(report: Report, state: AuditState) -> None:
         report.note("Alerts in the log of operations: {alerts}. Read them with: evote events", alerts=alerts)
 
 
-def _acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
+def _withdrawable_acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
     """Yield the kind, proposal name and act for each logged act that could have been withdrawn."""
     if state.opening is not None:
         yield Kind.OPEN, OPEN, state.opening

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every file of a record is known, and committed by exactly one entry, by the seal, or by the end.
+"""Checking that a record has no unknown file, and that the log, the seal or `end.json` commits to each one.
 
 Spec: REC
 """
@@ -63,6 +63,7 @@ def is_known_file(election: PublicElection, name: str) -> bool:
 
 
 def _possible_files(election: PublicElection) -> Iterator[str]:
+    """Yield the names that this election's record may hold, apart from log files and numbered files."""
     manifest = election.manifest
     yield from (layout.SEAL, *layout.SET_UP_FILES, layout.README, layout.OPEN, layout.CLOSE, layout.END)
     yield from (layout.CLOSING_CHECKPOINT, layout.MINUTES, *[layout.CIRCLE] * election.keys.is_distributed)
@@ -85,12 +86,12 @@ def verify_entries(
 
     Spec: REC-3
     """
-    strange = {one.subject for one in step.failures if one.check == "REC-1"}
+    unknown = {finding.subject for finding in step.failures if finding.check == "REC-1"}
     for kind in Kind:
         if kind == Kind.BALLOT or (not whole and kind in (*_TALLY_FOLDERS, Kind.END)):
             continue
         named = Counter(digest for entry_kind, digest in entries if entry_kind == kind)
-        for name in sorted(_files_of(folder, kind), key=strange.__contains__):  # blame a copy, not its source
+        for name in sorted(_files_of(folder, kind), key=unknown.__contains__):  # blame a copy, not its source
             with step.finding(name):
                 digest = file_digest(folder, name)
                 if named[digest] != 1:
@@ -104,6 +105,7 @@ def verify_entries(
 
 
 def _files_of(folder: RecordFolder, kind: Kind) -> list[str]:
+    """Return the names of the record's files that log entries of this kind commit to."""
     if kind in _FOLDERS:
         return folder.names_in(_FOLDERS[kind])
     name = _SINGLE_FILES.get(kind, "")
@@ -111,7 +113,7 @@ def _files_of(folder: RecordFolder, kind: Kind) -> list[str]:
 
 
 def verify_attachments(folder: RecordFolder, election: PublicElection, step: Step) -> None:
-    """Check the professions de foi against the manifest, and the note to the reader.
+    """Check the candidates' campaign statements against the manifest's digests, and the record's README.
 
     Spec: REC-4, REC-5
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings caused by a bad copy: one that is still being written, or has an empty file.
+"""Recognising findings that come from an incomplete copy of a record: one still being written, or with an empty file.
 
 Spec: ANS-1
 """
@@ -18,7 +18,7 @@ from evote.record.log_tiles import is_log_name
 from evote.storage.files import holds, is_link
 from evote.verify.report import Finding, Report
 
-_STRANGE: Final = ("REC-1", "BRD-14")
+_UNEXPECTED_FILE_CHECKS: Final = ("REC-1", "BRD-14")
 """Rules broken by a file that should not exist."""
 
 
@@ -32,12 +32,15 @@ def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) 
             "The record changed, or its medium was removed, during reading; verify a stable copy.",
             check="ANS-1",
         )
-    causes = [one for one in report.failures if (one.check, one.subject) != ("EVT-1", layout.EVENTS)]
-    if causes and all(_is_unfinished(folder, one) for one in causes):
+    causes = [
+        finding for finding in report.failures if (finding.check, finding.subject) != ("EVT-1", layout.EVENTS)
+    ]
+    if causes and all(_is_from_unfinished_publication(folder, finding) for finding in causes):
         raise folder.unfinished()
 
 
-def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:
+def _is_from_unfinished_publication(folder: RecordFolder, finding: Finding) -> bool:
+    """Tell whether a finding concerns a file that the office has written but not yet covered by a checkpoint."""
     private, name = folder.office_private, finding.subject
     if finding.check not in ("BRD-14", "REC-3") or private is None or not folder.has(name):
         return False
@@ -48,18 +51,22 @@ def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:
 
 
 def report_empty_files(folder: RecordFolder, report: Report) -> None:
-    """Report an empty file as such, and drop later failed steps, which would wrongly blame the bureau."""
+    """Reword findings on empty files as copying faults, and drop later failed steps, which would blame the bureau."""
     for step in report.steps:
-        if empty := {one.subject for one in step.failures if holds(folder.path / one.subject, b"")}:
-            said = Phrase(
+        if empty := {
+            finding.subject for finding in step.failures if holds(folder.path / finding.subject, b"")
+        }:
+            message = Phrase(
                 "The file is empty, as can happen on a stick or in a cloud folder; get a complete copy."
             )
             step.failures = [
-                replace(one, detail=str(said), phrase=said)
-                if one.subject in empty and one.check not in _STRANGE
-                else one
-                for one in step.failures
+                replace(finding, detail=str(message), phrase=message)
+                if finding.subject in empty and finding.check not in _UNEXPECTED_FILE_CHECKS
+                else finding
+                for finding in step.failures
             ]
-            if any(one.phrase is said for one in step.failures):
-                report.steps[step.number :] = [one for one in report.steps[step.number :] if not one.failures]
+            if any(finding.phrase is message for finding in step.failures):
+                report.steps[step.number :] = [
+                    later for later in report.steps[step.number :] if not later.failures
+                ]
                 return

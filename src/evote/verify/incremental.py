@@ -34,9 +34,9 @@ def audit_since(
     Only parts of the older copy that this user has verified with this software are trusted; the rest is verified now.
 
     Args:
-        path: The newer record's folder; untrusted.
-        older: The older copy's folder; untrusted.
-        means: Must include certificates.
+        path: The newer record, as in `audit_record`; untrusted.
+        older: The older copy, likewise; untrusted.
+        means: Must include a cache, unless the newer record is outside the file system; that one is verified whole.
         until: As in `audit_record`, for the newer record.
         election: Likewise.
         progress: Called as ballots are verified.
@@ -45,7 +45,7 @@ def audit_since(
         The report on the newer record. A log that did not grow from the older one is a finding (BRD-15).
 
     Raises:
-        StateError: `means` has no certificates.
+        StateError: `means` has no cache.
         CouldNotCheck: The older copy cannot be read, or extends the newer one.
 
     Spec: REC-8, BRD-15
@@ -53,12 +53,12 @@ def audit_since(
     path = as_location(path)
     if means.certificates is None and isinstance(path, Path):
         raise StateError("Certificates are needed to know what was verified before.", check="REC-8")
-    means = replace(means, trusting=True, earlier=_checkpoint(RecordFolder(older), RecordFolder(path)))
+    means = replace(means, trusting=True, earlier=_older_checkpoint(RecordFolder(older), RecordFolder(path)))
     return audit_record(path, until=until, election=election, progress=progress, means=means)
 
 
-def _checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
-    """Return the older copy's checkpoint; a fault in that copy is never blamed on the newer one."""
+def _older_checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
+    """Return the older copy's checkpoint; a fault in that copy raises CouldNotCheck and never blames the newer one."""
     head = None
     with suppress(*REFUSALS):  # the audit reports it
         head = newer.log(newer.election()).checkpoint

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verification with local worker processes and this user's certificates."""
+"""Setting up a verification with local worker processes and this user's cache."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine
 from evote.verify.parallel.process_pool import RespawningPool
 
-_WORTH_WORKERS = 1000  # entries; fewer take less time than starting a worker
+_MIN_ENTRIES_FOR_WORKERS = 1000  # entries; fewer take less time than starting a worker
 
 
 def workers_for(folder: Location, workers: int | None) -> int | None:
@@ -25,13 +25,16 @@ def workers_for(folder: Location, workers: int | None) -> int | None:
 
 @contextmanager
 def local_engine(workers: int | None) -> Iterator[Engine]:
-    """Start worker processes, none for a single worker, and use no more threads than workers in the block."""
-    with thread_limit(workers), _processes(workers or free_cores()) as engine:
+    """Yield an engine with this many worker processes (None: one per free core), and limit threads likewise.
+
+    One worker means this process: none is started.
+    """
+    with thread_limit(workers), _process_engine(workers or free_cores()) as engine:
         yield engine
 
 
 @contextmanager
-def _processes(count: int) -> Iterator[Engine]:
+def _process_engine(count: int) -> Iterator[Engine]:
     if count == 1:
         yield Engine()
         return
@@ -41,13 +44,13 @@ def _processes(count: int) -> Iterator[Engine]:
         yield Engine()
         return
     try:
-        yield Engine(pool, count, least=_WORTH_WORKERS)
+        yield Engine(pool, count, least=_MIN_ENTRIES_FOR_WORKERS)
     finally:
         pool.shutdown(cancel_futures=True)
 
 
 @contextmanager
 def options_with_cache(workers: int | None = 1) -> Iterator[VerifyOptions]:
-    """Verify with local workers, and skip what this user has verified before."""
+    """Yield verification options with local workers, which skip the work recorded in this user's cache."""
     with local_engine(workers) as engine:
         yield VerifyOptions(engine, VerificationCache.of_user(), trusting=True)

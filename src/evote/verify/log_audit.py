@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One pass over the log, checking entries and tiles here and handing the ballots to the engine in parts.
+"""Verifying a log in one pass: entries and Merkle tiles in this process, ballots in parts that workers can take.
 
 Spec: BRD, BAL, SEL, SUM-1
 """
@@ -33,12 +33,12 @@ from evote.verify.parallel.work_units import BundlePart, LogPart, PartResult
 from evote.verify.report import Report, Step
 
 Progress = Callable[[str, int, int], None]
-"""Called with (what, done, total)."""
+"""A progress callback, called with the name of the task, the items done and their total."""
 
 
 @dataclass(slots=True)
 class LogAudit:
-    """A pass over a log, and its results.
+    """One verification pass over a log and its ballots, with the tallies and entries that it finds.
 
     Attributes:
         certificate: Covers a verified prefix, which is not read again.
@@ -65,34 +65,38 @@ class LogAudit:
     _last: LogPrefix = field(default_factory=LogPrefix)
 
     def run(self, log_step: Step, ballot_step: Step) -> None:
-        """Read the log once; findings go into the two steps."""
+        """Verify the log, recording faults of its structure in `log_step` and invalid ballots in `ballot_step`."""
         self.tallies = empty_tallies(self.election)
         if self.certificate is not None:
-            self._take_up(self.certificate)
+            self._resume_from(self.certificate)
         self.engine = self.engine.for_entries(self.reader.checkpoint.size - self._last.size)
         queue = PartQueue(self.engine, self.election)
-        with DuplicateFinder(self._earlier_squares) as self._squares:
+        on_disk = not isinstance(self.reader.folder, StoragePath)
+        with DuplicateFinder(self._earlier_squares, spill=on_disk) as self._squares:
             with log_step.finding("checkpoint"):
-                self._hand_out(queue, log_step, ballot_step)
+                self._submit_all(queue, log_step, ballot_step)
             for done in queue.drain():
-                self._take(*done, log_step)
-            self._findings |= {one.index: one for one in self._squares.duplicates()}
+                self._merge_result(*done, log_step)
+            self._findings |= {finding.index: finding for finding in self._squares.duplicates()}
         self.redone = queue.redone
-        for _, one in sorted(self._findings.items()):  # a duplicate is reported only as such
-            ballot_step.fail(VerificationError(one.phrase, check=one.check, subject=f"ballot {one.index}"))
-        self._conclude(clean=not log_step.failures and not ballot_step.failures)
+        for _, finding in sorted(self._findings.items()):  # a duplicate is reported only as such
+            ballot_step.fail(
+                VerificationError(finding.phrase, check=finding.check, subject=f"ballot {finding.index}")
+            )
+        self._update_cache(clean=not log_step.failures and not ballot_step.failures)
 
     def _earlier_squares(self) -> Iterator[bytes]:
+        """Yield the cached digests of ballots verified by an earlier run, so that duplicates of them are found."""
         if self.certificates is not None and self.certificate is not None:
             yield from self.certificates.squares(self.certificate)
 
     @property
     def closing_size(self) -> int:
-        """Size of the log right after `close`; 0 without one."""
-        return next((one.index + 1 for one in self.files if one.kind == Kind.CLOSE), 0)
+        """The size of the log right after its closing entry; 0 if the vote is not closed."""
+        return next((file.index + 1 for file in self.files if file.kind == Kind.CLOSE), 0)
 
     def add_notes(self, report: Report) -> None:
-        """Note reused work, conflicts with earlier runs, and parts that had to be redone."""
+        """Add notes to the report on cached work, conflicts with earlier runs, and parts that workers failed on."""
         if self.certificate is not None:
             report.note(
                 "Keys, drill and the first {size} entries were verified before: your own certificate, root {root}.",
@@ -126,19 +130,19 @@ class LogAudit:
                 )
             )
 
-    def _take_up(self, certificate: Certificate) -> None:
-        """Resume from a certificate."""
+    def _resume_from(self, certificate: Certificate) -> None:
+        """Start from the tallies and entries of a log prefix that an earlier run verified."""
         for unit, tally in tallies_of(certificate.sums).items():
             self.tallies[unit].add(tally, self.election.key.square)
         self.files += certificate.entries
         self._parts += certificate.parts
         self._last = certificate.prefix
 
-    def _hand_out(self, queue: PartQueue, log_step: Step, ballot_step: Step) -> None:
-        """Read the entries and submit them in parts."""
-        size, left = self.reader.checkpoint.size, self.journal.ends() if self.journal else {}
-        usual = self.engine.part_entries(size - self._last.size)
-        held: list[Bundle] = []
+    def _submit_all(self, queue: PartQueue, log_step: Step, ballot_step: Step) -> None:
+        """Read the log's unverified entries and submit their ballots for verification, in parts."""
+        size, saved_ends = self.reader.checkpoint.size, self.journal.ends() if self.journal else {}
+        part_size = self.engine.part_entries(size - self._last.size)
+        batch: list[Bundle] = []
         try:
             for bundle in self.reader.bundles(self._last):
                 log_step.count += len(bundle.entries)
@@ -149,53 +153,60 @@ class LogAudit:
                     if entry.kind != Kind.BALLOT
                 ]
                 self._last = LogPrefix(bundle.end, bundle.root, bundle.phase)
-                held.append(bundle)
-                first = held[0].first
-                if bundle.end - first >= usual or bundle.end in (left.get(first), *left):
-                    ready, held = held, []
+                batch.append(bundle)
+                first = batch[0].first
+                if bundle.end - first >= part_size or bundle.end in (saved_ends.get(first), *saved_ends):
+                    ready, batch = batch, []
                     self._submit(queue, ready, log_step)
         except REFUSALS:  # still verify the entries before the fault
-            if held:
-                self._submit(queue, held, log_step)
+            if batch:
+                self._submit(queue, batch, log_step)
             raise
-        if held:
-            self._submit(queue, held, log_step)
+        if batch:
+            self._submit(queue, batch, log_step)
 
-    def _submit(self, queue: PartQueue, held: list[Bundle], log_step: Step) -> None:
-        root = held[-1].root
+    def _submit(self, queue: PartQueue, batch: list[Bundle], log_step: Step) -> None:
+        """Submit consecutive bundles as one part, and merge the results that are ready."""
+        root = batch[-1].root
         bundles = tuple(
-            BundlePart(one.number, one.width, one.first, tuple(entry.ballot_digest for entry in one.entries))
-            for one in held
+            BundlePart(
+                bundle.number,
+                bundle.width,
+                bundle.first,
+                tuple(entry.ballot_digest for entry in bundle.entries),
+            )
+            for bundle in batch
         )
-        kept = self.journal and self.journal.find(self.election.id, held[0].first, held[-1].end, root)
+        saved = self.journal and self.journal.find(self.election.id, batch[0].first, batch[-1].end, root)
         folder = self.reader.folder
         source = folder if isinstance(folder, StoragePath) else str(folder)
-        part = LogPart(source, self.election.id, bundles, known=kept is not None)
+        part = LogPart(source, self.election.id, bundles, known=saved is not None)
         for done in queue.submit(part, root):
-            self._take(*done, log_step)
+            self._merge_result(*done, log_step)
 
-    def _take(self, part: LogPart, root: bytes, result: PartResult, log_step: Step) -> None:
-        """Merge the result of a part."""
+    def _merge_result(self, part: LogPart, root: bytes, result: PartResult, log_step: Step) -> None:
+        """Add a verified part's tallies, ballot digests and findings to the totals, and cache the part if valid."""
         self._parts.append(part_name(part.first, part.end, root))
         if result.error:
             check, subject, sentence = result.error
             log_step.fail(VerificationError(sentence, check=check, subject=subject))
         tallies, squares = result.numbers(), result.squares
         if part.known and self.journal is not None:
-            kept = self.journal.find(self.election.id, part.first, part.end, root)
-            if kept is None:
+            saved = self.journal.find(self.election.id, part.first, part.end, root)
+            if saved is None:
                 raise CouldNotCheck("A verified part was removed while in use; verify again.")
             self.resumed += 1
-            tallies, squares = tallies_of(kept.sums), kept.squares
+            tallies, squares = tallies_of(saved.sums), saved.squares
         elif self.journal is not None and not result.error and not result.findings:
             self.journal.save(part, root, result)
         for unit, tally in tallies.items():
             self.tallies[unit].add(tally, self.election.key.square)
         self._squares.add(squares)
-        self._findings |= {one.index: one for one in result.findings}
+        self._findings |= {finding.index: finding for finding in result.findings}
         self.progress("ballots", part.end, self.reader.checkpoint.size)
 
-    def _conclude(self, *, clean: bool) -> None:
+    def _update_cache(self, *, clean: bool) -> None:
+        """Save a certificate for a log without findings; otherwise discard the saved parts."""
         if self.journal is None:
             return
         if not clean:

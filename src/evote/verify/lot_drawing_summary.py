@@ -18,39 +18,39 @@ SAME_ORDER: Final = "Même ordre que / same order as: "
 
 
 def is_copied_drawing(drawing: Drawing) -> bool:
-    """Tell whether a drawing says that its order is that of a commit-reveal drawing for another contest."""
+    """Tell whether a drawing of lots claims to reuse the list order that was drawn for another contest."""
     by_hand = (drawing.method, drawing.subject.purpose) == ("by-hand", "lists")
     return by_hand and drawing.remark.startswith(SAME_ORDER)
 
 
 def drawing_title(election: Election, subject: DrawingSubject) -> str:
-    """Return what people call the question of a drawing; with its college, if another has that title."""
+    """Return the title of the question that lots are drawn for, with its college if the title is ambiguous."""
     name, question = election.question(subject.contest)
     contest = election.contest(name.partition(".")[0])
     title = contest.title if len(contest.questions) == 1 else question.title
-    is_shared = any(one.title == title and one.id != contest.id for one in election.contests)
+    is_shared = any(other.title == title and other.id != contest.id for other in election.contests)
     return f"{title} ({contest.college})" if is_shared else title
 
 
 def list_names(election: Election, subject: DrawingSubject) -> dict[str, str]:
-    """Return the names of the options in a drawing's question, by id."""
-    return {one.id: one.name for one in election.question(subject.contest)[1].options}
+    """Return the names of the lists or options that a drawing of lots concerns, by id."""
+    return {option.id: option.name for option in election.question(subject.contest)[1].options}
 
 
 def describe_drawings(drawings: Sequence[Drawing], election: Election | None = None) -> Iterator[Phrase]:
-    """Describe each drawing, with the digests that were read aloud, for comparison with paper notes.
+    """Yield sentences on each drawing of lots, with the digests that were read aloud, to compare with written notes.
 
     The drawings must share one purpose and be in contest order. With `election`, names replace ids.
 
     Spec: LOT-8, LOT-9
     """
     for drawing in drawings:
-        yield from _tell(drawing, drawings, election)
-    digests = [one.announced_digests()[-1] for one in drawings if one.method == "commit-reveal"]
+        yield from _describe_drawing(drawing, drawings, election)
+    digests = [drawn.announced_digests()[-1] for drawn in drawings if drawn.method == "commit-reveal"]
     if len(digests) > 1:
         yield Phrase(
             "If these lots were announced all at once, this was read aloud: {digest}",
-            digest=_spoken(announcements_digest(digests)),
+            digest=_grouped_hex(announcements_digest(digests)),
         )
 
 
@@ -59,32 +59,37 @@ def _title(drawing: Drawing, election: Election | None) -> str:
 
 
 def _source_of(copy: Drawing, drawings: Sequence[Drawing]) -> Drawing | None:
-    """Return the commit-reveal drawing that a copy names, if it has the copy's lists in the copy's order."""
-    for one in drawings:
-        named = one.method == "commit-reveal" and copy.remark == SAME_ORDER + one.subject.contest
-        if named and tuple(item for item in one.order if item in copy.order) == copy.order:
-            return one
+    """Return the commit-reveal drawing whose order `copy` claims to reuse; None if the orders differ."""
+    for drawing in drawings:
+        named = drawing.method == "commit-reveal" and copy.remark == SAME_ORDER + drawing.subject.contest
+        if named and tuple(item for item in drawing.order if item in copy.order) == copy.order:
+            return drawing
     return None
 
 
-def _tell(drawing: Drawing, drawings: Sequence[Drawing], election: Election | None) -> Iterator[Phrase]:
+def _describe_drawing(
+    drawing: Drawing, drawings: Sequence[Drawing], election: Election | None
+) -> Iterator[Phrase]:
     names_by_id = list_names(election, drawing.subject) if election else {}
-    contest, order = _title(drawing, election), ", ".join(names_by_id.get(one, one) for one in drawing.order)
+    contest, order = (
+        _title(drawing, election),
+        ", ".join(names_by_id.get(option, option) for option in drawing.order),
+    )
     what = (
         Phrase("the order of the lists of {contest}", contest=contest)
         if drawing.subject.purpose == "lists"
         else Phrase("the tie in {contest}", contest=contest)
     )
     for attempt, digest in zip(drawing.attempts, drawing.announced_digests(), strict=True):
-        names = ", ".join(one.name for one in attempt.participants)
-        if silent := ", ".join(one.name for one in attempt.participants if not one.revealed):
+        names = ", ".join(person.name for person in attempt.participants)
+        if unrevealed := ", ".join(person.name for person in attempt.participants if not person.revealed):
             yield Phrase(
                 "A drawing for {what} from the secrets of {names} is void, as {silent} did not reveal. Read "
                 "aloud earlier: {digest}",
                 what=what,
                 names=names,
-                silent=silent,
-                digest=_spoken(digest),
+                silent=unrevealed,
+                digest=_grouped_hex(digest),
             )
         else:
             yield Phrase(
@@ -92,7 +97,7 @@ def _tell(drawing: Drawing, drawings: Sequence[Drawing], election: Election | No
                 what=what,
                 names=names,
                 order=order,
-                digest=_spoken(digest),
+                digest=_grouped_hex(digest),
             )
     if is_copied_drawing(drawing) and (source := _source_of(drawing, drawings)):
         yield Phrase(
@@ -120,5 +125,6 @@ def _tell(drawing: Drawing, drawings: Sequence[Drawing], election: Election | No
             yield Phrase("The bureau adds: {remark}", remark=drawing.remark)
 
 
-def _spoken(digest: bytes) -> str:
+def _grouped_hex(digest: bytes) -> str:
+    """Format a digest in groups of four hexadecimal digits, for reading aloud."""
     return digest.hex(" ", 2)

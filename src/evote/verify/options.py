@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The resources and intermediate results of a verification.
+"""The options of a verification, and the state that its steps share.
 
 Spec: REC-6, REC-7
 """
@@ -23,12 +23,14 @@ from evote.verify.parallel.engine import Engine
 
 @dataclass(frozen=True, slots=True)
 class VerifyOptions:
-    """The resources used to verify a record; they never change the verdict.
+    """Options for verifying a record: workers, a cache of earlier runs, and an older checkpoint to compare.
+
+    Workers and cache only save time. A record outside the file system uses neither: this process verifies all of it.
 
     Attributes:
         engine: Where the ballots are verified.
-        certificates: Where progress is saved so that a verification can resume; None saves nothing.
-        trusting: Whether to skip what this user has already verified with this software.
+        certificates: The cache in which progress is saved, so that a verification can resume; None saves nothing.
+        trusting: Whether to skip the ballots and keys that the cache shows as verified by this software.
         earlier: Checkpoint of an older copy that the log must continue.
     """
 
@@ -40,7 +42,7 @@ class VerifyOptions:
 
 @dataclass(slots=True)
 class AuditState:
-    """The intermediate results of a verification.
+    """The intermediate results that the steps of verifying a record pass to one another.
 
     `election` has only the valid amendments; `amended` has all of them. `withdrawn` has one item per event: its detail
     if it withdrew an act, otherwise "".
@@ -49,7 +51,7 @@ class AuditState:
     folder: RecordFolder
     election: PublicElection
     amended: PublicElection
-    means: VerifyOptions
+    options: VerifyOptions
     certificate: Certificate | None = None
     entries: list[tuple[Kind, bytes]] = field(default_factory=list)
     ballots: BallotsHead | None = None
@@ -68,15 +70,15 @@ class AuditState:
 
         Spec: REC-7
         """
-        if self.means.certificates is not None:
-            self.means.certificates.verify_one_history(self.election.id, self.folder.log(self.election))
+        if self.options.certificates is not None:
+            self.options.certificates.verify_one_history(self.election.id, self.folder.log(self.election))
 
     def digests(self, kind: Kind) -> list[bytes]:
         """Return the digests of the log's entries of a kind, in order."""
         return [digest for entry_kind, digest in self.entries if entry_kind == kind]
 
     def kinds_before(self, kind: Kind, digest: bytes = b"") -> list[Kind]:
-        """Return the kinds of the entries before the first one with this kind and, if given, this digest."""
+        """Return the kinds of the log entries before the first one with this kind and, if given, this digest."""
         found: list[Kind] = []
         for entry_kind, entry_digest in self.entries:
             if entry_kind == kind and digest in (b"", entry_digest):
@@ -85,5 +87,5 @@ class AuditState:
         return found
 
     def kinds(self) -> set[Kind]:
-        """Return which kinds of entries the log holds."""
+        """Return the set of kinds among the log's entries, ballots excepted."""
         return {kind for kind, _ in self.entries}

@@ -16,14 +16,14 @@ from evote.seats.mandates import double_mandates
 
 
 def outdated_rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
-    """Yield a sentence for each such result; `outcomes` are by contest id, and empty before the count."""
-    for one in double_mandates(manifest, outcomes):
+    """Yield a note for each result that current counting rules would change; `outcomes` are by contest id."""
+    for mandate in double_mandates(manifest, outcomes):
         yield Phrase(
             "{name} is elected in both {first} and {second}, which were counted separately. Today's rule keeps the "
             "full member's seat, and gives the substitute's seat to the next on that list.",
-            name=one.name,
-            first=one.contests[0],
-            second=one.contests[1],
+            name=mandate.name,
+            first=mandate.contests[0],
+            second=mandate.contests[1],
         )
     for name, question in manifest.questions.items():
         if question.empty_ballots_raise_majority:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The report of a verification.
+"""The report of a record's verification: its steps, findings and notes.
 
 Spec: REC-6
 """
@@ -17,7 +17,7 @@ from evote.errors import REFUSALS, EvoteError, TooEarly, VerificationError
 from evote.phrases import Phrase, printable
 
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
-_MOST_FINDINGS: Final = 10
+_MAX_FINDINGS_SHOWN: Final = 10
 STAGES: tuple[Stage, ...] = ("nothing", "sealed", "open", "closed", "end")
 _NOT_YET: Final[dict[Stage, Phrase]] = {
     "nothing": Phrase("Nothing was verified."),
@@ -29,12 +29,12 @@ _NOT_YET: Final[dict[Stage, Phrase]] = {
 
 
 def no_progress(what: str, done: int, total: int) -> None:
-    """Report no progress."""
+    """Ignore a progress report; this is the default progress callback."""
 
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """A failed check.
+    """A check that a record failed: the rule, the item concerned and an explanation.
 
     Attributes:
         check: Identifier of the rule that is broken.
@@ -51,10 +51,10 @@ class Finding:
 
 @dataclass(slots=True)
 class Step:
-    """One step of a verification; true only if it found nothing.
+    """One step of a record's verification, with its findings; true only if it has none.
 
     Attributes:
-        number: Its place, from 1.
+        number: Its position in the report, from 1.
         title: What the step establishes, in English; the message catalogues translate it.
         checks: Identifiers of the rules it checks.
         count: The number of items checked.
@@ -87,9 +87,9 @@ class Step:
             self.fail(error, subject, check)
 
     def fail(self, error: EvoteError, subject: str = "", check: str = "") -> None:
-        """Record an error as a finding."""
-        rule, place = error.check or check or "REC-2", printable(error.subject or subject)
-        self.failures.append(Finding(rule, place, printable(str(error)), error.phrase))
+        """Add an error to this step's findings; `subject` and `check` are used if the error names none."""
+        rule, about = error.check or check or "REC-2", printable(error.subject or subject)
+        self.failures.append(Finding(rule, about, printable(str(error)), error.phrase))
 
     @property
     def shortened(self) -> Iterator[Finding]:
@@ -97,11 +97,11 @@ class Step:
         broken = Counter[str]()
         for finding in self.failures:
             broken[finding.check] += 1
-            if broken[finding.check] <= _MOST_FINDINGS:
+            if broken[finding.check] <= _MAX_FINDINGS_SHOWN:
                 yield finding
         for rule, number in broken.items():
-            if number > _MOST_FINDINGS:
-                rest = Phrase("and {number} more", number=number - _MOST_FINDINGS)
+            if number > _MAX_FINDINGS_SHOWN:
+                rest = Phrase("and {number} more", number=number - _MAX_FINDINGS_SHOWN)
                 yield Finding(rule, "", str(rest), rest)
 
 
@@ -131,13 +131,13 @@ class Report:
     def __str__(self) -> str:
         verified = "VERIFIED" if self.until == "end" else f"VERIFIED up to the stage '{self.until}'"
         lines = [verified if self.verified else "NOT VERIFIED"]
-        for one in (finding for step in self.steps for finding in step.shortened):
-            where = "" if one.subject in one.detail else f"{one.subject}: "
-            lines.append(f"FAILED {one.check}  {where}{one.detail}")
+        for shown in (finding for step in self.steps for finding in step.shortened):
+            where = "" if shown.subject in shown.detail else f"{shown.subject}: "
+            lines.append(f"FAILED {shown.check}  {where}{shown.detail}")
         return "\n".join([*lines, *(f"Note: {note}" for note in self.notes)])
 
     def note(self, sentence: LiteralString | Phrase, **values: object) -> None:
-        """Add a remark.
+        """Add a remark to the report: something that the reader should know and that is not a failure.
 
         Args:
             sentence: A template, or a phrase.
@@ -147,7 +147,7 @@ class Report:
 
     @property
     def notes(self) -> list[str]:
-        """The remarks in English."""
+        """The report's remarks, in English."""
         return [str(remark) for remark in self.remarks]
 
     @contextmanager
@@ -163,7 +163,7 @@ class Report:
 
     @property
     def failures(self) -> list[Finding]:
-        """All findings, in order."""
+        """The findings of all steps, in order."""
         return [finding for step in self.steps for finding in step.failures]
 
     @property

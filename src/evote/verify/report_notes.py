@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Notes in a report: things the reader should know that are not failures.
+"""The notes of a verification report: facts that the reader should know and that are not failures.
 
 Spec: REC-6, LOT-8, QST-11
 """
@@ -34,7 +34,7 @@ _INCIDENTS: Final = {
 
 
 def add_notes(report: Report, state: AuditState) -> None:
-    """Note test settings, weak protection and departures from the plan; manifest and keys must be verified.
+    """Add notes on test settings, weak secrecy and incidents to a report; manifest and keys must be verified.
 
     Spec: REC-6, LOT-8
     """
@@ -56,19 +56,19 @@ def add_notes(report: Report, state: AuditState) -> None:
     if state.destroyed:
         report.note("Declared destroyed: the key shares of {names}.", names=", ".join(state.destroyed))
     report.remarks += map(_describe_incident, incidents(election))
-    _note_clocks(report, state)
+    _note_time_inversions(report, state)
     if state.point is not None:
         _note_small_contests(report, state)
     if report.stage == "end" and not report.failures:
         _note_stray_strike_outs(report, state)
-    _note_company(report, manifest)
+    _note_small_groups(report, manifest)
     report.remarks += outdated_rule_notes(manifest, state.outcomes)
     for drawings in (manifest.drawings, state.ties):
         report.remarks += describe_drawings(drawings)
 
 
-def _note_company(report: Report, manifest: Manifest) -> None:
-    """Note groups so small that published results could reveal their votes.
+def _note_small_groups(report: Report, manifest: Manifest) -> None:
+    """Add a note on groups of voters so small that published results could reveal their votes.
 
     Spec: WGT
     """
@@ -82,7 +82,7 @@ def _note_company(report: Report, manifest: Manifest) -> None:
         )
     if few := name_exposed(manifest):
         report.note("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
-    if not manifest.seals_weights and any(one.weight > one.voters for one in manifest.roll):
+    if not manifest.seals_weights and any(roll.weight > roll.voters for roll in manifest.roll):
         report.note(
             "Some or all voters have a weight above 1, and the seal does not say how many have which "
             "weight: whoever ran the service could tell votes apart by assigning unique weights."
@@ -90,7 +90,7 @@ def _note_company(report: Report, manifest: Manifest) -> None:
 
 
 def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
-    """Note counters that count nothing and are not zero; the results must be verified.
+    """Add a note if ballots struck out candidates who do not exist; the results must be verified.
 
     Spec: QST-11
     """
@@ -111,9 +111,9 @@ def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
             )
 
 
-def _note_clocks(report: Report, state: AuditState) -> None:
+def _note_time_inversions(report: Report, state: AuditState) -> None:
     """Note amendments and closings whose times contradict their order in the log (ACT-12)."""
-    times = [one.time for one in state.election.amendments]
+    times = [amendment.time for amendment in state.election.amendments]
     if state.point is not None and state.closing is not None:
         times.insert(state.point.amendments, state.closing.time)
     for stated, following in pairwise(times):
@@ -138,6 +138,7 @@ def _describe_incident(incident: Incident) -> Phrase:
 
 
 def _note_small_contests(report: Report, state: AuditState) -> None:
+    """Add a note on each contest with fewer ballots than the sealed minimum for secrecy."""
     manifest = state.election.manifest
     for contest in manifest.contests:
         ballots = sum(state.tallies[unit.id].ballots for unit in manifest.units_of(contest.id))

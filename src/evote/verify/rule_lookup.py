@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looking up a rule in the specification.
+"""Looking up the text of a rule, such as `SEL-4`, in the specification's pages.
 
 Spec: REC-6
 """
@@ -25,7 +25,7 @@ def _pages() -> Iterator[Traversable]:
     folder = installed if installed.is_dir() else Path(__file__).parents[3] / "docs" / "spec"
     if folder.is_dir():
         yield from sorted(
-            (one for one in folder.iterdir() if one.name.endswith(".md")), key=lambda one: one.name
+            (page for page in folder.iterdir() if page.name.endswith(".md")), key=lambda page: page.name
         )
 
 
@@ -41,22 +41,22 @@ def rule_text(rule: str) -> str:
 
     Spec: REC-6
     """
-    said: list[str] = []
+    passages: list[str] = []
     catalogued: list[str] = []
     if re.fullmatch("[A-Z]{3}", rule):
         for _, page in _specification():
-            said += _rows(page.partition("\n## Catalogue of checks")[2], rule)
+            passages += _rows(page.partition("\n## Catalogue of checks")[2], rule)
     elif _IDENTIFIER.fullmatch(rule):
         for name, page in _specification():
             body, _, catalogue = page.partition("\n## Catalogue of checks")
-            said += [f"docs/spec/{name}\n\n{part}" for part in _parts(body, rule)]
+            passages += [f"docs/spec/{name}\n\n{part}" for part in _definitions(body, rule)]
             catalogued += [f"Catalogue of checks\n\n{row}" for row in _rows(catalogue, rule)]
-    if not said:
+    if not passages:
         raise ParameterError("The specification has no rule {rule}; rule names look like SEL-4.", rule=rule)
-    return _LINK.sub(r"\1", "\n\n".join(said + catalogued))
+    return _LINK.sub(r"\1", "\n\n".join(passages + catalogued))
 
 
-def _parts(page: str, rule: str) -> Iterator[str]:
+def _definitions(page: str, rule: str) -> Iterator[str]:
     """Yield the section, paragraph or table row that defines a rule."""
     if rule.partition("-")[0] + "-" not in page:
         return
@@ -70,10 +70,10 @@ def _parts(page: str, rule: str) -> Iterator[str]:
 
 
 def _rows(text: str, rule: str) -> Iterator[str]:
-    """Yield the table rows for a rule or a family of rules."""
+    """Yield the rows of the specification's tables that cover a rule or a family of rules."""
     prefix, _, number = rule.partition("-")
     for row in re.findall(rf"^\| {prefix}-\d[^|]*\|.*$", text, re.MULTILINE):
-        names = [int(one) for one in re.findall(rf"{prefix}-(\d+)", row.split("|")[1])]
+        names = [int(digits) for digits in re.findall(rf"{prefix}-(\d+)", row.split("|")[1])]
         last = names[-1] if " to " in row.split("|")[1] else names[0]
         if not number or int(number) in names or names[0] <= int(number) <= last:
             yield row.strip("| ").replace(" | ", " – ")

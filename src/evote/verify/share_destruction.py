@@ -15,7 +15,7 @@ from evote.verify.report import Step
 
 
 def audit_destructions(folder: RecordFolder, election: PublicElection, step: Step) -> tuple[str, ...]:
-    """Check every statement of destruction and return the names of the trustees with a valid one.
+    """Verify the published statements of key share destruction; return the names of the trustees with a valid one.
 
     Spec: KEY-12
     """

@@ -50,7 +50,7 @@ def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
 
 
 def verify_bureau_signatures(election: PublicElection, act: SignedAct) -> None:
-    """Check that a lawful quorum signed an act; in a test election it may be unsigned.
+    """Check that a lawful quorum of the bureau signed an act; in a test election it may be unsigned.
 
     Spec: ACT-8
     """
@@ -58,13 +58,14 @@ def verify_bureau_signatures(election: PublicElection, act: SignedAct) -> None:
 
 
 def _verify_register_act(
-    election: PublicElection, act: RegisterAct, hour: int, check: str, *, signed: bool
+    election: PublicElection, act: RegisterAct, scheduled: int, check: str, *, signed: bool
 ) -> None:
+    """Check the election id, the register's signature and the time of an opening or a closing."""
     if act.election != election.id:
         raise VerificationError("The act belongs to another election.", check=check)
     key = NoteKey.from_text(election.seal.register_key)
     verify_signature(key.public, act.register_bytes(), act.register_signature, check=check)
-    if act.early != (act.time < hour):
+    if act.early != (act.time < scheduled):
         raise VerificationError("The act misstates its time.", check=check)
     if act.early and election.manifest.mode != "TEST":
         raise VerificationError("The act is dated before the sealed time.", check=check)
@@ -106,7 +107,7 @@ def verify_closing_act(
     *,
     signed: bool = True,
 ) -> None:
-    """Check the form of `close.json`, and that its attendance marks match the ballots.
+    """Check an untrusted `close.json`, including that its attendance marks match the published ballots.
 
     Args:
         opening: `open.json`, if it could be read.
@@ -157,7 +158,7 @@ def verify_closing_act(
 def audit_bureau_signatures(
     election: PublicElection, acts: Mapping[str, SignedAct | None], step: Step
 ) -> None:
-    """Check the bureau's signatures on the acts that could be read, given by file name.
+    """Check the bureau's signatures on each act, given by file name; None stands for an unreadable act.
 
     Spec: ACT-8
     """
@@ -183,7 +184,7 @@ def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
 def audit_amendments(
     election: PublicElection, entries: Sequence[tuple[Kind, bytes]], step: Step
 ) -> PublicElection:
-    """Return the election with its untrusted amendments cut off at the first invalid one (AMD-1 to AMD-4).
+    """Verify the amendments in order, and return the election with only those before the first invalid one.
 
     `entries` holds the kind and digest of every non-ballot log entry, in order.
 
@@ -195,15 +196,15 @@ def audit_amendments(
         seen.add(kind)
         if kind == Kind.AMEND:
             before.setdefault(digest, set(seen))
-    course, right = election.course(), 0
+    checks, valid = election.course(), 0
     for number, act in enumerate(election.amendments, 1):
         with step.finding(layout.amendment_path(number)):
-            next(course)
+            next(checks)
             verify_amendment_in_time(act, before.get(act.digest(), ()))
-            right = number
-        if right < number:
+            valid = number
+        if valid < number:
             break
-    return replace(election, amendments=election.amendments[:right])
+    return replace(election, amendments=election.amendments[:valid])
 
 
 def verify_amendment_order(election: PublicElection, logged: Sequence[bytes]) -> None:
@@ -211,5 +212,5 @@ def verify_amendment_order(election: PublicElection, logged: Sequence[bytes]) ->
 
     Spec: ACT-7
     """
-    if list(logged) != [one.digest() for one in election.amendments]:
+    if list(logged) != [amendment.digest() for amendment in election.amendments]:
         raise BoardInconsistency("The amendments, or their order, do not match the log.", check="ACT-7")

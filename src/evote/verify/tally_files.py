@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks of the files published after the closing.
+"""Checks of the tally's published files: sums, decryption shares, results, seats, minutes and `end.json`.
 
 Spec: SUM, SHR, RES, SEA, MIN, END
 """
@@ -28,7 +28,7 @@ from evote.verify.signed_acts import verify_bureau_signatures
 
 
 def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> None:
-    """Compare the published sums with the recomputed ones (SUM-3)."""
+    """Compare the published encrypted sums with those recomputed from the ballots (SUM-3)."""
     published = folder.names_in("sums")
     expected = {layout.sum_path(unit): total for unit, total in sums.items()}
     for name in sorted({*published, *expected}):
@@ -42,7 +42,7 @@ def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> Non
 def audit_shares(
     folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
 ) -> tuple[KeyHolder, ...]:
-    """Verify all published decryption shares in one batch and return the holders of the valid ones.
+    """Verify all published decryption shares in one batch, and return the trustees whose shares are valid.
 
     Every sum with ballots needs the shares of a lawful quorum, however it was opened.
 
@@ -58,17 +58,17 @@ def audit_shares(
     invalid = find_invalid_shares(election, sums, shares)
     for error in invalid.values():
         step.fail(error)
-    right = [share for share in shares if (share.unit, share.trustee) not in invalid]
+    valid = [share for share in shares if (share.unit, share.trustee) not in invalid]
     for unit, total in sums.items():
         with step.finding(layout.sum_path(unit)):
-            verify_quorum(election, total, right)
-    return key_holders(election, right)
+            verify_quorum(election, total, valid)
+    return key_holders(election, valid)
 
 
 def audit_results(
     folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
 ) -> list[ContestCount]:
-    """Verify every opening; return the counts of each contest.
+    """Verify the proof of every decrypted sum, and return the vote counts of each contest.
 
     Spec: RES-1, RES-2, RES-4
     """
@@ -79,7 +79,9 @@ def audit_results(
             result = folder.read(name, Result)
             verify_result(election, total, result)
             results[unit] = result
-    for group in (one for one in opened_in_full(election, sums, results) if one.version > 1):
+    for group in (
+        candidate for candidate in opened_in_full(election, sums, results) if candidate.version > 1
+    ):
         with step.finding(layout.result_path(group.unit)):
             verify_counters(election, group, results)
     for name in set(folder.names_in("results")) - {layout.result_path(unit) for unit in sums}:
@@ -89,7 +91,7 @@ def audit_results(
 
 
 def read_ties(folder: RecordFolder, contest: AnyContest) -> dict[str, Drawing]:
-    """Return the untrusted drawings that broke a contest's ties, by the name of their question."""
+    """Return the untrusted drawings of lots that broke a contest's ties, by the name of their question."""
     paths = {name: layout.lots_path(name) for name in contest.by_name}
     return {name: folder.read(path, Drawing) for name, path in paths.items() if folder.has(path)}
 
@@ -101,7 +103,7 @@ def audit_outcomes(
     course: MinutesContext,
     step: Step,
 ) -> tuple[dict[str, AnyOutcome], tuple[Drawing, ...]]:
-    """Derive seats and minutes again and compare; return the outcomes, and the drawings of lots that decided ties.
+    """Recompute seats and minutes and compare them with the record; return the outcomes and tie-breaking lots.
 
     Spec: SEA-9, SEA-12, MIN-1
     """
@@ -129,8 +131,8 @@ def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[Co
     Spec: MIN-2
     """
     return tuple(
-        ContestMinutes.make(contest=one.id, digest=file_digest(folder, layout.minutes_path(one.id)))
-        for one in election.manifest.contests
+        ContestMinutes.make(contest=contest.id, digest=file_digest(folder, layout.minutes_path(contest.id)))
+        for contest in election.manifest.contests
     )
 
 
@@ -154,7 +156,7 @@ def verify_minutes_act(
         verify_bureau_signatures(election, act)
 
 
-def _is_of_log(name: str) -> bool:
+def _is_exempt_from_end(name: str) -> bool:
     return name in (CHECKPOINT, layout.END) or name.startswith(("tile/", "ballots/"))
 
 
@@ -163,12 +165,12 @@ def committed_files(folder: RecordFolder) -> tuple[FileDigest, ...]:
 
     Spec: END-2
     """
-    names = sorted(name for name in folder.files() if not _is_of_log(name))
+    names = sorted(name for name in folder.files() if not _is_exempt_from_end(name))
     return tuple(FileDigest.make(path=name, digest=file_digest(folder, name)) for name in names)
 
 
 def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> None:
-    """Check that the end of the record names every file.
+    """Check that `end.json` lists every file of the record with its digest.
 
     Spec: END-2
     """
@@ -177,9 +179,9 @@ def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> Non
         if end.election != election.id:
             raise VerificationError("The record's end belongs to another election.", check="END-2")
         if end.files != (found := committed_files(folder)):
-            strange = {one.path for one in found} - {one.path for one in end.files}
+            unlisted = {file.path for file in found} - {file.path for file in end.files}
             raise VerificationError(
                 "The files listed at the record's end do not match its contents.",
                 check="END-2",
-                subject=min(strange, default=""),
+                subject=min(unlisted, default=""),
             )

@@ -15,27 +15,28 @@ from evote.record.turnout import ContestTurnout, turnout_span
 
 
 def verify_turnout(manifest: Manifest, act: Closing) -> None:
-    """Check that untrusted hourly turnout has no gaps or undersized cells, and adds up to the marks.
+    """Check that untrusted hourly turnout has no gaps or too small periods, and adds up to the attendance marks.
 
     The marks must already name each unit once, in order.
 
     Spec: ACT-9
     """
-    if [one.contest for one in act.turnout] != [contest.id for contest in manifest.contests]:
+    if [turnout.contest for turnout in act.turnout] != [contest.id for contest in manifest.contests]:
         raise VerificationError("Turnout by hour must name each contest once, in order.", check="ACT-9")
     voters = {marks.unit: marks.voters for marks in act.marks}
-    for one in act.turnout:
-        _verify_cells(one, manifest.counting.minimum)
-        marked = sum(voters[unit.id] for unit in manifest.units_of(one.contest))
-        if sum(cell.voters for cell in one.cells) != marked:
+    for turnout in act.turnout:
+        _verify_cells(turnout, manifest.counting.minimum)
+        marked = sum(voters[unit.id] for unit in manifest.units_of(turnout.contest))
+        if sum(cell.voters for cell in turnout.cells) != marked:
             raise VerificationError(
                 "Turnout by hour does not add up to the number of attendance marks.",
                 check="ACT-9",
-                subject=one.contest,
+                subject=turnout.contest,
             )
 
 
 def _verify_cells(turnout: ContestTurnout, minimum: int) -> None:
+    """Check that a contest's turnout periods are consecutive and, if there are several, reach the minimum size."""
     cells = turnout.cells
     if any(cell.start >= cell.end for cell in cells):
         raise VerificationError(
@@ -61,10 +62,10 @@ def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> Non
     Spec: ACT-9
     """
     span = turnout_span(opening.time, act.time, hours.grace_ends)
-    for one in act.turnout:
-        if (one.cells[0].start, one.cells[-1].end) != span:
+    for turnout in act.turnout:
+        if (turnout.cells[0].start, turnout.cells[-1].end) != span:
             raise VerificationError(
                 "Turnout by hour does not run from the opening to the closing.",
                 check="ACT-9",
-                subject=one.contest,
+                subject=turnout.contest,
             )

@@ -17,29 +17,29 @@ from evote.errors import EvoteError
 Message = MutableMapping[str, Any]
 Receive = Callable[[], Awaitable[Message]]
 Send = Callable[[Message], Awaitable[None]]
-_SECONDS_TO_SEND: Final = 10.0
+_BODY_TIMEOUT_SECONDS: Final = 10.0
 
 
 class WitnessApp:
-    """Serves a witness at any path that ends in `/add-checkpoint`."""
+    """An ASGI application that serves a log witness at any path that ends in `/add-checkpoint`."""
 
     def __init__(self, witness: Witness) -> None:
         self._witness = witness
 
     async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
-        """Handle a request or the server's lifespan events."""
+        """Handle an HTTP request or the ASGI server's lifespan events."""
         if scope["type"] == "lifespan":
-            await _live(receive, send)
+            await _handle_lifespan(receive, send)
         elif scope["type"] == "http":
-            await _send(send, await self._answer(scope, receive))
+            await _send(send, await self._respond(scope, receive))
 
-    async def _answer(self, scope: Message, receive: Receive) -> WitnessResponse:
+    async def _respond(self, scope: Message, receive: Receive) -> WitnessResponse:
         if not scope["path"].endswith(ADD_CHECKPOINT):
             return WitnessResponse(404, "There is only add-checkpoint here.\n")
         if scope["method"] != "POST":
             return WitnessResponse(405, "add-checkpoint is asked by POST.\n")
         try:
-            body = await asyncio.wait_for(_body(receive), _SECONDS_TO_SEND)
+            body = await asyncio.wait_for(_read_body(receive), _BODY_TIMEOUT_SECONDS)
         except TimeoutError:
             return WitnessResponse(408, "The request is too slow.\n")
         if body is None:
@@ -50,7 +50,7 @@ class WitnessApp:
             return WitnessResponse(500, "The witness cannot work now; nothing was cosigned.\n")
 
 
-async def _body(receive: Receive) -> bytes | None:
+async def _read_body(receive: Receive) -> bytes | None:
     """Return the body of a request, or None if it is too long."""
     body = b""
     while True:
@@ -64,14 +64,14 @@ async def _body(receive: Receive) -> bytes | None:
             return body
 
 
-async def _send(send: Send, answer: WitnessResponse) -> None:
-    body = answer.body.encode()
-    headers = [(b"content-type", answer.content_type.encode()), (b"content-length", b"%d" % len(body))]
-    await send({"type": "http.response.start", "status": answer.status, "headers": headers})
+async def _send(send: Send, response: WitnessResponse) -> None:
+    body = response.body.encode()
+    headers = [(b"content-type", response.content_type.encode()), (b"content-length", b"%d" % len(body))]
+    await send({"type": "http.response.start", "status": response.status, "headers": headers})
     await send({"type": "http.response.body", "body": body})
 
 
-async def _live(receive: Receive, send: Send) -> None:
+async def _handle_lifespan(receive: Receive, send: Send) -> None:
     while True:
         message = await receive()
         await send({"type": f"{message['type']}.complete"})

@@ -45,7 +45,7 @@ ConsistencyProver = Callable[[int], list[bytes]]
 
 @dataclass(frozen=True, slots=True)
 class WitnessReply:
-    """The outcome of asking one witness.
+    """The outcome of asking one witness to cosign a checkpoint.
 
     Attributes:
         line: Its verified cosignature, or "".
@@ -61,7 +61,7 @@ class WitnessReply:
     failure: Phrase | None = None
 
 
-def _unanswered(name: str, sentence: LiteralString, /, **values: object) -> WitnessReply:
+def _failed_reply(name: str, sentence: LiteralString, /, **values: object) -> WitnessReply:
     return WitnessReply(name, failure=Phrase(sentence, name=name, **values))
 
 
@@ -76,20 +76,20 @@ def ask_witness(
 
     Spec: WIT-7
     """
-    key, old = witness.witness_key, 0
+    key, old = witness.witness_key, 0  # the witness corrects the old size with a 409, so none is stored here
     for _ in range(_ATTEMPTS):
         try:
             body = Submission(old, tuple(prove(old)), note).to_bytes()
             url = witness.url.rstrip("/") + ADD_CHECKPOINT
-            answer = http_request(url, MAX_NOTE_BYTES, seconds, body)
+            response = http_request(url, MAX_NOTE_BYTES, seconds, body)
         except EvoteError as error:  # a failed request proves nothing
-            return _unanswered(key.name, "{name}: {reason}", reason=error)
-        if answer.status == 200:
-            lines = answer.body.decode("utf-8", "replace").split("\n")
+            return _failed_reply(key.name, "{name}: {reason}", reason=error)
+        if response.status == 200:
+            lines = response.body.decode("utf-8", "replace").split("\n")
             if line := select_cosignatures(checkpoint.to_text(), lines, [key]).get(key):
                 return WitnessReply(key.name, line)
-            return _unanswered(key.name, "{name}: its answer holds no valid cosignature of its own.")
-        named = _named_size(answer)
+            return _failed_reply(key.name, "{name}: its answer holds no valid cosignature of its own.")
+        named = _size_in_conflict(response)
         if named > checkpoint.size:
             sentence = Phrase(
                 "{name}: it claims to have cosigned {named} entries, but the log has {size}.",
@@ -102,19 +102,21 @@ def ask_witness(
             break
         old = named
     else:
-        return _unanswered(key.name, "{name}: it is busy with other requests; try again.")
-    same_size = answer.status == 422 and old == checkpoint.size  # no proof was sent, so the roots differ
+        return _failed_reply(key.name, "{name}: it is busy with other requests; try again.")
+    same_size = response.status == 422 and old == checkpoint.size  # no proof was sent, so the roots differ
     reason = _REASONS.get(
-        409 if same_size else answer.status, Phrase("it returned status {status}", status=answer.status)
+        409 if same_size else response.status, Phrase("it returned status {status}", status=response.status)
     )
     failure = Phrase("{name}: {reason}.", name=key.name, reason=reason)
-    return WitnessReply(key.name, conflict=answer.status in _CONFLICTS, failure=failure)
+    return WitnessReply(key.name, conflict=response.status in _CONFLICTS, failure=failure)
 
 
-def _named_size(answer: HttpResponse) -> int:
-    """Return the size that a conflict names, or -1."""
-    found = _SIZE.fullmatch(answer.body)
-    return int(found.group(1)) if answer.status == 409 and answer.content_type == SIZE_TYPE and found else -1
+def _size_in_conflict(response: HttpResponse) -> int:
+    """Return the log size that a witness's 409 response says it last cosigned; -1 for any other response."""
+    found = _SIZE.fullmatch(response.body)
+    return (
+        int(found.group(1)) if response.status == 409 and response.content_type == SIZE_TYPE and found else -1
+    )
 
 
 def ask_witnesses(
@@ -124,7 +126,7 @@ def ask_witnesses(
     witnesses: Sequence[Witness],
     seconds: float,
 ) -> list[WitnessReply]:
-    """Ask several witnesses in parallel threads, abandoning any that hangs.
+    """Ask several witnesses to cosign a record's checkpoint, in parallel threads, abandoning any that hangs.
 
     Args:
         path: The checkpoint to be cosigned: `checkpoint` or `checkpoints/close`.
@@ -141,11 +143,15 @@ def ask_witnesses(
     data = record.bytes_of(path, MAX_NOTE_BYTES)
     checkpoint, note = Checkpoint.from_note(data, key), keep_only_signature_of(data, key)
     prove = partial(log.consistency_proof, new=checkpoint.size)
-    replies = _ask_all(witnesses, lambda one: ask_witness(one, note, checkpoint, prove, seconds), 2 * seconds)
+    replies = _ask_all(
+        witnesses, lambda witness: ask_witness(witness, note, checkpoint, prove, seconds), 2 * seconds
+    )
     if not any(reply.ahead for reply in replies):
         return replies
     size = record.log(election).checkpoint.size  # another process may have published meanwhile
-    return [replace(one, ahead=0) if log.checkpoint.size < one.ahead <= size else one for one in replies]
+    return [
+        replace(reply, ahead=0) if log.checkpoint.size < reply.ahead <= size else reply for reply in replies
+    ]
 
 
 def _ask_all(
@@ -159,7 +165,7 @@ def _ask_all(
             replies.put(ask(witness))
         except Exception as error:  # noqa: BLE001 - no witness may keep the others from being asked
             replies.put(
-                _unanswered(name, "{name}: it cannot be reached ({kind}).", kind=type(error).__name__)
+                _failed_reply(name, "{name}: it cannot be reached ({kind}).", kind=type(error).__name__)
             )
 
     names = [witness.witness_key.name for witness in witnesses]
@@ -173,6 +179,6 @@ def _ask_all(
             found[reply.name] = reply
     return [
         found.get(name)
-        or _unanswered(name, "{name}: it did not answer within {seconds:g} seconds.", seconds=seconds)
+        or _failed_reply(name, "{name}: it did not answer within {seconds:g} seconds.", seconds=seconds)
         for name in names
     ]

@@ -30,7 +30,7 @@ SECONDS: Final = 5.0
 
 @dataclass(frozen=True, slots=True)
 class CosignResult:
-    """The outcome of asking the manifest's witnesses; true only if their quorum has cosigned.
+    """The outcome of asking the manifest's witnesses to cosign; true only if their quorum has cosigned.
 
     Attributes:
         cosigned: For `checkpoints/close` while it may be cosigned, otherwise for `checkpoint`.
@@ -69,7 +69,11 @@ def cosign_published(
     try:
         for path in paths:
             wanted = set(count_cosignatures(record, manifest, path).missing) - set(failures)
-            waiting = [one for one in manifest.witnesses if one.url and one.witness_key.name in wanted]
+            waiting = [
+                witness
+                for witness in manifest.witnesses
+                if witness.url and witness.witness_key.name in wanted
+            ]
             replies = ask_witnesses(record, election, path, waiting, seconds) if waiting else []
             merge_cosignatures(record, manifest, private, [reply.line for reply in replies if reply.line])
             failures |= {reply.name: reply.failure for reply in replies if reply.failure}
@@ -108,16 +112,18 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
         if checkpoint.size < old or checkpoint.to_text() in cosigned:
             continue
         proof = tuple(log.consistency_proof(old, checkpoint.size))
-        answer = witness.add_checkpoint(Submission(old, proof, keep_only_signature_of(note, key)).to_bytes())
-        if answer.status != 200:
+        response = witness.add_checkpoint(
+            Submission(old, proof, keep_only_signature_of(note, key)).to_bytes()
+        )
+        if response.status != 200:
             raise BoardInconsistency(
                 "{path} is refused: {answer}",
                 path=path,
-                answer=answer.body.strip(),
+                answer=response.body.strip(),
                 check="BRD-15",
                 subject=path,
             )
-        cosigned[checkpoint.to_text()] = answer.body
+        cosigned[checkpoint.to_text()] = response.body
     if not cosigned:
         raise CouldNotCheck(
             "This witness has cosigned more entries than this record holds; get the latest copy.",
@@ -129,10 +135,10 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
 def verify_no_rollback(
     record: RecordFolder, election: PublicElection, private: Location, *, seconds: float = SECONDS
 ) -> None:
-    """Refuse to continue if a witness has cosigned a longer or different log.
+    """Raise StateError if a witness has cosigned a longer or different log, as after restoring an old backup.
 
-    Call this when a sequencer starts, not at every cast. Witnesses are ignored if they do not answer or are listed, one
-    per line, in `private/distrusted-witnesses`.
+    Call this when the log's writer starts, not at every cast. Witnesses are ignored if they do not answer or are
+    listed, one per line, in `private/distrusted-witnesses`.
 
     Args:
         record: The office's own record; the vote is open or closed.
@@ -144,7 +150,7 @@ def verify_no_rollback(
 
     Spec: BRD-18
     """
-    ignored = _distrusted(private)
+    ignored = _distrusted_witnesses(private)
     asked = [
         witness
         for witness in election.manifest.witnesses
@@ -164,7 +170,8 @@ def verify_no_rollback(
         )
 
 
-def _distrusted(private: Location) -> set[str]:
+def _distrusted_witnesses(private: Location) -> set[str]:
+    """Return the names of the witnesses that the operator has listed as faulty."""
     path = private / DISTRUSTED_FILE
     if not exists(path):
         return set()

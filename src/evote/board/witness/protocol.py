@@ -26,7 +26,7 @@ _OLD: Final = re.compile(r"old (0|[1-9][0-9]{0,15})", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class WitnessResponse:
-    """A witness's HTTP response."""
+    """A witness's HTTP response to a checkpoint: its cosignature, or a refusal."""
 
     status: int
     body: str
@@ -35,7 +35,7 @@ class WitnessResponse:
 
 @dataclass(frozen=True, slots=True)
 class Submission:
-    """A checkpoint with the proof that it continues the tree of `old` entries.
+    """A request to a witness: a signed checkpoint, and the proof that it extends the log at size `old`.
 
     Spec: WIT-4
     """
@@ -45,7 +45,7 @@ class Submission:
     note: bytes
 
     def to_bytes(self) -> bytes:
-        """Return the body of the request."""
+        """Return the body of the `add-checkpoint` request."""
         lines = [f"old {self.old}", *map(encode_base64, self.proof), ""]
         return "".join(f"{line}\n" for line in lines).encode() + self.note
 
@@ -69,7 +69,7 @@ class Submission:
 def consistency_refusal(
     submission: Submission, checkpoint: Checkpoint, known: Checkpoint | None
 ) -> WitnessResponse | None:
-    """Return the refusal of a checkpoint, or None if it may be cosigned.
+    """Return the HTTP refusal for a checkpoint that does not extend the last cosigned one, or None if it does.
 
     Args:
         submission: Gives old size and proof; untrusted.
@@ -93,7 +93,7 @@ def consistency_refusal(
 
 
 def keep_only_signature_of(note: bytes, key: NoteKey) -> bytes:
-    """Strip a verified note of all signatures but this key's."""
+    """Return a verified signed note with all signatures removed but that of `key`."""
     text, lines = split_note(note)
     mine = next(line for line in lines if parse_signature(line)[:2] == (key.name, key.id))
     return f"{text}\n{mine}\n".encode()

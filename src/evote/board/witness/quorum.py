@@ -26,7 +26,7 @@ from evote.storage.location import Location
 
 @dataclass(frozen=True, slots=True)
 class Cosigned:
-    """Who cosigned a checkpoint; true only if it is `complete`.
+    """The witnesses that have and have not cosigned a checkpoint; true only if their quorum is reached.
 
     Attributes:
         present: Names of the manifest's witnesses that cosigned it, in order.
@@ -44,12 +44,12 @@ class Cosigned:
 
     @property
     def complete(self) -> bool:
-        """Whether the quorum is reached."""
+        """Whether enough witnesses have cosigned to reach the quorum."""
         return len(self.present) >= self.quorum
 
     @property
     def phrase(self) -> Phrase:
-        """How many there are and who is missing, for display."""
+        """A translatable summary: the number of cosignatures, the quorum and the missing witnesses."""
         missing = Phrase("; missing: {names}", names=", ".join(self.missing)) if self.missing else ""
         return Phrase(
             "{present} of {total} cosignatures on {path}, {quorum} are needed{missing}",
@@ -132,7 +132,7 @@ def merge_cosignatures(
 
 
 def checkpoint_files(record: RecordFolder) -> list[str]:
-    """Return the checkpoints that may still be cosigned, the closing checkpoint first."""
+    """Return the names of the checkpoint files that may still be cosigned, the closing checkpoint first."""
     closed = record.has(layout.CLOSING_CHECKPOINT) and not record.has(layout.END)
     return [layout.CLOSING_CHECKPOINT, CHECKPOINT] if closed else [CHECKPOINT]
 
@@ -140,7 +140,7 @@ def checkpoint_files(record: RecordFolder) -> list[str]:
 def import_cosignatures(
     record: RecordFolder, manifest: Manifest, private: Location, data: bytes
 ) -> tuple[str, ...]:
-    """Merge a witness's untrusted file of notes or bare signature lines; return the files changed.
+    """Add the cosignatures in a witness's untrusted file to the record's checkpoints; return the files changed.
 
     Raises:
         EncodingError: Not text (BRD-4).
@@ -154,8 +154,10 @@ def import_cosignatures(
     except UnicodeDecodeError:
         raise EncodingError("This is not a file of cosignatures: it is not text.", check="BRD-4") from None
     changed = merge_cosignatures(record, manifest, private, lines)
-    if not changed and not any(_selected(record, manifest, path, lines) for path in checkpoint_files(record)):
-        sizes = Joined(" and ", (_with_size(record, path) for path in checkpoint_files(record)))
+    if not changed and not any(
+        _has_cosignature(record, manifest, path, lines) for path in checkpoint_files(record)
+    ):
+        sizes = Joined(" and ", (_describe_checkpoint(record, path) for path in checkpoint_files(record)))
         raise InvalidSignature(
             "This file has no cosignature of {sizes} by a witness named in the manifest.",
             sizes=sizes,
@@ -164,11 +166,11 @@ def import_cosignatures(
     return changed
 
 
-def _selected(record: RecordFolder, manifest: Manifest, path: str, lines: list[str]) -> bool:
+def _has_cosignature(record: RecordFolder, manifest: Manifest, path: str, lines: list[str]) -> bool:
     text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
     return bool(select_cosignatures(text, lines, manifest.witness_keys))
 
 
-def _with_size(record: RecordFolder, path: str) -> Phrase:
+def _describe_checkpoint(record: RecordFolder, path: str) -> Phrase:
     text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
     return Phrase("{path} ({entries})", path=path, entries=entries_in_words(Checkpoint.from_text(text).size))

@@ -60,7 +60,7 @@ class WitnessedLog(Part):
 
     @property
     def checkpoint(self) -> Checkpoint:
-        """The last checkpoint that was cosigned."""
+        """The last checkpoint of this log that the witness cosigned."""
         return Checkpoint.from_note(self.note, NoteKey.from_text(self.key))
 
 
@@ -77,18 +77,18 @@ class WitnessState(Document):
     logs: Annotated[tuple[WitnessedLog, ...], Field(max_length=1000)]
 
     def of_origin(self, origin: str) -> WitnessedLog | None:
-        """Return the state of one log, if it was ever cosigned."""
+        """Return the witness's state for the log with this origin; None if it never cosigned that log."""
         return next((log for log in self.logs if NoteKey.from_text(log.key).name == origin), None)
 
     def with_log(self, log: WitnessedLog) -> Self:
-        """Return the state with a log's last checkpoint replaced."""
+        """Return a copy of the witness's state in which `log` replaces the entry with the same origin."""
         origin = NoteKey.from_text(log.key).name
-        others = (one for one in self.logs if NoteKey.from_text(one.key).name != origin)
+        others = (other for other in self.logs if NoteKey.from_text(other.key).name != origin)
         return self.replace(logs=(*others, log))
 
 
 class Witness:
-    """A witness and its folder. Safe for several threads and processes on one machine."""
+    """A log witness, with its key and state in a folder. Safe for several threads and processes on one machine."""
 
     def __init__(self, folder: Path, logs: Sequence[NoteKey] = (), clock: Clock = system_clock) -> None:
         """Open a witness's folder.
@@ -105,7 +105,7 @@ class Witness:
         self._folder = folder
         self._signer = load_key(folder / KEY_FILE, WitnessSigner)
         self._clock = clock
-        with self._alone():
+        with self._locked():
             remove_temporary_files(folder)
             state = self._read_state()
         self._logs: dict[str, NoteKey] = {}
@@ -122,7 +122,7 @@ class Witness:
 
     @classmethod
     def create(cls, folder: Path, name: str) -> WitnessKey:
-        """Make a witness: a folder with a new key and an empty state.
+        """Create a witness's folder with a new signing key and an empty state, and return the public key.
 
         Raises:
             ParameterError: Not a name for a key (BRD-5).
@@ -143,12 +143,12 @@ class Witness:
         return self._signer.witness_key
 
     def cosigned(self, origin: str) -> WitnessedLog | None:
-        """Return a log's last cosigned state, if any."""
-        with self._alone():
+        """Return the key and last cosigned checkpoint of the log with this origin; None if there is none."""
+        with self._locked():
             return self._read_state().of_origin(origin)
 
     def add_checkpoint(self, request: bytes) -> WitnessResponse:
-        """Cosign a submission if it extends the last cosigned checkpoint.
+        """Handle an `add-checkpoint` request: cosign the checkpoint if it extends the last cosigned one.
 
         Args:
             request: Untrusted; at most `MAX_REQUEST_BYTES`.
@@ -173,7 +173,7 @@ class Witness:
             return WitnessResponse(403, "The log's key did not sign this checkpoint.\n")
         except EncodingError as error:
             return WitnessResponse(400, f"{error}\n")
-        with self._alone():
+        with self._locked():
             state = self._read_state()
             last = state.of_origin(origin)
             known = last.checkpoint if last else None
@@ -181,16 +181,18 @@ class Witness:
                 if last and known and checkpoint != known:
                     notes = last.note, keep_only_signature_of(submission.note, key)
                     if checkpoint.size == known.size:
-                        self._keep(CONFLICTS, notes)
+                        self._save_evidence(CONFLICTS, notes)
                     elif refusal.status == 422:  # a fork or a bad proof; the log's tiles show which
-                        self._keep(UNPROVEN, notes)
+                        self._save_evidence(UNPROVEN, notes)
                 return refusal
-            if checkpoint != known:
+            if (
+                checkpoint != known
+            ):  # saved before it is cosigned, so that a crash cannot allow a second history
                 log = WitnessedLog.make(key=key.to_text(), note=keep_only_signature_of(submission.note, key))
                 write_durably(self._folder / WITNESS_STATE, state.with_log(log).to_bytes(), mode=0o600)
             return WitnessResponse(200, self._signer.cosign(checkpoint.to_text(), int(self._clock())) + "\n")
 
-    def _alone(self) -> AbstractContextManager[None]:
+    def _locked(self) -> AbstractContextManager[None]:
         return hold_lock(self._folder / _LOCK_FILE)
 
     def _read_state(self) -> WitnessState:
@@ -204,7 +206,7 @@ class Witness:
                 subject=WITNESS_STATE,
             ) from None
 
-    def _keep(self, kind: str, notes: Sequence[bytes]) -> None:
+    def _save_evidence(self, kind: str, notes: Sequence[bytes]) -> None:
         """Save two conflicting signed notes as evidence against the holder of the log's key."""
         folder = self._folder / kind
         if len(paths_in(folder)) >= _MAX_CONFLICTS:

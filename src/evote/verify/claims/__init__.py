@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claims checked against a record: attendance, disputes and proposed acts."""
+"""Checking against a record what somebody presents: an attendance proof, a voter's complaint or a proposed act."""

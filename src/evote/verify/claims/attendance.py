@@ -40,7 +40,7 @@ _REFUSALS: Final = {
 
 
 def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
-    """Return the closing that a record's signed log holds; the ballots are not checked.
+    """Return a record's closing act, after verifying that its signed log includes it; ballots are not checked.
 
     Args:
         folder: The record; untrusted.
@@ -97,8 +97,8 @@ def verify_attendance(election: PublicElection, closing: Closing, proof: Attenda
             check="ATT-4",
             subject=proof.contest,
         ) from None
-    roll = _of_unit(election.manifest.roll, unit, "ATT-5")
-    marks = _of_unit(closing.marks, unit, "ATT-6")
+    roll = _commitment_of_unit(election.manifest.roll, unit, "ATT-5")
+    marks = _commitment_of_unit(closing.marks, unit, "ATT-6")
     entry = roll_entry(unit, proof.voter, proof.section, proof.weight, proof.salt)
     mark = attendance_mark(election.id, unit, proof.voter, proof.salt, voted=proof.present)
     _verify_leaf(proof, roll.voters, entry, proof.roll_path, roll.root, "ATT-5")
@@ -108,33 +108,34 @@ def verify_attendance(election: PublicElection, closing: Closing, proof: Attenda
 def _verify_leaf(
     proof: AttendanceProof, size: int, entry: bytes, path: tuple[bytes, ...], root: bytes, check: str
 ) -> None:
+    """Verify one of an attendance proof's two Merkle paths; raise VerificationError under rule `check`."""
     try:
         verify_inclusion(proof.place, size, leaf_hash(entry), path, root)
     except BoardInconsistency:
         raise VerificationError(_REFUSALS[check], check=check, subject=proof.contest) from None
 
 
-def _of_unit(commitments: Iterable[UnitCommitment], unit: str, check: str) -> UnitCommitment:
-    for one in commitments:
-        if one.unit == unit:
-            return one
+def _commitment_of_unit(commitments: Iterable[UnitCommitment], unit: str, check: str) -> UnitCommitment:
+    for commitment in commitments:
+        if commitment.unit == unit:
+            return commitment
     raise VerificationError("There is no commitment for unit {unit}.", unit=unit, check=check, subject=unit)
 
 
 def verify_roll(manifest: Manifest, lines: Iterable[AttendanceLine]) -> None:
-    """Raise VerificationError unless an untrusted list is exactly the sealed roll; marks are ignored.
+    """Raise VerificationError unless an untrusted voter list is exactly the sealed roll; attendance is ignored.
 
     The error's `subject` is the unit, contest or voter.
 
     Spec: ATT-8
     """
-    _sealed_trees(manifest, tuple(lines))
+    _verified_roll_trees(manifest, tuple(lines))
 
 
 def verify_attendance_list(
     election: PublicElection, closing: Closing, lines: Iterable[AttendanceLine]
 ) -> None:
-    """Check that a list is the sealed roll with the marks that the closing commits to.
+    """Check that an attendance list is the sealed roll, with the attendance marks that the closing commits to.
 
     Args:
         election: Pinned by its id.
@@ -149,8 +150,8 @@ def verify_attendance_list(
     """
     if closing.election != election.id:
         raise VerificationError("The closing belongs to another election.", check="ATT-9", subject="election")
-    for unit, trees in _sealed_trees(election.manifest, tuple(lines)).items():
-        marks = _of_unit(closing.marks, unit, "ATT-9")
+    for unit, trees in _verified_roll_trees(election.manifest, tuple(lines)).items():
+        marks = _commitment_of_unit(closing.marks, unit, "ATT-9")
         marked = trees.marked
         if (marks.voters, marks.weight) != (marked.total(), total_weight(marked)):
             raise VerificationError(
@@ -183,8 +184,8 @@ def _verify_weights(commitment: UnitCommitment, weights: Counter[int]) -> None:
         )
 
 
-def _sealed_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) -> dict[str, UnitTrees]:
-    """Check a list against the sealed roll and return its trees.
+def _verified_roll_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) -> dict[str, UnitTrees]:
+    """Check a voter list against the sealed roll, and return each counting unit's Merkle trees.
 
     Spec: ATT-8
     """

@@ -37,7 +37,7 @@ SENTENCES: Final[dict[Ruling, Phrase]] = {
 
 @dataclass(frozen=True, slots=True)
 class Settlement:
-    """The ruling on a complaint, its reasons, and the verdict on the reference alone.
+    """The ruling on a voter's complaint about a missing ballot, its reasons, and the verdict on the reference.
 
     It is true only if the ballot is in the box or not yet due.
     """
@@ -53,7 +53,7 @@ class Settlement:
 def settle_dispute(
     folder: RecordFolder, election: PublicElection, dispute: Dispute, now: float
 ) -> Settlement:
-    """Decide whether a complaint is unfounded or the box was altered.
+    """Decide whether a voter's complaint about a missing ballot is unfounded, or the ballot box was altered.
 
     Args:
         folder: The latest available copy of the record; untrusted.
@@ -76,9 +76,9 @@ def settle_dispute(
     if leaf_hash(entry.to_bytes()) != Reference.parse(dispute.reference).leaf_hash:
         reason = Phrase("The reference does not match the ballot in the complaint.")
         return Settlement("forged", (verdict.signature_phrase, reason), verdict)
-    reasons = [verdict.signature_phrase, _judge_ballot(election, dispute)]
+    reasons = [verdict.signature_phrase, _describe_ballot_validity(election, dispute)]
     for note in dispute.checkpoints:
-        if not _continues(folder, election, note):
+        if not _log_extends(folder, election, note):
             reasons.append(Phrase("The log's key has signed a history other than this record's."))
             return Settlement("altered", tuple(reasons), verdict)
     if verdict.overdue:
@@ -88,7 +88,7 @@ def settle_dispute(
     return Settlement(findings.get(verdict.presence, "undecided"), tuple(reasons), verdict)
 
 
-def _judge_ballot(election: PublicElection, dispute: Dispute) -> Phrase:
+def _describe_ballot_validity(election: PublicElection, dispute: Dispute) -> Phrase:
     try:
         verify_selection(*election.selection_item(dispute.ballot))
     except REFUSALS as error:
@@ -96,7 +96,7 @@ def _judge_ballot(election: PublicElection, dispute: Dispute) -> Phrase:
     return Phrase("The ballot is valid: there was no reason to leave it out.")
 
 
-def _continues(folder: RecordFolder, election: PublicElection, note: bytes) -> bool:
+def _log_extends(folder: RecordFolder, election: PublicElection, note: bytes) -> bool:
     """Tell whether the record's log extends a checkpoint; one not signed by the log's key is ignored."""
     try:
         seen = Checkpoint.from_note(note, log_key(election))

@@ -27,7 +27,7 @@ from evote.verify.tally_files import verify_minutes_act
 
 
 def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleRecord | None = None) -> None:
-    """Check a proposed seal with its manifest, keys, drill and circle.
+    """Check a proposed seal before signing it, with its manifest, public keys, key drill and `circle.json`.
 
     Args:
         election: Untrusted.
@@ -67,10 +67,10 @@ def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleR
     verify_drill(election.keys, drill)
 
 
-def _established(
+def _verify_record_before_act(
     path: RecordSource, until: Stage, missing: Kind, means: VerifyOptions | None, progress: Progress
 ) -> tuple[Report, AuditState]:
-    """Verify a record up to a stage, and that its log does not hold the act yet."""
+    """Verify a record up to a stage, and that its log has no entry of the kind `missing` yet."""
     report, state = run_audit(path, until, means or VerifyOptions(), progress)
     raise_first_finding(report)
     if state is None or missing in state.kinds():
@@ -85,7 +85,7 @@ def verify_proposed_opening(
     """Verify a sealed record, and check that a proposed opening is valid for it.
 
     Args:
-        path: The record's folder; untrusted.
+        path: The record, as in `audit_record`; untrusted.
         act: Untrusted; its signatures are not checked.
         means: As in `audit_record`.
         progress: Likewise.
@@ -99,7 +99,7 @@ def verify_proposed_opening(
 
     Spec: ACT-2, ACT-8
     """
-    _, state = _established(path, "sealed", Kind.OPEN, means, progress)
+    _, state = _verify_record_before_act(path, "sealed", Kind.OPEN, means, progress)
     verify_opening_act(state.election, act, signed=False)
     return state.election
 
@@ -110,7 +110,7 @@ def verify_proposed_closing(
     """Verify a record with all its ballots, and check that a proposed closing matches them.
 
     Args:
-        path: The record's folder; untrusted.
+        path: The record, as in `audit_record`; untrusted.
         act: Untrusted; its signatures are not checked.
         means: As in `audit_record`; what is verified here need not be verified again before the decryption.
         progress: Likewise.
@@ -126,7 +126,7 @@ def verify_proposed_closing(
 
     Spec: ACT-3, ACT-4, ACT-8 to ACT-10
     """
-    _, state = _established(path, "open", Kind.CLOSE, means, progress)
+    _, state = _verify_record_before_act(path, "open", Kind.CLOSE, means, progress)
     verify_closing_act(state.election, state.opening, act, state.ballots, state.tallies, signed=False)
     return state.election
 
@@ -141,7 +141,7 @@ def verify_proposed_minutes(
     """Verify a record with its whole count, and check that a proposed act adopts exactly its minutes.
 
     Args:
-        path: The record's folder; untrusted.
+        path: The record, as in `audit_record`; untrusted.
         act: Untrusted; its signatures are not checked.
         means: As in `audit_record`.
         progress: Likewise.
@@ -156,7 +156,7 @@ def verify_proposed_minutes(
 
     Spec: MIN-2, ACT-8
     """
-    report, state = _established(path, "closed", Kind.END, means, progress)
+    report, state = _verify_record_before_act(path, "closed", Kind.END, means, progress)
     if state.closing is None:
         raise StateError("The vote is not closed.", check="END-1")
     with report.step("Every file of the count is committed", "REC-3") as step:

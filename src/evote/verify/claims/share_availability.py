@@ -19,8 +19,8 @@ class Availability:
     Attributes:
         checked: Trustee id -> POSIX seconds of their last statement that their share opens.
         destroyed: Ids of those whose shares are destroyed.
-        unshown: Group id -> how many more holders must show their share since the sealing for a lawful quorum.
-        missing: Group id -> how many holders are missing for any lawful quorum; empty while the tally is possible.
+        unshown: Group id -> how many more trustees must check their share, since the sealing, for a lawful quorum.
+        missing: Group id -> how many trustees are missing for any lawful quorum; empty while the tally is possible.
     """
 
     checked: Mapping[str, int]
@@ -33,7 +33,7 @@ class Availability:
 
     @property
     def possible(self) -> bool:
-        """Whether the remaining shares form a lawful quorum."""
+        """Whether the key shares that are not destroyed still form a lawful quorum."""
         return not self.missing
 
     @property
@@ -45,14 +45,14 @@ class Availability:
 def share_availability(
     keys: KeyRecord, checked: Mapping[str, int], destroyed: Collection[str]
 ) -> Availability:
-    """Work out from verified statements and a drilled key whether the tally is still possible.
+    """Work out from the trustees' verified statements whether enough key shares remain for the tally.
 
     Destroying a delegate's share does not affect the substitute's, which is a separate file.
 
     Spec: KEY-10, KEY-12
     """
-    left = [one.id for one in keys.trustees if one.id not in destroyed]
-    shown = [one for one in left if one in checked]
+    left = [trustee.id for trustee in keys.trustees if trustee.id not in destroyed]
+    shown = [trustee_id for trustee_id in left if trustee_id in checked]
     return Availability(
         dict(checked), frozenset(destroyed), keys.still_needed(shown), keys.still_needed(left)
     )

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The costly part of verifying: ballots, shared among processes and remembered in certificates."""
+"""Verifying a log's ballots in parallel, and caching the results so that a later run can resume."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Certificates of this user's earlier verifications, so that nothing is verified twice.
+"""A cache of this user's earlier verifications, so that no ballot is verified twice.
 
 A certificate records that a log is valid up to a given size and root, and its tallies. It is authenticated by a key
 that never leaves the user's state folder. Certificates from other users or other software are ignored.
@@ -73,12 +73,12 @@ def state_folder() -> Path:
 
 
 def certificates_folder(election: bytes) -> Path:
-    """Return the folder of this user's certificates for an election; they include ballot digests."""
+    """Return the folder of this user's verification cache for an election; it includes ballot digests."""
     return state_folder() / _VERIFIED / election.hex()
 
 
 class UnitSum(Part):
-    """The stored tally of one unit."""
+    """The encrypted tally of one counting unit, as stored in the verification cache."""
 
     unit: Identifier
     weights: Weights
@@ -86,7 +86,7 @@ class UnitSum(Part):
 
 
 class FileEntry(Part):
-    """An entry that is not a ballot."""
+    """A log entry that commits to a file and not to a ballot, as stored in the verification cache."""
 
     index: Count
     kind: Kind
@@ -97,7 +97,7 @@ UnitSums = Annotated[tuple[UnitSum, ...], Field(max_length=1000)]
 
 
 class VerifiedPart(Document):
-    """A part of a log whose ballots are valid."""
+    """A cached result: a range of log entries whose ballots are valid, with their tallies and digests."""
 
     max_bytes: ClassVar[int] = 64 << 20
 
@@ -113,7 +113,7 @@ class VerifiedPart(Document):
 
 
 class Certificate(Document):
-    """A verified prefix of a log."""
+    """A cached result: a log is valid up to this size and Merkle root, and has these encrypted tallies."""
 
     max_bytes: ClassVar[int] = 64 << 20
 
@@ -131,7 +131,7 @@ class Certificate(Document):
 
     @property
     def prefix(self) -> LogPrefix:
-        """The verified prefix."""
+        """The size, root and phase of the log prefix that this certificate covers."""
         return LogPrefix(self.size, self.root, self.phase)
 
 
@@ -143,40 +143,41 @@ class VerifiedRoot(NamedTuple):
 
 
 def unit_sums(tallies: Tallies, width: int) -> tuple[UnitSum, ...]:
-    """Convert tallies to their stored form; `width` is |n|/4."""
+    """Convert encrypted tallies to the form stored in the cache; `width` is the size of a ciphertext in bytes."""
     return tuple(
         UnitSum.make(
             unit=unit,
-            weights=count_weights(one.weights),
-            products=tuple(encode_number(product, width) for product in one.products),
+            weights=count_weights(tally.weights),
+            products=tuple(encode_number(product, width) for product in tally.products),
         )
-        for unit, one in tallies.items()
+        for unit, tally in tallies.items()
     )
 
 
 def tallies_of(sums: Iterable[UnitSum]) -> Tallies:
-    """Convert stored sums to tallies."""
+    """Convert the sums stored in the cache back to encrypted tallies."""
     return {
-        one.unit: UnitTally(
-            weight_counter(one.weights), tuple(mpz.from_bytes(product, "big") for product in one.products)
+        stored.unit: UnitTally(
+            weight_counter(stored.weights),
+            tuple(mpz.from_bytes(product, "big") for product in stored.products),
         )
-        for one in sums
+        for stored in sums
     }
 
 
-Kept = TypeVar("Kept", Certificate, VerifiedPart)
+CachedDocument = TypeVar("CachedDocument", Certificate, VerifiedPart)
 
 
 def part_name(first: int, end: int, root: bytes) -> str:
-    """Return a part's file name, which identifies its range and history."""
+    """Return the cache's file name for a verified part of a log: its range and the Merkle root at its end."""
     return f"{first}-{end}-{root.hex()}"
 
 
 class VerificationCache:
-    """The certificates of one user.
+    """One user's cache of verified logs on this machine, which lets a later verification skip or resume work.
 
     Args:
-        folder: Where they are kept, with their key.
+        folder: Holds the cached results, called certificates, and the key that authenticates them.
         software: Digest of the software that verifies; certificates of other software are ignored.
     """
 
@@ -185,34 +186,36 @@ class VerificationCache:
 
     @classmethod
     def of_user(cls) -> VerificationCache:
-        """Return the certificates in this user's state folder, for the software that runs here."""
+        """Return the cache in this user's state folder, for the software that is running."""
         return cls(state_folder() / _VERIFIED, software_digest())
 
     def latest(self, election: bytes, reader: LogReader) -> Certificate | None:
         """Return the certificate for the longest verified prefix of this log, if any."""
-        home = self.home(election)
-        for path in sorted(paths_in(home, "*.json"), reverse=True):
+        folder = self.home(election)
+        for path in sorted(paths_in(folder, "*.json"), reverse=True):
             found = self.read(path, Certificate)
             if found is None or found.election != election or found.size > reader.checkpoint.size:
                 continue
-            if _root_at(reader, found.size) == found.root and self._can_go_on(found):
+            if _root_at(reader, found.size) == found.root and self._can_resume(found):
                 return found
         return None
 
     def histories(self, election: bytes) -> Iterator[tuple[Path, VerifiedRoot]]:
-        """Yield the log histories that this user has verified, with any version of the software."""
+        """Yield the file, size and root of each log of an election that this user has verified, with any software."""
         for path in paths_in(self.home(election), "*.json"):
-            fields = json.loads(self._own(path) or "{}")
+            fields = json.loads(self._read_authenticated(path) or "{}")
             if fields.get("election") == encode_base64url(election) and "size" in fields:
                 yield path, VerifiedRoot(fields["size"], decode_base64url(fields["root"]))
 
     def fork(self, election: bytes, reader: LogReader) -> VerifiedRoot | None:
-        """Return a previously verified history of this election that provably conflicts with this log."""
-        found = (one for _, one in self.histories(election))
-        return next((one for one in found if _root_at(reader, one.size) not in (None, one.root)), None)
+        """Return the size and root of a previously verified log that provably conflicts with this one, or None."""
+        found = (history for _, history in self.histories(election))
+        return next(
+            (history for history in found if _root_at(reader, history.size) not in (None, history.root)), None
+        )
 
     def verify_one_history(self, election: bytes, reader: LogReader) -> None:
-        """Refuse a log that conflicts with a history this user has verified.
+        """Raise an error if a log conflicts with one that this user has verified for the same election.
 
         Raises:
             BoardInconsistency: The log's key has signed two histories (BRD-15).
@@ -237,30 +240,30 @@ class VerificationCache:
                 check="BRD-15",
             )
 
-    def _can_go_on(self, certificate: Certificate) -> bool:
-        """Tell whether the parts needed to detect copies are still there, or no more ballots can arrive."""
+    def _can_resume(self, certificate: Certificate) -> bool:
+        """Tell whether a certificate is usable: its ballot digests are still cached, or no more ballots can arrive."""
         if certificate.phase in (LogPhase.CLOSED, LogPhase.ENDED):
             return True
-        return all(self._part(certificate, name) is not None for name in certificate.parts)
+        return all(self._certified_part(certificate, name) is not None for name in certificate.parts)
 
-    def _part(self, certificate: Certificate, name: str) -> VerifiedPart | None:
+    def _certified_part(self, certificate: Certificate, name: str) -> VerifiedPart | None:
         return self.read_part(certificate.election, self.home(certificate.election) / _PARTS / name)
 
     def read_part(self, election: bytes, path: Path) -> VerifiedPart | None:
-        """Return a saved part, provided it belongs to this election and matches its file name."""
+        """Return a cached part of a log, or None unless it belongs to this election and matches its file name."""
         found = self.read(path, VerifiedPart)
         if found is None or found.election != election:
             return None
         return found if part_name(found.first, found.end, found.root) == path.name else None
 
     def squares(self, certificate: Certificate) -> Iterator[bytes]:
-        """Yield the squares of a certificate's ballots.
+        """Yield the cached ciphertext digests of a certificate's ballots, which are needed to find duplicates.
 
         Raises:
             CouldNotCheck: They are gone or were altered; verify from the beginning.
         """
         for name in certificate.parts:
-            found = self._part(certificate, name)
+            found = self._certified_part(certificate, name)
             if found is None:
                 raise CouldNotCheck(
                     "A verified part is gone from {folder}; verify without --since.", folder=self._folder
@@ -269,23 +272,23 @@ class VerificationCache:
 
     @contextmanager
     def journal(self, election: bytes) -> Iterator[PartJournal | None]:
-        """Yield a store for finished parts; None if another verification is running or nothing can be saved."""
-        home = self.home(election)
+        """Lock an election's cache and yield the store for verified parts; None if it is in use or unwritable."""
+        folder = self.home(election)
         with ExitStack() as stack:
             try:
-                make_folder(home / _RUNNING, mode=0o700)
-                self._key()
-                alone = stack.enter_context(try_lock(home / "lock"))
+                make_folder(folder / _RUNNING, mode=0o700)
+                self._mac_key()
+                is_locked = stack.enter_context(try_lock(folder / "lock"))
             except (OSError, ImportError):  # the folder cannot be written or locked
-                alone = False
-            yield PartJournal(self, home) if alone else None
+                is_locked = False
+            yield PartJournal(self, folder) if is_locked else None
 
     def home(self, election: bytes) -> Path:
-        """Return the folder for an election's certificates."""
+        """Return the cache's folder for one election."""
         return self._folder / election.hex()
 
-    def _key(self) -> bytes:
-        """Return the user's key, creating it atomically on first use."""
+    def _mac_key(self) -> bytes:
+        """Return the key that authenticates this user's cache files, creating it atomically on first use."""
         path = self._folder / _KEY_FILE
         if not exists(path):
             fresh = path.with_name(f".{_KEY_FILE}.{secrets.token_hex(8)}")
@@ -302,42 +305,42 @@ class VerificationCache:
             raise WrongFile("{path} is not a key; remove it.", path=path)
         return key
 
-    def _own(self, path: Path) -> bytes:
-        """Return a file's authenticated contents; b"" if it is missing or was not written by this user."""
+    def _read_authenticated(self, path: Path) -> bytes:
+        """Return a cache file's contents; b"" if it is missing or its MAC was not made with this user's key."""
         try:
-            data, key = read_bounded(path, Certificate.max_bytes + _MAC_BYTES), self._key()
+            data, key = read_bounded(path, Certificate.max_bytes + _MAC_BYTES), self._mac_key()
         except WrongFile:
             return b""
         mac, body = data[:_MAC_BYTES], data[_MAC_BYTES:]
         return body if hmac.compare_digest(mac, hmac.digest(key, body, "sha256")) else b""
 
-    def read(self, path: Path, kind: type[Kept]) -> Kept | None:
-        """Return a document saved by this user and this software, or None."""
+    def read(self, path: Path, kind: type[CachedDocument]) -> CachedDocument | None:
+        """Return a cached document; None unless this user saved it with this software."""
         try:
-            found = kind.from_bytes(self._own(path))
+            found = kind.from_bytes(self._read_authenticated(path))
         except EncodingError:
             return None
         return found if found.software == self.software else None
 
     def write(self, path: Path, document: Certificate | VerifiedPart) -> None:
-        """Save a document, authenticated with this user's key.
+        """Save a document in the cache, authenticated with this user's key.
 
         Raises:
             StorageError: It cannot be written.
         """
         body = document.to_bytes()
-        write_durably(path, hmac.digest(self._key(), body, "sha256") + body, mode=0o600)
+        write_durably(path, hmac.digest(self._mac_key(), body, "sha256") + body, mode=0o600)
 
 
 @dataclass(frozen=True, slots=True)
 class PartJournal:
-    """Finished parts, saved so that an interrupted verification can resume."""
+    """The parts of a log verified so far, saved so that an interrupted verification can resume."""
 
     certificates: VerificationCache
     home: Path
 
     def ends(self) -> dict[int, int]:
-        """Return first -> end of the parts that an interrupted verification left."""
+        """Return the log ranges that an interrupted verification saved, as first index -> end index."""
         found = {}
         for path in paths_in(self.home / _RUNNING, "[0-9]*-*-*", leftovers=True):
             first, end, _ = path.name.split("-", 2)
@@ -346,17 +349,17 @@ class PartJournal:
         return found
 
     def find(self, election: bytes, first: int, end: int, root: bytes) -> VerifiedPart | None:
-        """Return the saved part with this range and root, if any."""
+        """Return the saved part of the log with this range and Merkle root, or None."""
         return self.certificates.read_part(election, self.home / _RUNNING / part_name(first, end, root))
 
     def save(self, part: LogPart, root: bytes, result: PartResult) -> None:
-        """Save a valid part; if that fails, a later run verifies it again."""
+        """Save the result of a valid part of the log; if that fails, a later run verifies the part again."""
         with suppress(OSError, EncodingError):  # impossible weights are not saved
             sums = tuple(
                 UnitSum.make(unit=unit, weights=count_weights(Counter(weights)), products=products)
                 for unit, (weights, products) in result.tallies.items()
             )
-            kept = VerifiedPart.make(
+            verified = VerifiedPart.make(
                 software=self.certificates.software,
                 election=part.election,
                 first=part.first,
@@ -365,32 +368,32 @@ class PartJournal:
                 sums=sums,
                 squares=result.squares,
             )
-            self.certificates.write(self.home / _RUNNING / part_name(part.first, part.end, root), kept)
+            self.certificates.write(self.home / _RUNNING / part_name(part.first, part.end, root), verified)
 
     def certify(self, certificate: Certificate, reader: LogReader) -> None:
-        """Finish a verification: move its parts to its certificate, and remove the certificates it supersedes."""
-        home = self.home
+        """Save a finished verification's certificate with its parts, and remove the certificates that it supersedes."""
+        folder = self.home
         with suppress(OSError):  # a later run verifies it again
-            make_folder(home / _PARTS, mode=0o700)
-            for path in paths_in(home / _RUNNING, leftovers=True):
+            make_folder(folder / _PARTS, mode=0o700)
+            for path in paths_in(folder / _RUNNING, leftovers=True):
                 if path.name in certificate.parts:
-                    path.replace(home / _PARTS / path.name)
+                    path.replace(folder / _PARTS / path.name)
                 else:
                     remove_file(path)
             name = f"{certificate.size:016}-{certificate.root.hex()[:16]}.json"
-            self.certificates.write(home / name, certificate)
+            self.certificates.write(folder / name, certificate)
             kept = set(certificate.parts)
             for path, older in self.certificates.histories(certificate.election):
                 if path.name != name and _root_at(reader, older.size) == older.root:
                     remove_file(path)
                 elif other := self.certificates.read(path, Certificate):  # another history, or a longer copy
                     kept.update(other.parts)
-            for path in paths_in(home / _PARTS):
+            for path in paths_in(folder / _PARTS):
                 if path.name not in kept:
                     remove_file(path)
 
     def forget(self) -> None:
-        """Discard the parts of a failed verification."""
+        """Discard the saved parts after a verification has found the log invalid."""
         for path in paths_in(self.home / _RUNNING):
             remove_file(path)
 

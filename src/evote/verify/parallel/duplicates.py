@@ -16,11 +16,16 @@ _SQUARES_IN_MEMORY: Final = 8 << 20  # bytes; more go to a file
 
 
 class DuplicateFinder:
-    """The square digests of all ballots, spilled to a temporary file when large."""
+    """Collects the ciphertext digests of a log's ballots to find duplicates; many are spilled to a temporary file.
 
-    def __init__(self, earlier: Callable[[], Iterable[bytes]] = tuple) -> None:
+    Args:
+        earlier: Yields the digests of ballots that an earlier run verified.
+        spill: False keeps everything in memory.
+    """
+
+    def __init__(self, earlier: Callable[[], Iterable[bytes]] = tuple, *, spill: bool = True) -> None:
         self._earlier = earlier
-        self._file = SpooledTemporaryFile(max_size=_SQUARES_IN_MEMORY)  # noqa: SIM115 - closed by __exit__
+        self._file = SpooledTemporaryFile(max_size=_SQUARES_IN_MEMORY if spill else 0)  # noqa: SIM115 - closed by __exit__
         self._lengths: list[int] = []
 
     def __enter__(self) -> Self:
@@ -30,7 +35,7 @@ class DuplicateFinder:
         self._file.close()
 
     def add(self, squares: bytes) -> None:
-        """Add the squares of one part."""
+        """Add the indexed ciphertext digests of one part of the log."""
         self._file.write(squares)
         self._lengths.append(len(squares))
 
@@ -41,7 +46,7 @@ class DuplicateFinder:
             yield self._file.read(length)
 
     def duplicates(self) -> Iterator[BallotFinding]:
-        """Find duplicates of earlier ballots, in bounded memory.
+        """Yield a finding for each ballot that duplicates an earlier one, in bounded memory.
 
         Spec: BAL-4
         """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Local worker processes for verification. Losing one costs only time.
+"""A pool of local worker processes that survives the death of a worker.
 
 The system kills processes when memory is short, which permanently breaks a `concurrent.futures` pool.
 
@@ -23,17 +23,17 @@ from pathlib import Path
 from typing import Any, Final, ParamSpec, TypeVar
 
 _ATTEMPTS: Final = 3  # give up on a call that keeps killing its process
-_FIRST_TO_GO: Final = "500"  # when memory is short, workers are killed before their parent
+_OOM_SCORE_ADJ: Final = "500"  # when memory is short, workers are killed before their parent
 Arguments = ParamSpec("Arguments")
 T = TypeVar("T")
 
 
-def _nothing() -> None:
+def _do_nothing() -> None:
     pass
 
 
 class RespawningPool(Executor):
-    """An executor that replaces dead processes.
+    """A process pool that replaces dead workers and retries their calls.
 
     A call whose process dies gets three attempts in all, then fails with `BrokenProcessPool`.
 
@@ -43,40 +43,44 @@ class RespawningPool(Executor):
     """
 
     def __init__(
-        self, count: int, *, lost: Callable[[], object] = _nothing, first: ProcessPoolExecutor | None = None
+        self,
+        count: int,
+        *,
+        lost: Callable[[], object] = _do_nothing,
+        first: ProcessPoolExecutor | None = None,
     ) -> None:
         self._count = min(count, 61) if os.name == "nt" else count  # Windows cannot wait for more processes
         self._lost = lost
         self._lock = threading.RLock()
-        self._began = time.monotonic()
+        self._started = time.monotonic()
         self._pool = first or self._start()
 
     def _start(self) -> ProcessPoolExecutor:
-        self._began = time.monotonic()
-        return ProcessPoolExecutor(self._count, mp_context=get_context("spawn"), initializer=_serve_parent)
+        self._started = time.monotonic()
+        return ProcessPoolExecutor(self._count, mp_context=get_context("spawn"), initializer=_init_worker)
 
     def submit(
         self, call: Callable[Arguments, T], /, *args: Arguments.args, **kwargs: Arguments.kwargs
     ) -> Future[T]:
-        """Schedule a call; raise RuntimeError if this executor or its initial pool was shut down."""
+        """Schedule a call in a worker process; raise RuntimeError if this pool was shut down."""
         outer: Future[T] = Future()
         self._submit(outer, _ATTEMPTS, partial(call, *args, **kwargs))
         return outer
 
     def _submit(self, outer: Future[Any], attempts: int, call: Callable[[], Any]) -> None:
-        with self._lock, _uninterrupted():
+        with self._lock, _sigint_blocked():
             try:
                 inner = self._pool.submit(call)
             except BrokenProcessPool:
                 self._lost()
                 self._pool = self._start()
                 inner = self._pool.submit(call)
-        inner.add_done_callback(partial(self._pass_on, outer, attempts - 1, call))
+        inner.add_done_callback(partial(self._forward_outcome, outer, attempts - 1, call))
 
-    def _pass_on(
+    def _forward_outcome(
         self, outer: Future[Any], attempts: int, call: Callable[[], Any], inner: Future[Any]
     ) -> None:
-        """Forward a call's outcome. This runs under the pool's lock and must not block."""
+        """Pass a call's outcome to the caller's future, or retry the call if its worker died; must not block."""
         error = None if inner.cancelled() else inner.exception()
         if isinstance(error, BrokenProcessPool) and attempts:
             try:
@@ -102,9 +106,9 @@ class RespawningPool(Executor):
                 outer.set_exception(error)
 
     def kill(self, older: float = 0.0) -> None:
-        """Kill all processes, unless the pool is less than `older` seconds old; their calls are retried."""
+        """Kill all workers, unless the pool is less than `older` seconds old; their calls are retried."""
         with self._lock:
-            if time.monotonic() - self._began < older:
+            if time.monotonic() - self._started < older:
                 return
             for process in self._running().values():
                 process.kill()
@@ -114,13 +118,13 @@ class RespawningPool(Executor):
         return dict(self._pool._processes or {})  # noqa: SLF001 - the pool has no public way to reach them
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
-        """End the processes; see `Executor.shutdown`."""
+        """Stop the worker processes; see `Executor.shutdown`."""
         self._pool.shutdown(wait, cancel_futures=cancel_futures)
 
 
 @contextmanager
-def _uninterrupted() -> Iterator[None]:
-    """Defer interrupts, so that a process started in the block receives none while it loads."""
+def _sigint_blocked() -> Iterator[None]:
+    """Block SIGINT, so that a worker started in the block cannot be interrupted while it loads."""
     if not hasattr(signal, "pthread_sigmask"):
         yield
         return
@@ -131,11 +135,11 @@ def _uninterrupted() -> Iterator[None]:
         signal.pthread_sigmask(signal.SIG_SETMASK, before)
 
 
-def _serve_parent() -> None:
+def _init_worker() -> None:
     """Make a worker ignore interrupts and exit whenever its parent does."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     with suppress(OSError):  # not Linux
-        Path("/proc/self/oom_score_adj").write_text(_FIRST_TO_GO)
+        Path("/proc/self/oom_score_adj").write_text(_OOM_SCORE_ADJ)
 
     def wait() -> None:
         parent = parent_process()

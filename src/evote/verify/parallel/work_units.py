@@ -32,7 +32,7 @@ from evote.storage.location import StoragePath
 
 @dataclass(frozen=True, slots=True)
 class BundlePart:
-    """The entries of one bundle that belong to a part.
+    """The entries of one bundle file that belong to a `LogPart`.
 
     Attributes:
         width: Number of entries in the whole bundle.
@@ -48,7 +48,7 @@ class BundlePart:
 
 @dataclass(frozen=True, slots=True)
 class LogPart:
-    """Consecutive entries of a log.
+    """A unit of work: consecutive log entries whose ballots one worker verifies.
 
     Attributes:
         source: Folder or address of the record.
@@ -63,18 +63,18 @@ class LogPart:
 
     @property
     def first(self) -> int:
-        """Index of the first entry."""
+        """The log index of the part's first entry."""
         return self.bundles[0].first
 
     @property
     def end(self) -> int:
-        """Index after the last entry."""
+        """The log index that follows the part's last entry."""
         return self.bundles[-1].first + len(self.bundles[-1].digests)
 
 
 @dataclass(frozen=True, slots=True)
 class PartResult:
-    """The result of verifying a part.
+    """A worker's result for one part of a log: invalid ballots, encrypted tallies and ballot digests.
 
     Attributes:
         tallies: Unit id -> (ballots of each weight, products as |n|/4 bytes each); only units that have ballots.
@@ -88,24 +88,26 @@ class PartResult:
     error: tuple[str, str, Phrase] | tuple[()] = ()
 
     def numbers(self) -> Tallies:
-        """Return the tallies with their products as numbers."""
+        """Return the part's encrypted tallies, with the ciphertexts decoded from bytes to integers."""
         return {
-            unit: UnitTally(Counter(weights), tuple(mpz.from_bytes(one, "big") for one in products))
+            unit: UnitTally(Counter(weights), tuple(mpz.from_bytes(product, "big") for product in products))
             for unit, (weights, products) in self.tallies.items()
         }
 
 
 def verify_part(part: LogPart, election: PublicElection | None = None) -> PartResult:
-    """Read and verify a part; never raises on bad evidence. Without `election`, it is read from the part's source.
+    """Verify and add up the ballots of one part of a log; never raises on bad evidence.
+
+    Without `election`, the seal, manifest and keys are read from the part's source.
 
     Spec: BRD-12, BAL-1 to BAL-3, SEL-5
     """
     try:
         election = election or read_election(part.source, part.election)
         auditor = BallotAuditor(election)
-        error = _read(part, auditor)
+        error = _feed_ballots(part, auditor)
     except REFUSALS as failure:  # this worker sees a different record
-        return PartResult(error=_described(failure, layout.SEAL))
+        return PartResult(error=_as_plain_error(failure, layout.SEAL))
     auditor.finish()
     tallies = {
         unit: (dict(tally.weights), tuple(map(election.key.ciphertext_bytes, tally.products)))
@@ -115,7 +117,7 @@ def verify_part(part: LogPart, election: PublicElection | None = None) -> PartRe
     return PartResult(tuple(auditor.findings), tallies, bytes(auditor.squares), error)
 
 
-def _read(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple[()]:
+def _feed_ballots(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple[()]:
     """Feed the bundles' ballots to the auditor; return the error that stopped reading, if any."""
     try:
         for bundle in part.bundles:
@@ -125,11 +127,12 @@ def _read(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tu
                 if ballot and not part.known:
                     auditor.add(index, ballot)
     except REFUSALS as failure:
-        return _described(failure, "ballots")
+        return _as_plain_error(failure, "ballots")
     return ()
 
 
-def _described(failure: EvoteError, subject: str) -> tuple[str, str, Phrase]:
+def _as_plain_error(failure: EvoteError, subject: str) -> tuple[str, str, Phrase]:
+    """Return an error's rule, subject and message as a tuple that a worker can send back."""
     return failure.check or "REC-2", failure.subject or subject, failure.phrase
 
 
@@ -137,15 +140,15 @@ def _described(failure: EvoteError, subject: str) -> tuple[str, str, Phrase]:
 def read_election(source: str | StoragePath, election_id: bytes) -> PublicElection:
     """Read and cache the seal, manifest and keys, checking them against the election id."""
     election = PublicElection(
-        _document(source, layout.SEAL, Seal),
-        _document(source, layout.MANIFEST, Manifest),
-        _document(source, layout.KEYS, KeyRecord),
+        _read_document(source, layout.SEAL, Seal),
+        _read_document(source, layout.MANIFEST, Manifest),
+        _read_document(source, layout.KEYS, KeyRecord),
     )
     if election.id != election_id:
         raise VerificationError("The record is from another election.", check="ACT-1", subject=layout.SEAL)
     return election
 
 
-def _document(source: str | StoragePath, name: str, kind: type[AnyDocument]) -> AnyDocument:
+def _read_document(source: str | StoragePath, name: str, kind: type[AnyDocument]) -> AnyDocument:
     with open_file(source, name) as file:
         return kind.from_bytes(file.read(kind.max_bytes + 1))
