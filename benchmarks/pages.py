@@ -24,7 +24,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).parents[1] / "tests"))
 
 from support.site_browser import PHONE, Person, chromium, voting_site
-from voting_site.demo import CROWD, VOTERS, make_election
+from voting_site.demo import SYNTHETIC_VOTERS, VOTERS, make_election
 
 SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000, "uploadThroughput": 84_375}
 FLOOR = "/program/SHA256SUMS"  # plain text: one round trip, and next to nothing to draw
@@ -140,7 +140,7 @@ def main() -> None:
     given = parser.parse_args()
     with tempfile.TemporaryDirectory() as temporary, chromium() as browser:
         folder = Path(temporary)
-        make_election(folder / "election", given.parameters, crowd=CROWD)
+        make_election(folder / "election", given.parameters, crowd=SYNTHETIC_VOTERS)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
         with voting_site(folder) as site:
             touches(browser, site)

@@ -77,12 +77,12 @@ def election_of_questions(folder: Path) -> None:
     from evote.demo.scripted_bureau import plan_answers
     from evote.manifest.question_templates import board, works_council
     from evote.manifest.templates import bureau_policy, template_draft
-    from voting_site.demo import make_from
+    from voting_site.demo import make_from_draft
 
     contests = (works_council(0).contests[0], *board(0).contests)
     opens, event = int(time.time()) - 60, "Élections professionnelles"
     draft = template_draft(event, "toy-512", opens, 8, contests, bureau_policy(), event=event)
-    make_from(folder, draft, plan_answers(draft, 80, random.Random(1)))  # noqa: S311 - for a picture
+    make_from_draft(folder, draft, plan_answers(draft, 80, random.Random(1)))  # noqa: S311 - for a picture
 
 
 def questions(person: Person) -> Iterator[str]:

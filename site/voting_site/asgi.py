@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The whole site under an ASGI server: pages, web APIs, static files, and the publication of ballots."""
+"""The site's ASGI application: Django pages, each election's web API, static files and background tasks."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ pages: Any = WSGIMiddleware(get_wsgi_application(), workers=16)  # type: ignore[
 
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import publishing  # noqa: E402 - after Django is set up
-from voting_site.accounts.sessions import forgetting  # noqa: E402
+from voting_site.accounts.sessions import periodic_cleanup  # noqa: E402
 from voting_site.asset_digests import FOLDERS  # noqa: E402
-from voting_site.ballot_boxes import make_api, places, proof_processes  # noqa: E402
-from voting_site.desk.views import SECONDS_TO_RESTART, remove_what_was_left  # noqa: E402
-from voting_site.office.integrity_scheduler import watching  # noqa: E402
-from voting_site.security_headers import HEADERS, POLICY, PUBLISHED_POLICY  # noqa: E402
+from voting_site.ballot_boxes import make_api, proof_pool, served_elections  # noqa: E402
+from voting_site.desk.views import SECONDS_TO_RESTART, remove_superseded_folders  # noqa: E402
+from voting_site.office.integrity_scheduler import scheduled_checks  # noqa: E402
+from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
 
-INDEXED = (
+INDEXED_PATHS = (
     "/",
     "/results/",
     "/advice/",
@@ -43,25 +43,26 @@ INDEXED = (
     "/personal-data/",
     "/accessibility/",
 )
+"""The only paths that search engines may index."""
 
-for waited in places():
-    waited.wait_for_stores()
+for starting in served_elections():
+    starting.wait_for_stores()
 
 
-class Files(StaticFiles):
-    """Files with the headers of pages: a download, or a program in a thread of its own, heeds none but its own.
+class SecureStaticFiles(StaticFiles):
+    """Serves static files with the security headers, which downloads and web workers do not inherit from a page.
 
-    A browser keeps them for two minutes, so that the thread that encrypts need not fetch again what the page just
-    has. Not for longer: after an upgrade, it refuses an old program by its digest.
+    Browsers cache them for two minutes, so that the encryption worker need not fetch again what the page has just
+    loaded. Longer would break after an upgrade, when a cached script no longer matches its integrity digest.
     """
 
     headers = HEADERS | {"Cache-Control": "max-age=120"}
 
     async def check_config(self) -> None:
-        """Accept a folder that is not there yet."""
+        """Skip Starlette's check that the folder exists: it may be created later."""
 
     async def get_response(self, path: str, scope: Scope) -> Response:
-        """Return a file, or why not."""
+        """Return the file or a plain-text error, with security and caching headers."""
         try:
             response = await super().get_response(path, scope)
         except HTTPException as error:
@@ -69,64 +70,64 @@ class Files(StaticFiles):
         response.headers.update(self.headers)
         if response.status_code >= 400:
             response.headers["Cache-Control"] = "no-store"
-        elif path.endswith(".woff2"):  # or every page would change its font before the reader's eyes
+        elif path.endswith(".woff2"):  # cached for longer, or the font would flash on every page
             response.headers["Cache-Control"] = "max-age=86400"
         return response
 
 
-class Downloads(Files):
-    """What is published after the count."""
+class ResultDownloads(SecureStaticFiles):
+    """Serves the minutes, tables and record archive that are published after the count."""
 
     headers = HEADERS | {
         "Cache-Control": "no-cache",
-        POLICY: PUBLISHED_POLICY,
+        CSP_HEADER: PUBLISHED_POLICY,
     }
 
 
-class Unindexed:
-    """Closes all but a few pages to search engines: candidates are named in pages, PDFs and the record (R211-535)."""
+class NoIndexMiddleware:
+    """Marks all but a few paths `noindex`, because pages, PDFs and the record name candidates (R211-535)."""
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Answer a request."""
+        """Pass the request on, adding `X-Robots-Tag` to the response unless the path may be indexed."""
 
-        async def marked(message: Message) -> None:
+        async def send_with_noindex(message: Message) -> None:
             if message["type"] == "http.response.start":
                 message["headers"] = [*message.get("headers", ()), (b"x-robots-tag", b"noindex, nofollow")]
             await send(message)
 
-        await self._app(scope, receive, send if scope.get("path") in INDEXED else marked)
+        await self._app(scope, receive, send if scope.get("path") in INDEXED_PATHS else send_with_noindex)
 
 
 @asynccontextmanager
 async def lifespan(_: Starlette) -> AsyncIterator[None]:
-    """Publish ballots, check integrity and forget old sessions as long as the site runs."""
+    """Run the background tasks while the site is up: ballot publication, integrity checks and session clean-up."""
     async with AsyncExitStack() as stack:
-        await stack.enter_async_context(forgetting())
-        await stack.enter_async_context(watching())
-        if settings.DESK:  # an election that has come back leaves a folder behind
-            later = Timer(SECONDS_TO_RESTART + 5, remove_what_was_left)
-            later.start()
-            stack.callback(later.cancel)
-        for place in places():
-            await stack.enter_async_context(publishing(place.box))
+        await stack.enter_async_context(periodic_cleanup())
+        await stack.enter_async_context(scheduled_checks())
+        if settings.DESK:  # an election that was transferred back leaves its old folder behind
+            cleanup_timer = Timer(SECONDS_TO_RESTART + 5, remove_superseded_folders)
+            cleanup_timer.start()
+            stack.callback(cleanup_timer.cancel)
+        for served in served_elections():
+            await stack.enter_async_context(publishing(served.box))
         yield
-    proof_processes().shutdown()
+    proof_pool().shutdown()
 
 
 application = Starlette(
     lifespan=lifespan,
-    middleware=[Middleware(Unindexed)],
+    middleware=[Middleware(NoIndexMiddleware)],
     routes=[
-        *(Mount(f"/vote/{place.name}", make_api(place)) for place in places()),
+        *(Mount(f"/vote/{served.name}", make_api(served)) for served in served_elections()),
         *(
-            Mount(f"/published/{place.name}", Downloads(directory=place.published, check_dir=False))
-            for place in places()
+            Mount(f"/published/{served.name}", ResultDownloads(directory=served.published, check_dir=False))
+            for served in served_elections()
         ),
         *(
-            Mount(f"/static/{name}", GZipMiddleware(Files(directory=folder)))
+            Mount(f"/static/{name}", GZipMiddleware(SecureStaticFiles(directory=folder)))
             for name, folder in FOLDERS.items()
         ),
         Mount("/", pages),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files that browsers get, and the digests by which anybody can compare them. Needs no settings."""
+"""The site's static files and their digests, by which anybody can compare them. Needs no Django settings."""
 
 from __future__ import annotations
 
@@ -14,19 +14,19 @@ from voting_site import colours
 
 PACKAGE = Path(__file__).parent
 FOLDERS = {"site": PACKAGE / "static", "client": client_folder()}
-"""What is served under `/static/`."""
+"""The folders served under `/static/`, by their name in the URL."""
 FONT = "site/schibsted-grotesk.woff2"
 
 
 def static_file(name: str) -> Path:
-    """Return where a file such as `site/vote.js` is."""
+    """Return the path of a static file, given a name such as `site/vote.js`."""
     folder, _, path = name.partition("/")
     return FOLDERS[folder] / path
 
 
 @cache
-def program_names() -> tuple[str, ...]:
-    """Return every script that a page can load."""
+def script_names() -> tuple[str, ...]:
+    """Return the sorted names of all JavaScript files that a page can load."""
     found = (
         f"{part}/{path.relative_to(root)}" for part, root in FOLDERS.items() for path in root.rglob("*.js")
     )
@@ -51,8 +51,8 @@ def site_digest() -> bytes:
     return hashlib.sha256("".join(lines).encode()).digest()
 
 
-def in_groups(digest: bytes) -> str:
-    """Write a digest as posters do."""
+def grouped_hex(digest: bytes) -> str:
+    """Format a digest as hexadecimal in groups of four digits, as on the election's posters."""
     return digest.hex(" ", 2)
 
 
@@ -66,6 +66,6 @@ def style_sheet(accent: str) -> str:
     return re.sub(r"\s*\n\s*", "\n", re.sub(r"(?s)/\*.*?\*/", "", sheet)).strip()
 
 
-def digest_for_browsers(data: bytes) -> str:
-    """Return a digest as `integrity` attributes and security policies write it."""
+def sri_digest(data: bytes) -> str:
+    """Return the Subresource Integrity digest (SHA-384) of some bytes, also used in Content Security Policies."""
     return f"sha384-{base64.b64encode(hashlib.sha384(data).digest()).decode()}"

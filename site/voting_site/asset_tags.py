@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Template tags for scripts and styles, each with its digest. Browsers compare what a page loads.
+"""Template tags that load scripts and styles with Subresource Integrity digests.
 
-They do not compare what a worker loads; nor does WebKit compare a module that another one imports.
+Browsers check the digests of what a page loads, but not of what a worker loads. WebKit does not check a module that
+another one imports either.
 """
 
 from __future__ import annotations
@@ -13,28 +14,28 @@ from django.conf import settings
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString, mark_safe
 
-from voting_site.asset_digests import digest_for_browsers, in_groups, program_names, static_file, style_sheet
+from voting_site.asset_digests import grouped_hex, script_names, sri_digest, static_file, style_sheet
 
 register = template.Library()
-register.filter(in_groups)
+register.filter(grouped_hex)
 
 
 @cache
 def integrity(name: str) -> str:
     """Return the digest of a file such as `site/vote.js`, for its `integrity` attribute."""
-    return digest_for_browsers(static_file(name).read_bytes())
+    return sri_digest(static_file(name).read_bytes())
 
 
 @register.simple_tag
-def modules() -> SafeString:
-    """Say what every module must be that a program can import."""
+def preload_modules() -> SafeString:
+    """Return `modulepreload` links that pin the digest of every JavaScript module that a script may import."""
     link = '<link rel="modulepreload" href="/static/{}" integrity="{}">'
-    return format_html_join("\n", link, ((name, integrity(name)) for name in program_names()))
+    return format_html_join("\n", link, ((name, integrity(name)) for name in script_names()))
 
 
 @register.simple_tag
-def program(name: str) -> SafeString:
-    """Load a program of the site."""
+def module_script(name: str) -> SafeString:
+    """Return a `<script type="module">` tag for a static file, with its integrity digest."""
     return format_html(
         '<script type="module" src="/static/{}" integrity="{}"></script>', name, integrity(name)
     )
@@ -42,12 +43,12 @@ def program(name: str) -> SafeString:
 
 @register.simple_tag
 def print_style(name: str) -> SafeString:
-    """Load a style sheet for paper, which holds up no drawing."""
+    """Return a link to a print-only style sheet, which does not block rendering."""
     link = '<link rel="stylesheet" media="print" href="/static/{}" integrity="{}">'
     return format_html(link, name, integrity(name))
 
 
 @register.simple_tag
-def styles() -> SafeString:
-    """Put the style sheet into the page, which a slow network then draws after one round trip instead of two."""
+def inline_styles() -> SafeString:
+    """Return the style sheet in a `<style>` tag, which saves a round trip on a slow network."""
     return mark_safe(f"<style>{style_sheet(settings.ACCENT)}</style>")  # noqa: S308 - our own file

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ballot boxes of this site, and the web API over each with the site's own sign-in."""
+"""The elections that this site serves: each one's ballot box, and its web API behind the site's sign-in."""
 
 from __future__ import annotations
 
@@ -27,15 +27,15 @@ from evote.errors import StorageError
 from evote.manifest.contests import AnyContest
 from evote.web import BureauOnly, NotSignedIn, create_app
 from voting_site.office.alerts import raise_alert
-from voting_site.office.integrity_worker import finding_of
-from voting_site.result_files import is_published, published
+from voting_site.office.integrity_worker import finding_from_alert
+from voting_site.result_files import is_published, results_folder
 
-SECONDS_BETWEEN_TRIALS = 2
+RETRY_SECONDS = 2
 
 
 @dataclass(frozen=True)
-class Place:
-    """One election of the event.
+class ServedElection:
+    """An election that this site serves, with its ballot box, public record and URLs.
 
     Attributes:
         folder: The election folder.
@@ -45,48 +45,48 @@ class Place:
 
     @cached_property
     def box(self) -> BallotBox:
-        """The ballot box; opened once in a process."""
-        return BallotBox.open(self.folder, proofs=proof_processes(), on_alert=self.alert)
+        """The election's ballot box, opened once per process."""
+        return BallotBox.open(self.folder, proofs=proof_pool(), on_alert=self.alert)
 
     def alert(self, alert: Alert) -> None:
-        """Tell the log and the bureau, without holding up the voter."""
+        """Log an alert of the ballot box and report it to the bureau in the background."""
         log_alert(alert)
-        raise_alert(self.name, finding_of(alert))
+        raise_alert(self.name, finding_from_alert(alert))
 
     @property
     def record(self) -> RecordFolder:
-        """The public files."""
+        """The election's public record."""
         return RecordFolder(self.folder / "record")
 
     def wait_for_stores(self) -> None:
-        """Open the box as soon as its databases can be reached: they may be changing places while a process starts."""
+        """Open the ballot box, retrying until its databases answer: a failover may be under way at start-up."""
         while True:
             try:
                 _ = self.box
             except StorageError as error:
                 log_for_operator(error)
-                time.sleep(SECONDS_BETWEEN_TRIALS)
+                time.sleep(RETRY_SECONDS)
             else:
                 return
 
     @cached_property
     def name(self) -> str:
-        """The beginning of the election id: part of addresses."""
+        """The first 12 hexadecimal digits of the election id, which identify it in URLs."""
         return self.box.public.id.hex()[:12]
 
     @property
     def api(self) -> str:
-        """Where this election's web API is."""
+        """The URL prefix of this election's web API."""
         return f"/vote/{self.name}/v1"
 
     @property
     def published(self) -> Path:
-        """Where files lie that everybody may download; `publish_results` makes them."""
-        return published(self.folder)
+        """The folder of result files for download, which `publish_results` fills."""
+        return results_folder(self.folder)
 
     @property
     def is_published(self) -> bool:
-        """Whether those files are all there."""
+        """Whether the result files have all been written."""
         return is_published(self.folder)
 
     def contest(self, contest_id: str) -> AnyContest:
@@ -95,59 +95,59 @@ class Place:
 
 
 @cache
-def places() -> tuple[Place, ...]:
-    """Return all elections that voters see together."""
-    return tuple(Place(folder) for folder in settings.ELECTIONS)
+def served_elections() -> tuple[ServedElection, ...]:
+    """Return all elections that this site serves; voters see them as one event."""
+    return tuple(ServedElection(folder) for folder in settings.ELECTIONS)
 
 
-def place_of(name: str) -> Place:
-    """Return the election with this name in addresses."""
-    for place in places():
-        if place.name == name:
-            return place
+def election_or_404(name: str) -> ServedElection:
+    """Return the served election with this URL name, or raise Http404."""
+    for served in served_elections():
+        if served.name == name:
+            return served
     raise Http404
 
 
 @cache
-def proof_processes() -> ProofProcesses:
-    """Proofs are verified beside this process, so that no request waits for another's."""
+def proof_pool() -> ProofProcesses:
+    """Return the process pool that verifies ballot proofs, so that verification blocks no other request."""
     return ProofProcesses(settings.PROOFS_AT_ONCE)
 
 
-def user_of(request: Request) -> User | AnonymousUser:
-    """Return who is signed in to Django; runs in a worker thread of the web API."""
+def session_user(request: Request) -> User | AnonymousUser:
+    """Return the Django user of a web API request's session cookie. Runs in a worker thread of the API."""
     key = request.cookies.get(settings.SESSION_COOKIE_NAME)
     close_old_connections()
     try:
-        asking = HttpRequest()
-        asking.session = import_module(settings.SESSION_ENGINE).SessionStore(key)
-        return cast("User | AnonymousUser", get_user(asking))
+        django_request = HttpRequest()
+        django_request.session = import_module(settings.SESSION_ENGINE).SessionStore(key)
+        return cast("User | AnonymousUser", get_user(django_request))
     finally:
         close_old_connections()
 
 
-def voter_of(request: Request) -> str:
-    """Return the voter's id as the roll has it."""
-    user = user_of(request)
+def authenticate_voter(request: Request) -> str:
+    """Return the signed-in voter's id on the roll, or raise NotSignedIn."""
+    user = session_user(request)
     if not user.is_authenticated or user.is_staff:
         raise NotSignedIn
     return user.get_username()
 
 
-def bureau_of(request: Request) -> str:
-    """Return which member of the bureau asks."""
-    user = user_of(request)
+def authenticate_bureau(request: Request) -> str:
+    """Return the name of the signed-in member of the bureau, or raise BureauOnly."""
+    user = session_user(request)
     if not user.has_perm("voting_site.see_turnout"):
         raise BureauOnly
     return user.get_username()
 
 
-def make_api(place: Place) -> FastAPI:
-    """Make the web API of an election."""
+def make_api(served: ServedElection) -> FastAPI:
+    """Create an election's web API, authenticated by the site's sessions."""
     return create_app(
-        place.box,
-        authenticate=voter_of,
-        bureau=bureau_of,
+        served.box,
+        authenticate=authenticate_voter,
+        bureau=authenticate_bureau,
         host=settings.SITE_ADDRESS,
-        record=place.folder / "record",
+        record=served.folder / "record",
     )

@@ -8,15 +8,16 @@ from typing import Final
 
 DEFAULT: Final = "#0b4a63"
 TINTS: Final = {"soft": 0.07, "pale": 0.18, "mid": 0.45}
-_LEAST_CONTRAST: Final = 4.5
-_DARKEST_GROUND: Final = "#fbeae8"  # of those on which links stand, apart from the colour's own soft tint
+_MIN_CONTRAST: Final = 4.5
+_DARKEST_BACKGROUND: Final = "#fbeae8"
+"""The darkest background behind links, apart from the accent's own soft tint."""
 
 
-def accent_of(given: str) -> str:
+def parse_accent(text: str) -> str:
     """Return a colour as `#rrggbb`; raise ValueError, naming a darker one, if it is too pale for links and buttons."""
-    found = re.fullmatch("#?([0-9a-f]{3}|[0-9a-f]{6})", given.strip().lower())
+    found = re.fullmatch("#?([0-9a-f]{3}|[0-9a-f]{6})", text.strip().lower())
     if not found:
-        raise ValueError(f"{given} is not a colour; write it like {DEFAULT}")
+        raise ValueError(f"{text} is not a colour; write it like {DEFAULT}")
     colour = "#" + (found[1] if len(found[1]) == 6 else "".join(digit * 2 for digit in found[1]))
     darker = (_mix(colour, "#000000", share / 100) for share in range(100, -1, -1))
     readable = next(filter(_is_readable, darker))
@@ -33,16 +34,18 @@ def tint(colour: str, name: str) -> str:
 
 
 def _is_readable(colour: str) -> bool:
-    ground = min(_luminance(_DARKEST_GROUND), _luminance(tint(colour, "soft")))
-    return (ground + 0.05) / (_luminance(colour) + 0.05) >= _LEAST_CONTRAST
+    background = min(_luminance(_DARKEST_BACKGROUND), _luminance(tint(colour, "soft")))
+    return (background + 0.05) / (_luminance(colour) + 0.05) >= _MIN_CONTRAST
 
 
 def _mix(colour: str, other: str, share: float) -> str:
     pairs = zip(bytes.fromhex(colour[1:]), bytes.fromhex(other[1:]), strict=True)
-    return "#" + bytes(round(one * share + rest * (1 - share)) for one, rest in pairs).hex()
+    return "#" + bytes(round(level * share + other_level * (1 - share)) for level, other_level in pairs).hex()
 
 
 def _luminance(colour: str) -> float:
     levels = (level / 255 for level in bytes.fromhex(colour[1:]))
-    red, green, blue = (one / 12.92 if one <= 0.04045 else ((one + 0.055) / 1.055) ** 2.4 for one in levels)
+    red, green, blue = (
+        value / 12.92 if value <= 0.04045 else ((value + 0.055) / 1.055) ** 2.4 for value in levels
+    )
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a process that is told to stop takes leave of its connections."""
+"""Graceful shutdown of HTTP connections, so that a stopping worker loses no request."""
 
 from __future__ import annotations
 
@@ -9,11 +9,12 @@ from typing import Any, Final
 from starlette.types import Message, Receive, Scope, Send
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
-GRACE: Final = 2  # seconds for a request to arrive; a silent connection delays the stop by as much
+GRACE_SECONDS: Final = 2
+"""How long a stopping worker waits for a request on an idle connection."""
 
 
-class Connection(H11Protocol):
-    """Answers one more request after the process has stopped listening, and says that it is the last.
+class GracefulConnection(H11Protocol):
+    """An HTTP connection that serves one more request during shutdown, with `Connection: close`.
 
     uvicorn closes at once every connection whose request it has not read. That loses the request of one just accepted,
     or just reused, and a proxy does not send a POST twice. Its `timeout_lame_duck` only postpones that moment, since
@@ -24,21 +25,21 @@ class Connection(H11Protocol):
         super().__init__(*args, **kwargs)
         app, stopping = self.app, asyncio.Event()
 
-        async def answer(scope: Scope, receive: Receive, send: Send) -> None:
-            async def marked(message: Message) -> None:
+        async def wrapped_app(scope: Scope, receive: Receive, send: Send) -> None:
+            async def send_with_close(message: Message) -> None:
                 if stopping.is_set() and message["type"] == "http.response.start":
                     message = {**message, "headers": [*message.get("headers", ()), (b"connection", b"close")]}
                 await send(message)
 
-            await app(scope, receive, marked)
+            await app(scope, receive, send_with_close)
 
-        self.app, self._stopping = answer, stopping
+        self.app, self._stopping = wrapped_app, stopping
 
     def shutdown(self) -> None:
-        """Close after the next answer, or if no request comes in time."""
+        """Close the connection after the next response, or if no request arrives within the grace time."""
         self._stopping.set()
-        self.loop.call_later(GRACE, self._give_up)
+        self.loop.call_later(GRACE_SECONDS, self._close_if_idle)
 
-    def _give_up(self) -> None:
+    def _close_if_idle(self) -> None:
         if not self.transport.is_closing():
             super().shutdown()  # which lets a request under way finish

@@ -46,10 +46,10 @@ VOTERS = f"""{HEADER}
 """
 
 
-NOBODY = Plan({})
+NO_SYNTHETIC_VOTERS = Plan({})
 _FIRST, _SECOND, _THIRD = "aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins"
 _CHOICES = (_FIRST, _SECOND, _FIRST, _THIRD, _FIRST, "blank", _SECOND, _FIRST)
-CROWD = Plan(  # so that the results of the demonstration do not tell how those four voted
+SYNTHETIC_VOTERS = Plan(  # so that the results of the demonstration do not tell how those four voted
     {
         str(2000 + number): {f"cspm-{number % 3 + 1}": choice, "csn": choice, "cd": choice}
         for number, choice in enumerate(_CHOICES * 3)
@@ -67,15 +67,15 @@ def make_election(
     voters: str = VOTERS,
     opens_in: int = -60,
     stores: tuple[str, str] = ("", ""),
-    crowd: Plan = NOBODY,
+    crowd: Plan = NO_SYNTHETIC_VOTERS,
     draft: Draft | None = None,
 ) -> None:
-    """Make an election in mode TEST of one hour; it is open from now on, unless it opens in some seconds.
+    """Create and seal a one-hour election in mode TEST, and open it unless `opens_in` is positive.
 
     Args:
-        folder: Where; new.
+        folder: The election folder to create.
         parameters: Name of the parameter set.
-        voters: Table of those who can sign in.
+        voters: CSV table of the voters who can sign in.
         opens_in: Seconds until it opens.
         stores: URLs of register and box; by default they are files.
         crowd: Synthetic voters, who vote at once.
@@ -102,8 +102,8 @@ def make_election(
             cast_all(folder, crowd, engine, lambda *_: None)
 
 
-def make_from(folder: Path, draft: Draft, crowd: Plan) -> None:
-    """Make the demonstration in a folder from a draft whose hour has come; the four voters have every ballot."""
+def make_from_draft(folder: Path, draft: Draft, crowd: Plan) -> None:
+    """Create the demonstration from a draft that is due to open; the four named voters may vote in every contest."""
     contests = ";".join(one.id for one in draft.contests)
     rows = [row | {"contests": contests} for row in csv.DictReader(io.StringIO(VOTERS))]
     voters = "\n".join([HEADER, *(",".join(row.values()) for row in rows), ""])
@@ -111,15 +111,15 @@ def make_from(folder: Path, draft: Draft, crowd: Plan) -> None:
     (folder / "voters.csv").write_text(voters, encoding="utf-8")
 
 
-def make(folder: Path, template: str | None) -> None:
-    """Make the demonstration in a folder, from a template if one is named."""
+def make_demo(folder: Path, template: str | None) -> None:
+    """Create the demonstration election and its table of voters in a folder, from a template if one is named."""
     parameters = os.environ.get("PARAMETERS", "evote-3072")
     if template:
         draft = KINDS[template](int(time.time()) - 60).replace(parameters=parameters, policy=bureau_policy())
-        make_from(folder, draft, plan_answers(draft, len(CROWD.choices), random.Random(1)))  # noqa: S311 - a crowd
+        make_from_draft(folder, draft, plan_answers(draft, len(SYNTHETIC_VOTERS.choices), random.Random(1)))  # noqa: S311 - a crowd
         (folder / TEMPLATE).write_text(template, encoding="utf-8")
     else:
-        make_election(folder / "election", parameters, crowd=CROWD)
+        make_election(folder / "election", parameters, crowd=SYNTHETIC_VOTERS)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
 
 
@@ -136,7 +136,7 @@ def run(folder: Path | None, *, counting: bool, template: str | None = None) -> 
 
 
 def count(folder: Path) -> None:
-    """Be the bureau after the vote."""
+    """Close the demonstration's vote, count it and publish the results."""
     with BallotBox.open(folder / "election") as box:
         box.close_vote()
     hold_tally(folder / "election")
@@ -151,9 +151,9 @@ def count(folder: Path) -> None:
 
 
 def configure(folder: Path) -> None:
-    """Set the settings of the site. Only health professionals are offered an identity provider."""
+    """Set the demonstration's settings in the environment. Only health professionals get an OpenID provider."""
     template = (folder / TEMPLATE).read_text(encoding="utf-8") if (folder / TEMPLATE).exists() else ""
-    usual = {
+    defaults = {
         "ORGANISER": "Démonstration du logiciel evote",
         "SUPPORT_PHONE": "0 800 00 00 00",
         "SUPPORT_HOURS": "de 9\u00a0h à 18\u00a0h | 9:00 to 18:00",
@@ -162,7 +162,7 @@ def configure(folder: Path) -> None:
         "OPENID": "" if template in NUMBER_NAMES else f"http://localhost:{PROVIDER_PORT}",
         "OPENID_NAME": "" if "OPENID" in os.environ else "Pro Santé Connect",
     }
-    os.environ |= {name: os.environ.get(name, value) for name, value in usual.items()}
+    os.environ |= {name: os.environ.get(name, value) for name, value in defaults.items()}
     os.environ.pop(FOLDER, None)
     os.environ |= {
         "ELECTIONS": str(folder / "election"),
@@ -177,7 +177,7 @@ def configure(folder: Path) -> None:
 
 
 def serve(folder: Path, template: str | None = None) -> None:
-    """Make what is missing, and serve."""
+    """Serve the demonstration, first creating its election, database and accounts if they are missing."""
     for port in (PORT, PROVIDER_PORT):
         with socket.socket() as probe:
             if probe.connect_ex(("127.0.0.1", port)) == 0:
@@ -186,7 +186,7 @@ def serve(folder: Path, template: str | None = None) -> None:
                 )
     if not (folder / "election").exists():
         print("Making the key and casting some ballots: this takes less than a minute.", flush=True)
-        make(folder, template)
+        make_demo(folder, template)
     elif template:
         print(f"{folder} already holds an election, which is served instead of the template.")
     configure(folder)
@@ -197,10 +197,10 @@ def serve(folder: Path, template: str | None = None) -> None:
     call_command(
         "load_accounts", str(folder / "voters.csv"), stdout=io.StringIO(), stderr=io.StringIO()
     )  # the crowd has no accounts
-    from voting_site.accounts.demo_openid_provider import serve_beside
+    from voting_site.accounts.demo_openid_provider import serve_in_thread
 
     if os.environ["OPENID"]:
-        serve_beside(PROVIDER_PORT, folder / "voters.csv")
+        serve_in_thread(PROVIDER_PORT, folder / "voters.csv")
     print(
         f"\nhttp://localhost:{PORT}/ – sign-in codes and emails are printed here. Ctrl-C ends it; {folder} stays."
     )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Professions de foi for the demonstration: one page of PDF each, with nothing but a title and some lines."""
+"""Generates one-page PDF candidate statements (professions de foi) for the demonstration."""
 
 from __future__ import annotations
 
@@ -17,33 +17,33 @@ _HEAD = (
 )
 
 
-def page(title: str, *lines: str) -> bytes:
-    """Return a PDF of one page."""
-    drawn = b"BT /F 20 Tf 60 760 Td 24 TL %s Tj /F 12 Tf" % _text(title)
-    drawn += b"".join(b" T* %s Tj" % _text(line) for line in lines) + b" ET"
-    objects = (*_HEAD, b"<</Length %d>>stream\n%s\nendstream" % (len(drawn), drawn))
-    made, places = b"%PDF-1.4\n", []
+def one_page_pdf(title: str, *lines: str) -> bytes:
+    """Return a one-page PDF with a title and some lines of text."""
+    stream = b"BT /F 20 Tf 60 760 Td 24 TL %s Tj /F 12 Tf" % _pdf_string(title)
+    stream += b"".join(b" T* %s Tj" % _pdf_string(line) for line in lines) + b" ET"
+    objects = (*_HEAD, b"<</Length %d>>stream\n%s\nendstream" % (len(stream), stream))
+    pdf, offsets = b"%PDF-1.4\n", []
     for number, content in enumerate(objects, 1):
-        places.append(len(made))
-        made += b"%d 0 obj\n%s\nendobj\n" % (number, content)
-    table = b"".join(b"%010d 00000 n \n" % place for place in places)
+        offsets.append(len(pdf))
+        pdf += b"%d 0 obj\n%s\nendobj\n" % (number, content)
+    table = b"".join(b"%010d 00000 n \n" % offset for offset in offsets)
     size = len(objects) + 1
-    return made + (
+    return pdf + (
         b"xref\n0 %d\n0000000000 65535 f \n%strailer\n<</Size %d/Root 1 0 R>>\nstartxref\n%d\n%%%%EOF\n"
-        % (size, table, size, len(made))
+        % (size, table, size, len(pdf))
     )
 
 
-def _text(text: str) -> bytes:
-    """Return a text as PDF writes it, in hexadecimal."""
+def _pdf_string(text: str) -> bytes:
+    """Encode a text as a hexadecimal PDF string."""
     return b"<%s>" % text.encode("cp1252", "replace").hex().encode()
 
 
 def bind_professions(folder: Path, draft: Draft) -> None:
-    """Give every list, pair and candidate of a draft a profession de foi."""
-    with tempfile.TemporaryDirectory() as here:
+    """Attach a generated statement to every list, pair and candidate of a draft."""
+    with tempfile.TemporaryDirectory() as temporary:
         for name, question in (each for contest in draft.contests for each in contest.by_name.items()):
             for one in (option for option in question.options if option.candidates):
-                file = Path(here) / f"{one.id}.pdf"
-                file.write_bytes(page(one.name, question.title, "Profession de foi – démonstration"))
+                file = Path(temporary) / f"{one.id}.pdf"
+                file.write_bytes(one_page_pdf(one.name, question.title, "Profession de foi – démonstration"))
                 bind_profession(folder, name, one.id, file)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Is what a site serves what was sealed? `evote-site compare https://vote.example.org ELECTION-ID`.
+"""Checks that a live site serves the sealed software: `evote-site compare https://vote.example.org ELECTION-ID`.
 
-Anybody can ask, from anywhere, as often as they like. With a voter's session cookie it reads the ballot pages too. The
-programs are compared with those of this installation, and this installation with the seal.
+Anybody can run it, from anywhere. With a voter's session cookie it checks the ballot pages too. The site's scripts
+are compared with those of this installation, and this installation with the seal.
 """
 
 from __future__ import annotations
@@ -26,132 +26,138 @@ from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.software import software_digest
-from voting_site.asset_digests import in_groups, program_names, site_digest, static_file, style_sheet
-from voting_site.security_headers import POLICY, page_policy
+from voting_site.asset_digests import grouped_hex, script_names, site_digest, static_file, style_sheet
+from voting_site.security_headers import CSP_HEADER, page_policy
 
 
-class Altered(Exception):
-    """What is served is not what was sealed."""
+class SiteAltered(Exception):
+    """The site serves something other than the sealed software."""
 
 
-class Unchecked(Exception):
+class CheckInconclusive(Exception):
     """The comparison could not be made, which says nothing about the site."""
 
 
-class Page(HTMLParser):
-    """What a page loads and runs."""
+class PageResources(HTMLParser):
+    """Parses an HTML page for the URLs that it loads, its inline style sheet and its JSON settings."""
 
     def __init__(self, text: str) -> None:
         super().__init__()
         self.loaded: set[str] = set()
         self.settings = ""
         self.styles = ""
-        self._inside = ""
-        self._programs = 0
+        self._current_tag = ""
+        self._script_count = 0
         self.feed(text)
-        if self._programs != text.lower().count("<script"):
-            raise Altered("The page hides a program.")
+        if self._script_count != text.lower().count("<script"):
+            raise SiteAltered("The page hides a program.")
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Note a program or a style; refuse one that stands in the page itself."""
-        given = dict(attrs)
-        if len(given) != len(attrs):  # browsers heed the first, and this parser the last
-            raise Altered("The page hides a program.")
-        if any(name.startswith("on") for name in given) or str(given.get("href")).startswith("javascript:"):
-            raise Altered("The page has a program in an attribute.")
-        self._programs += tag == "script"
-        self._inside = (
-            "settings" if tag == "script" and given == {"id": "settings", "type": "application/json"} else tag
+        """Collect the URLs that a tag loads; flag inline scripts and event handlers."""
+        attributes = dict(attrs)
+        if len(attributes) != len(attrs):  # browsers heed the first, and this parser the last
+            raise SiteAltered("The page hides a program.")
+        if any(name.startswith("on") for name in attributes) or str(attributes.get("href")).startswith(
+            "javascript:"
+        ):
+            raise SiteAltered("The page has a program in an attribute.")
+        self._script_count += tag == "script"
+        self._current_tag = (
+            "settings"
+            if tag == "script" and attributes == {"id": "settings", "type": "application/json"}
+            else tag
         )
-        if self._inside in ("script", "iframe", "object", "embed"):
+        if self._current_tag in ("script", "iframe", "object", "embed"):
             sources = {value or "" for name, value in attrs if name in ("src", "href", "xlink:href")}
             self.loaded |= sources or {"a program in the page itself"}
-        if tag == "link" and given.get("rel") != "icon":
-            self.loaded.add(given.get("href") or "")
+        if tag == "link" and attributes.get("rel") != "icon":
+            self.loaded.add(attributes.get("href") or "")
 
     def handle_data(self, data: str) -> None:
-        """Note the page's settings and its style sheet."""
-        if self._inside == "settings":
+        """Collect the text of the page's JSON settings and inline style sheet."""
+        if self._current_tag == "settings":
             self.settings += data
-        elif self._inside == "style":
+        elif self._current_tag == "style":
             self.styles += data
 
     def handle_endtag(self, tag: str) -> None:  # noqa: ARG002
-        """Note that neither goes on."""
-        self._inside = ""
+        """Stop collecting text at the end of an element."""
+        self._current_tag = ""
 
 
 def verify_served(address: str, election: str, session: str = "") -> int:
-    """Compare every program of a site's pages; return how many there were.
+    """Compare every script that a site serves with this installation's; return the number of files compared.
 
     Raises:
-        Altered: One sentence that says what is not as it was sealed.
-        Unchecked: The site does not answer, or this installation is of another version.
+        SiteAltered: The site serves something that was not sealed; the message says what.
+        CheckInconclusive: The site does not answer, or this installation is of another version.
     """
     election = "".join(election.split()).lower()  # posters have it in groups
     if not re.fullmatch("[0-9a-f]{64}", election):
-        raise Unchecked("An election ID has 64 digits and letters from a to f.")
+        raise CheckInconclusive("An election ID has 64 digits and letters from a to f.")
     address = address if "://" in address else f"https://{address}"
     browser = requests.Session()
     cookie = "__Host-sessionid" if address.startswith("https:") else "sessionid"
     browser.cookies.update({cookie: session} if session else {})
 
     def get(path: str) -> requests.Response:
-        answer = browser.get(urljoin(address, path), timeout=30)
-        if not answer.ok:
-            raise Unchecked(f"{path} answers with status {answer.status_code}.")
-        return answer
+        response = browser.get(urljoin(address, path), timeout=30)
+        if not response.ok:
+            raise CheckInconclusive(f"{path} answers with status {response.status_code}.")
+        return response
 
     def fetch(path: str) -> bytes:
         return get(path).content
 
-    def page(path: str) -> Page:
-        answer = get(path)
-        found = Page(answer.text)
+    def page(path: str) -> PageResources:
+        response = get(path)
+        found = PageResources(response.text)
         accent = re.search("--accent: (#[0-9a-f]{6});", found.styles)
         colour = accent[1] if accent else "#000000"
         if found.styles != style_sheet(colour):
-            raise Altered(f"{path} does not have this version's style sheet.")
-        if answer.headers.get(POLICY) != page_policy(colour):
-            raise Altered(f"{path} lets a browser run programs of others.")
+            raise SiteAltered(f"{path} does not have this version's style sheet.")
+        if response.headers.get(CSP_HEADER) != page_policy(colour):
+            raise SiteAltered(f"{path} lets a browser run programs of others.")
         return found
 
-    apis = {one["election"]: one["api"] for one in json.loads(Page(get("/proof/").text).settings)}
+    apis = {one["election"]: one["api"] for one in json.loads(PageResources(get("/proof/").text).settings)}
     if election not in apis:
-        raise Altered("The site shows another election.")
-    sealed = _in_force(lambda name: fetch(f"{apis[election]}/{name}"), election)
+        raise SiteAltered("The site shows another election.")
+    sealed = _approved_software(lambda name: fetch(f"{apis[election]}/{name}"), election)
     if sealed.digest != software_digest():
-        raise Unchecked(f"This installation is not the sealed one: install {sealed.name} {sealed.release}.")
+        raise CheckInconclusive(
+            f"This installation is not the sealed one: install {sealed.name} {sealed.release}."
+        )
 
     def compare(names: Iterable[str]) -> None:
         for name in names:
             if fetch(f"/static/{name}") != static_file(name).read_bytes():
-                raise Altered(f"/static/{name} is not of the published program.")
+                raise SiteAltered(f"/static/{name} is not of the published program.")
 
-    names = (*program_names(), "site/receipt.css")  # all, since a script can import one that no page names
+    names = (*script_names(), "site/receipt.css")  # all, since a script can import one that no page names
     compare(name for name in names if name.startswith("client/"))
-    if in_groups(site_digest()) not in get("/program/").text:
-        raise Unchecked(
+    if grouped_hex(site_digest()) not in get("/program/").text:
+        raise CheckInconclusive(
             "The site says that it runs another evote-site than this one; see its page /program/."
         )
     compare(name for name in names if name.startswith("site/"))
     ballots = get("/scrutins/").text if session else ""
     voting = re.findall(r'href="(/scrutins/[^"/]+/[^"/]+/)"', ballots)
     if session and not voting:
-        raise Unchecked("This session has ended, or its voter has no ballot.")
+        raise CheckInconclusive("This session has ended, or its voter has no ballot.")
     loaded = {source for path in ("/", "/sign-in/", "/proof/", *voting) for source in page(path).loaded}
-    if strange := loaded - {f"/static/{name}" for name in names}:
-        raise Altered(f"{min(strange)} is not of the published program.")
+    if unexpected := loaded - {f"/static/{name}" for name in names}:
+        raise SiteAltered(f"{min(unexpected)} is not of the published program.")
     return len(names)
 
 
-def _in_force(fetch: Callable[[str], bytes], election: str) -> Software:
+def _approved_software(fetch: Callable[[str], bytes], election: str) -> Software:
     """Return the software that the bureau sealed, or has approved since."""
     seal, manifest = fetch("seal.json"), fetch("manifest.json")
     if hashlib.sha256(seal).hexdigest() != election:
-        raise Altered("The seal is not that of the election.")
+        raise SiteAltered("The seal is not that of the election.")
     if hashlib.sha256(manifest).digest() != Seal.from_bytes(seal).manifest:
-        raise Altered("The manifest is not the sealed one.")
+        raise SiteAltered("The manifest is not the sealed one.")
     count = min(json.loads(fetch("election"))["amendments"], layout.MAX_AMENDMENTS)
     acts = (fetch(f"record/{layout.amendment_path(number)}") for number in range(1, count + 1))
     parts = Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(fetch("keys.json"))
@@ -159,12 +165,12 @@ def _in_force(fetch: Callable[[str], bytes], election: str) -> Software:
 
 
 def main(address: str, election: str, session: str = "") -> None:
-    """Print the answer, and exit with 0 (right), 1 (wrong) or 3 (could not be checked). A session `-` is asked for."""
+    """Print the verdict and exit with 0 (identical), 1 (altered) or 3 (inconclusive). Session `-` is prompted for."""
     try:
         count = verify_served(address, election, getpass("Session cookie: ") if session == "-" else session)
-    except Altered as error:
+    except SiteAltered as error:
         sys.exit(f"DO NOT VOTE THERE. {error}")
-    except Unchecked as error:
+    except CheckInconclusive as error:
         reason = str(error)
     except requests.RequestException as error:
         reason = f"{address} does not answer ({type(error).__name__})."

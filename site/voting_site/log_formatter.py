@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What gets into a log of a site that votes: the class of an error, never its text."""
+"""Logging that records the class of an exception and never its text, which could hold a voter's data."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ import logging
 
 
 class BareFormatter(logging.Formatter):
-    """Writes logger, level and the class of the exception."""
+    """Formats a record as level, logger and message, or only the exception's class if it has one."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """Return one line."""
+        """Format a log record as one line, without exception text or traceback."""
         error = record.exc_info[0] if record.exc_info else None
-        said = error.__name__ if error else record.getMessage()
-        return f"{record.levelname} {record.name}: {said}"
+        message = error.__name__ if error else record.getMessage()
+        return f"{record.levelname} {record.name}: {message}"
 
 
 LOGGING = {  # no traceback, no mail to administrators, no path: they may hold what a voter sent

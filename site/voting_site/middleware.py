@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a browser is told about every page, in which language and size, and what the site does not want to know."""
+"""Django middleware for security headers, language and text size preferences, and cookie-less check pages."""
 
 from __future__ import annotations
 
@@ -9,21 +9,24 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.http import escape_leading_slashes
 
-from voting_site.security_headers import HEADERS, POLICY, page_policy
+from voting_site.security_headers import CSP_HEADER, HEADERS, page_policy
 
-NAMELESS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
+ANONYMOUS_PATHS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
+"""Pages on which session cookies are ignored, so that the site cannot know who checks a ballot."""
 TEXT_SIZES = ("1", "2", "3")
 
 
-def headers(respond: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
-    """Set the headers that an answer lacks; keep `?lang=` and `?text=` in cookies; forget voters where they check."""
-    usual = HEADERS | {POLICY: page_policy(settings.ACCENT)}
+def headers_and_preferences(
+    get_response: Callable[[HttpRequest], HttpResponse],
+) -> Callable[[HttpRequest], HttpResponse]:
+    """Add default security headers, store `?lang=` and `?text=` in cookies, and drop the session on check pages."""
+    default_headers = HEADERS | {CSP_HEADER: page_policy(settings.ACCENT)}
     preferences = {
         "lang": (settings.LANGUAGE_COOKIE_NAME, tuple(dict(settings.LANGUAGES))),
         "text": ("text", TEXT_SIZES),
     }
 
-    def answer(request: HttpRequest) -> HttpResponse:
+    def middleware(request: HttpRequest) -> HttpResponse:
         for name, (cookie, values) in preferences.items():
             if (chosen := request.GET.get(name, "")) in values:
                 rest = request.GET.copy()
@@ -34,11 +37,11 @@ def headers(respond: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpReq
                 changed = HttpResponseRedirect(f"{here}?{rest.urlencode()}" if rest else here)
                 changed.set_cookie(cookie, chosen, samesite="Lax")
                 return changed
-        if request.path in NAMELESS:  # who checks a reference is nobody's business
+        if request.path in ANONYMOUS_PATHS:
             request.COOKIES = {cookie: request.COOKIES.get(cookie, "") for cookie, _ in preferences.values()}
-        response = respond(request)
-        for name, value in usual.items():
+        response = get_response(request)
+        for name, value in default_headers.items():
             response.setdefault(name, value)
         return response
 
-    return answer
+    return middleware

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the election office may do, what it did, and what its checks found. Nothing here is about a ballot."""
+"""Django models for the election office: permissions, audit logs and integrity reports. None refers to a ballot."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from voting_site.accounts.models import Account
 from voting_site.office.integrity_worker import UNCHECKED
 
 
-class Help(models.Model):
-    """What the help desk did with a voter's account: who, when, and whose; never what the identifier is."""
+class HelpDeskAction(models.Model):
+    """An audit log entry: which officer did what to a voter's account, and when. Never holds the identifier."""
 
-    class Deed(models.TextChoices):
-        """What it can do."""
+    class Kind(models.TextChoices):
+        """The actions that the help desk can take on an account."""
 
         SENT = "sent", _("voter ID sent again")
         STOPPED = "stopped", _("account blocked")
@@ -24,7 +24,7 @@ class Help(models.Model):
 
     officer = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+")
     account = models.ForeignKey(Account, models.PROTECT, related_name="+")
-    deed = models.CharField(max_length=10, choices=Deed.choices, default=Deed.SENT)
+    deed = models.CharField(max_length=10, choices=Kind.choices, default=Kind.SENT)
     time = models.DateTimeField(auto_now_add=True)
 
     class Meta:
@@ -35,13 +35,14 @@ class Help(models.Model):
             ("prepare_elections", "Organiser: prepares elections on the desk, and puts them online"),
         )
         ordering = ("-time",)
+        db_table = "voting_site_help"
 
     def __str__(self) -> str:
         return f"{self.time:%Y-%m-%d %H:%M %Z} {self.officer}"
 
 
-class Look(models.Model):
-    """That an officer looked up whether a voter has voted; never the answer."""
+class AttendanceLookup(models.Model):
+    """An audit log entry: an officer looked up whether a voter has voted. The answer is not stored."""
 
     officer = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+")
     voter = models.TextField()
@@ -50,13 +51,14 @@ class Look(models.Model):
     class Meta:
         default_permissions = ()
         ordering = ("-time",)
+        db_table = "voting_site_look"
 
     def __str__(self) -> str:
-        return f"Look {self.pk}"
+        return f"Attendance lookup {self.pk}"
 
 
-class Report(models.Model):
-    """What an integrity check found; or, without an actor, an alert raised while a ballot was cast."""
+class IntegrityReport(models.Model):
+    """The findings of an integrity check or, without an actor, an alert raised while a ballot was cast."""
 
     election = models.CharField(max_length=12)
     actor = models.CharField(max_length=150, blank=True)
@@ -68,6 +70,7 @@ class Report(models.Model):
     class Meta:
         default_permissions = ()
         ordering = ("-time",)
+        db_table = "voting_site_report"
 
     def __str__(self) -> str:
         return f"Report {self.pk}"

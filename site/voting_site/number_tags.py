@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Numbers and bars. Sizes are SVG attributes, because pages allow no inline style."""
+"""Template filters that format numbers and draw bars. Sizes are SVG attributes, as pages allow no inline style."""
 
 from __future__ import annotations
 
@@ -19,34 +19,34 @@ register = template.Library()
 
 @register.filter
 def number(value: int) -> str:
-    """Write a whole number with its thousands apart."""
+    """Format an integer with the reader's thousands separator."""
     return number_format(value, force_grouping=True)
 
 
 @register.filter
 def hundredths(value: Fraction) -> str:
-    """Write a number to two decimals, with halves rounded up as in the minutes."""
+    """Format a fraction to two decimals, rounding halves up as the minutes do."""
     units, rest = divmod(int(100 * value + Fraction(1, 2)), 100)
     return f"{number(units)}{',' if language() == 'fr' else '.'}{rest:02}"
 
 
 @register.filter
 def percent_of(part: int, whole: int, thresholds: Iterable[Fraction] = ()) -> str:
-    """Write a share to one decimal, or to more where it would be rounded onto or across a threshold (SEA-21)."""
+    """Format a percentage to one decimal, or more where rounding would reach or cross a threshold (SEA-21)."""
     share = f"{rounded_percent(Fraction(part, whole) if whole else Fraction(0), thresholds, places=1):f}"
     return f"{share.replace('.', ',')}\u202f%" if language() == "fr" else f"{share}%"
 
 
 @register.filter
 def bar_of(part: int | Fraction, whole: int) -> SafeString:
-    """Draw a share as a bar, which repeats a figure beside it."""
+    """Draw `part / whole` as a decorative horizontal SVG bar."""
     width = f"{100 * float(part) / whole if whole else 0:.1f}"
     return format_html('<svg class="bar" aria-hidden="true"><rect width="{}%" height="100%"/></svg>', width)
 
 
 @register.filter
 def column_of(part: int, whole: int) -> SafeString:
-    """Draw a share as a column, never too low to see."""
+    """Draw `part / whole` as a vertical SVG column, at least 1% high so that it stays visible."""
     height = max(1.0, 100 * part / whole if whole else 0)
     column = '<svg aria-hidden="true"><rect y="{}%" width="100%" height="{}%"/></svg>'
     return format_html(column, f"{100 - height:.1f}", f"{height:.1f}")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every page shows: the event, its hours, the support, and the voter's scrutins."""
+"""The template context of every page: the event, its phase and hours, support contacts and the voter's contests."""
 
 from __future__ import annotations
 
@@ -23,20 +23,21 @@ from evote.box import Phase
 from evote.box.service import VoterStatus
 from evote.errors import NotEligible, NotOpen
 from evote.manifest.contests import AnyContest
-from voting_site.ballot_boxes import Place, places
-from voting_site.configured_texts import assistance, provider_name
+from voting_site.ballot_boxes import ServedElection, served_elections
+from voting_site.configured_texts import provider_name, support_contact
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
-from voting_site.time_formatting import in_language, moment, zone_words
+from voting_site.time_formatting import from_timestamp, in_language, zone_words
 
-KIOSK_SECONDS = 120  # without a sign of life, then somebody else may stand there
+KIOSK_SECONDS = 120
+"""Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
 PHASES = ("open", "grace", "before", "closed", "counted")
-"""What a vote has come to. In grace, who was signed in at the hour of closing may finish."""
+"""The phases that pages show, by priority. In "grace", voters who were signed in at closing time may finish."""
 
 
 @dataclass(frozen=True)
-class Standing:
-    """What an election has come to by the hour of this server, and its hours in force."""
+class VoteStatus:
+    """An election's phase by this server's clock, and its current timetable."""
 
     phase: str
     opens: datetime
@@ -45,141 +46,151 @@ class Standing:
 
     @property
     def until(self) -> datetime | None:
-        """Until when that is true, as far as it is known."""
+        """When the current phase ends, or None if the timetable does not say."""
         return {"before": self.opens, "open": self.closes, "grace": self.grace_ends}.get(self.phase)
 
     @property
     def late(self) -> bool:
-        """Whether the hour has come, and the bureau has not opened the vote yet."""
+        """Whether the opening time has passed but the bureau has not opened the vote yet."""
         return self.phase == "before" and self.opens.timestamp() <= time.time()
 
 
-def standing(place: Place) -> Standing:
-    """Return what an election has come to."""
-    hours = place.box.public.timetable
+def vote_status_of(served: ServedElection) -> VoteStatus:
+    """Return an election's current phase and timetable."""
+    hours = served.box.public.timetable
     phase = {Phase.SEALED: "before", Phase.OPEN: "open", Phase.GRACE: "grace", Phase.TALLIED: "counted"}.get(
-        place.box.phase, "closed"
+        served.box.phase, "closed"
     )
     if phase == "grace" and time.time() > hours.grace_ends:
         phase = "closed"
-    moments = map(moment, (hours.opens, hours.closes, hours.grace_ends))
-    return Standing(phase, *moments)
+    moments = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
+    return VoteStatus(phase, *moments)
 
 
-def event() -> Standing:
-    """Return what the vote as a whole has come to: where somebody can vote counts, and of several hours the next."""
-    return min(map(standing, places()), key=lambda one: (PHASES.index(one.phase), one.opens, one.closes))
+def overall_status() -> VoteStatus:
+    """Return the status of the whole event: that of an open election if there is one, and of the earliest."""
+    return min(
+        map(vote_status_of, served_elections()),
+        key=lambda one: (PHASES.index(one.phase), one.opens, one.closes),
+    )
 
 
-def phase() -> str:
+def overall_phase() -> str:
     """Return the phase of the vote as a whole; it is "counted" once every result is there."""
-    return event().phase
+    return overall_status().phase
 
 
 @dataclass(frozen=True)
-class Scrutin:
-    """One ballot that a voter may cast.
+class VoterContest:
+    """One contest in which a voter may cast a ballot, and how far they have got.
 
     Attributes:
-        place: The election.
-        contest: The contest of it.
+        served: The election that the contest belongs to.
         state: "not voted", "in progress" or "voted".
-        standing: What the election has come to.
-        voter: Their id on the roll.
+        vote_status: That election's phase and timetable.
+        voter: The voter's id on the roll.
     """
 
-    place: Place
+    served: ServedElection
     contest: AnyContest
     state: str
-    standing: Standing
+    vote_status: VoteStatus
     voter: str
 
-    def kept(self, what: str) -> str:
-        """Return place or key of the ballots that a browser keeps for the voter; it tells nobody whose they are."""
-        whose = json.dumps([self.place.box.public.id.hex(), self.contest.id, self.voter])
-        return salted_hmac(f"{what} of kept ballots", whose, algorithm="sha256").hexdigest()
+    def storage_secret(self, purpose: str) -> str:
+        """Derive the name ("place") or encryption key ("key") of this voter's ballots in browser storage.
+
+        Neither reveals who the voter is.
+        """
+        owner = json.dumps([self.served.box.public.id.hex(), self.contest.id, self.voter])
+        return salted_hmac(f"{purpose} of kept ballots", owner, algorithm="sha256").hexdigest()
 
     @property
-    def kept_place(self) -> str:
-        """The name under which a browser keeps them."""
-        return self.kept("place")
+    def storage_name(self) -> str:
+        """The name under which the browser stores this voter's encrypted ballots for the contest."""
+        return self.storage_secret("place")
 
     @property
     def url(self) -> str:
-        """Where it is voted on."""
-        return reverse("vote", args=(self.place.name, self.contest.id))
+        """The URL of the contest's voting page."""
+        return reverse("vote", args=(self.served.name, self.contest.id))
 
     @property
     def suspended(self) -> bool:
-        """Whether no ballot is taken now."""
-        return self.place.box.public.is_suspended(self.contest.id)
+        """Whether the bureau has suspended voting in this contest."""
+        return self.served.box.public.is_suspended(self.contest.id)
 
     @property
     def open(self) -> bool:
-        """Whether this voter's ballot is taken now."""
-        late = self.standing.phase == "grace" and self.state == "in progress"
-        return self.state != "voted" and not self.suspended and (self.standing.phase == "open" or late)
+        """Whether this voter can cast a ballot in the contest now."""
+        late = self.vote_status.phase == "grace" and self.state == "in progress"
+        return self.state != "voted" and not self.suspended and (self.vote_status.phase == "open" or late)
 
 
-def scrutins(request: HttpRequest) -> Iterator[Scrutin]:
-    """Yield the signed-in voter's scrutins, in the order of the manifests."""
+def voter_contests(request: HttpRequest) -> Iterator[VoterContest]:
+    """Yield the signed-in voter's contests, in the order of the manifests."""
     if not isinstance(request.user, User) or request.user.is_staff:
         return
     voter = request.user.get_username()
-    for place in places():
-        now = standing(place)
+    for served in served_elections():
+        vote_status = vote_status_of(served)
         with suppress(NotEligible):
-            states = place.box.status(voter)
-            if now.phase == "open" and now.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE:
-                states = connect(place, voter, states)
-            for contest in place.box.public.manifest.contests:
+            states = served.box.status(voter)
+            if (
+                vote_status.phase == "open"
+                and vote_status.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE
+            ):
+                states = mark_connected(served, voter, states)
+            for contest in served.box.public.manifest.contests:
                 if contest.id in states:
-                    yield Scrutin(place, contest, states[contest.id], now, voter)
+                    yield VoterContest(served, contest, states[contest.id], vote_status, voter)
 
 
-def connect(place: Place, voter: str, states: dict[str, VoterStatus]) -> dict[str, VoterStatus]:
-    """Note that a voter is there: who is signed in at the hour of closing may finish all ballots (BOX-8)."""
+def mark_connected(
+    served: ServedElection, voter: str, states: dict[str, VoterStatus]
+) -> dict[str, VoterStatus]:
+    """Mark a voter's remaining contests as in progress, so that they may finish in the grace period (BOX-8)."""
     waiting = [contest for contest, state in states.items() if state == "not voted"]
     for contest in waiting:
         with suppress(NotOpen):  # it is suspended
-            place.box.slot(voter, contest)
-    return place.box.status(voter) if waiting else states
+            served.box.slot(voter, contest)
+    return served.box.status(voter) if waiting else states
 
 
 @cache
-def subject() -> Subject:
-    """Return what the ballots of all elections are about."""
-    return subject_of(one for place in places() for one in place.box.public.manifest.contests)
+def event_subject() -> Subject:
+    """Return whether the served elections are about lists, candidates, questions or a mix."""
+    return subject_of(one for served in served_elections() for one in served.box.public.manifest.contests)
 
 
-def matters() -> list[str]:
-    """Return what the vote decides: the body that a contest elects, or else its questions."""
+def event_topics() -> list[str]:
+    """Return the home page's list of what is voted on: the body that each contest elects, or else its questions."""
     titles: list[str] = []
-    for contest in (one for place in places() for one in place.box.public.manifest.contests):
+    for contest in (one for served in served_elections() for one in served.box.public.manifest.contests):
         first, *others = contest.questions
         titles += [contest.body] if first.seats and not others else [one.title for one in contest.questions]
     return list(dict.fromkeys(titles))
 
 
-def _the_event() -> dict[str, Any]:
-    if not places():  # the desk has put none online yet
+def _event_context() -> dict[str, Any]:
+    if not served_elections():  # the desk has put none online yet
         return {"event": settings.ORGANISER}
-    manifest, now = places()[0].box.public.manifest, event()
+    manifest, vote_status = served_elections()[0].box.public.manifest, overall_status()
     return {
         "event": manifest.event,
-        "subject": subject(),
-        "matters": matters,  # called only by the page that shows them
-        "phase": now.phase,
-        "standing": now,
+        "subject": event_subject(),
+        "topics": event_topics,  # called only by the page that shows them
+        "phase": vote_status.phase,
+        "vote_status": vote_status,
         "is_test": manifest.mode == "TEST",
     }
 
 
-def everywhere(request: HttpRequest) -> dict[str, Any]:
-    """Return what `base.html` shows."""
+def base_context(request: HttpRequest) -> dict[str, Any]:
+    """Django context processor: return the variables that `base.html` and most pages use."""
     dial = re.sub(r"\(0\)|[^+0-9]", "", settings.SUPPORT_PHONE)
     return {
-        **_the_event(),
+        **_event_context(),
         "now": int(time.time()),
         "kiosk": settings.KIOSK,
         "on_the_desk": settings.EMAIL_BACKEND.endswith(".MailToDesk"),
@@ -190,8 +201,8 @@ def everywhere(request: HttpRequest) -> dict[str, Any]:
             "hours": in_language(settings.SUPPORT_HOURS),
             "dial": dial,
         },
-        "assistance": assistance(),
-        "scrutins": list(scrutins(request)),
+        "assistance": support_contact(),
+        "voter_contests": list(voter_contests(request)),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
         "openid": settings.OPENID and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},
         "organiser": settings.ORGANISER,

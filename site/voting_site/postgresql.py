@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Accounts and sessions in PostgreSQL: a service of `pg_service.conf`, with a standby if it names several hosts."""
+"""Django database settings for PostgreSQL, from a service of `pg_service.conf` that may list a standby."""
 
 from __future__ import annotations
 
@@ -11,22 +11,22 @@ from psycopg import pq
 from evote.box.stores.postgresql import TIMEOUT_OPTIONS, pool_size
 
 
-def database_of(service: str) -> dict[str, Any]:
-    """Return Django's settings of the database."""
+def database_settings(service: str) -> dict[str, Any]:
+    """Return Django's `DATABASES` entry for a PostgreSQL service, with a connection pool."""
     return {
         "ENGINE": "django.db.backends.postgresql",
         "CONN_HEALTH_CHECKS": True,  # a standby may have taken over
         "OPTIONS": {
             **TIMEOUT_OPTIONS,
-            **_settings_of(service),
+            **_service_options(service),
             "service": service,
             "pool": {"min_size": 1, "max_size": pool_size(), "timeout": 60},
         },
     }
 
 
-def _settings_of(service: str) -> dict[str, str]:
-    """Return the timeouts that a service names, and its hosts and ports: psycopg goes on to the next by them."""
+def _service_options(service: str) -> dict[str, str]:
+    """Return the hosts, ports and timeouts of a service; psycopg needs them explicitly to try the next host."""
     before = os.environ.get("PGSERVICE")
     os.environ["PGSERVICE"] = service
     try:

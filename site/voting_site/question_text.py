@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Questions as pages word them: what is marked, and how many."""
+"""Template filters that describe a contest's questions to voters: instructions, rules and candidates."""
 
 from __future__ import annotations
 
@@ -31,15 +31,15 @@ register = template.Library()
 
 
 @dataclass(frozen=True)
-class Asked:
-    """A question of a contest, in the reader's language."""
+class QuestionText:
+    """The texts that pages show for one question of a contest, in the reader's language."""
 
     contest: AnyContest
     question: Question
 
     @cached_property
     def kind(self) -> Kind:
-        """What its options are."""
+        """What the question's options are: lists, names, pairs, answers, grades or other choices."""
         rule, sizes = self.question.result, {len(one.candidates) for one in self.question.options}
         if isinstance(rule, CountsRule) and rule.grades:
             return "grades"
@@ -51,17 +51,17 @@ class Asked:
 
     @cached_property
     def alone(self) -> bool:
-        """Whether its ballot asks nothing else."""
+        """Whether this is the contest's only question."""
         return len(self.contest.questions) == 1
 
     @property
     def title(self) -> str:
-        """Its title, unless the contest's says it all."""
+        """The question's title; empty if it is the only question and repeats the contest's title."""
         return "" if self.alone and self.question.title == self.contest.title else self.question.title
 
     @property
     def instruction(self) -> str:
-        """What to mark."""
+        """The sentence that tells voters how many options to choose."""
         least, most = self.question.least, self.question.most
         if self.question.one_mark:
             return {
@@ -70,27 +70,27 @@ class Asked:
                 "pairs": _("Choose one pair."),
                 "grades": _("Choose one grade."),
             }.get(self.kind, _("Choose one answer."))
-        values = {"least": least, "some": self._some(most)}
+        values = {"least": least, "some": self._count_with_noun(most)}
         if least == most:
             return _("Tick exactly %(some)s.") % values
         return (_("Tick from %(least)s to %(some)s.") if least > 1 else _("Tick up to %(some)s.")) % values
 
     @property
     def counts(self) -> list[str]:
-        """What the page says for each number of ticks, from 0."""
+        """The counter text ("2 names ticked out of 3") for each number of ticks, from 0."""
         most = self.question.most
         return [
             ngettext("%(some)s ticked out of %(most)s", "%(some)s ticked out of %(most)s", ticks)
-            % {"some": self._some(ticks), "most": most}
+            % {"some": self._count_with_noun(ticks), "most": most}
             for ticks in range(most + 1)
         ]
 
     @property
     def rules(self) -> str:
-        """How the result follows from the votes."""
+        """The sentences that explain how the winners follow from the votes."""
         return say_in(language(), join_sentences(describe_winning_rule(self.question)))
 
-    def _some(self, number: int) -> str:
+    def _count_with_noun(self, number: int) -> str:
         if self.kind == "names":
             words = ngettext("%(number)s name", "%(number)s names", number)
         elif self.kind == "pairs":
@@ -101,9 +101,9 @@ class Asked:
 
 
 @register.filter
-def asked(contest: AnyContest) -> list[Asked]:
-    """Return a contest's questions."""
-    return [Asked(contest, one) for one in contest.questions]
+def question_texts(contest: AnyContest) -> list[QuestionText]:
+    """Return a `QuestionText` for each question of a contest."""
+    return [QuestionText(contest, one) for one in contest.questions]
 
 
 @register.filter
@@ -123,26 +123,26 @@ def backed_by(option: Option) -> str:
 
 @register.filter
 def without_candidates(contest: AnyContest) -> str:
-    """Say that nobody stands in a contest; nothing if somebody does."""
+    """Return the sentence that a contest has no candidates, or an empty string if it has some."""
     return "" if contest.has_candidates else say_in(language(), describe_no_candidates())
 
 
 @register.filter
 def file_kind(file: str) -> str:
-    """Return the format of a sealed file; one without a suffix is taken for a PDF."""
+    """Return an attachment's format, such as "PDF", from its suffix; a file without one counts as a PDF."""
     return PurePath(file).suffix[1:].upper() or "PDF"
 
 
 @register.filter
-def unnamed(option: Option) -> str:
-    """Return an option's candidates, unless its name has them all."""
+def candidate_names(option: Option) -> str:
+    """Return an option's candidates joined by commas, or an empty string if its name already lists them all."""
     names = [one.name for one in option.candidates]
     return "" if all(name in option.name for name in names) else ", ".join(names)
 
 
 def subject_of(contests: Iterable[AnyContest]) -> Subject:
-    """Return what there is to read before voting in some contests."""
-    questions = [one for contest in contests for one in asked(contest)]
+    """Classify some contests as being about "lists", "candidates", "questions" or "both"."""
+    questions = [one for contest in contests for one in question_texts(contest)]
     if all(one.kind == "lists" for one in questions):
         return "lists"
     people = {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files that everybody may download after the count."""
+"""The result files that everybody may download after the count: minutes, tables and the record's archive."""
 
 from __future__ import annotations
 
@@ -12,21 +12,21 @@ from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
 
 
-def published(election: Path) -> Path:
-    """Return where they lie."""
+def results_folder(election: Path) -> Path:
+    """Return the folder that holds an election's result files."""
     return election / "published"
 
 
 def is_published(election: Path) -> bool:
-    """Tell whether they are all there."""
-    return (published(election) / "record.tar").is_file()
+    """Tell whether an election's result files are complete; the archive is written last."""
+    return (results_folder(election) / "record.tar").is_file()
 
 
 def publish(election: Path, progress: Progress = no_progress) -> bool:
-    """Verify the record, then write minutes, tables and an archive of it; tell whether it verified."""
+    """Verify the record and, if it verifies, write the minutes, tables and archive. Return whether it verified."""
     documents, verified = render_documents(election, None, progress)
     if verified:
         for name, data in documents.items():
-            write_durably(published(election) / name, data)
-        pack_record(election, published(election) / "record.tar")
+            write_durably(results_folder(election) / name, data)
+        pack_record(election, results_folder(election) / "record.tar")
     return verified

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What browsers are allowed to load and keep. Needs no settings, so that `served` can compare it."""
+"""Content Security Policy and other security headers. Needs no settings, so `deployment_check` can use it."""
 
 from __future__ import annotations
 
-from voting_site.asset_digests import digest_for_browsers, style_sheet
+from voting_site.asset_digests import sri_digest, style_sheet
 
 SOURCES = {
     "default-src": "'none'",
@@ -17,23 +17,25 @@ SOURCES = {
     "base-uri": "'none'",
     "frame-ancestors": "'none'",
 }
-POLICY = "Content-Security-Policy"
+CSP_HEADER = "Content-Security-Policy"
 
 
-def policy(changes: dict[str, str]) -> str:
-    """Return what a document may load."""
+def content_policy(changes: dict[str, str]) -> str:
+    """Return the default Content Security Policy with some directives replaced."""
     return "; ".join(f"{name} {value}" for name, value in (SOURCES | changes).items())
 
 
 def page_policy(accent: str) -> str:
-    """Return the policy of pages, which allows the style sheet inside them by its digest."""
-    return policy({"style-src": f"'self' '{digest_for_browsers(style_sheet(accent).encode())}'"})
+    """Return the Content Security Policy of pages, which allows their inline style sheet by its digest."""
+    return content_policy({"style-src": f"'self' '{sri_digest(style_sheet(accent).encode())}'"})
 
 
-PUBLISHED_POLICY = policy({"script-src": "'none'", "style-src": "'unsafe-inline'", "font-src": "data:"})
-"""Minutes bring their style and fonts along, and run nothing."""
+PUBLISHED_POLICY = content_policy(
+    {"script-src": "'none'", "style-src": "'unsafe-inline'", "font-src": "data:"}
+)
+"""The policy of published minutes, which embed their style and fonts and run no script."""
 HEADERS = {
-    POLICY: policy({}),
+    CSP_HEADER: content_policy({}),
     "X-Content-Type-Options": "nosniff",
     "Referrer-Policy": "same-origin",
     "Cache-Control": "no-store",

@@ -15,12 +15,14 @@ from typing import Any, Final
 import uvicorn
 
 from voting_site.configuration import Configuration
-from voting_site.connections import Connection
+from voting_site.connections import GracefulConnection
 
 SUPERVISOR: Final = "EVOTE_SITE_SUPERVISOR"
-PATIENCE: Final = 60  # seconds for a new process to start, on a busy machine
-MOST_FILES: Final = 65_536  # open at once, connections among them; many systems begin with 1,024
-LOGGING: Final[dict[str, Any]] = {  # that processes come and go; no request, and no address
+WORKER_START_SECONDS: Final = 60
+"""How long a new worker may take to start, on a busy machine."""
+MAX_OPEN_FILES: Final = 65_536
+"""The limit on open files and connections to ask for; many systems start with 1,024."""
+LOGGING: Final[dict[str, Any]] = {  # logs workers starting and stopping, never a request or an address
     "version": 1,
     "disable_existing_loggers": False,
     "formatters": {"bare": {"()": "voting_site.log_formatter.BareFormatter"}},
@@ -29,37 +31,37 @@ LOGGING: Final[dict[str, Any]] = {  # that processes come and go; no request, an
 }
 
 
-def allow_many_files() -> None:
-    """Use what the system allows: a process that can open no file takes no connection."""
+def raise_open_file_limit() -> None:
+    """Raise the soft limit on open files, since each connection needs a file descriptor."""
     now, allowed = resource.getrlimit(resource.RLIMIT_NOFILE)
-    most = MOST_FILES if allowed == resource.RLIM_INFINITY else min(allowed, MOST_FILES)
+    most = MAX_OPEN_FILES if allowed == resource.RLIM_INFINITY else min(allowed, MAX_OPEN_FILES)
     if now != resource.RLIM_INFINITY and now < most:
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, allowed))
 
 
 def restart() -> bool:
-    """From a worker, have all of them replaced in turn; tell whether the site runs in a way that allows it."""
+    """From a worker, ask the supervisor for a rolling restart. Return False if the site has no such supervisor."""
     if supervised := os.environ.get(SUPERVISOR) == str(os.getppid()):
         os.kill(os.getppid(), signal.SIGHUP)
     return supervised
 
 
 def main() -> None:
-    """Serve until SIGTERM; requests under way are finished."""
-    given = Configuration()
-    allow_many_files()
+    """Run the site under uvicorn until SIGTERM; requests under way are finished."""
+    config = Configuration()
+    raise_open_file_limit()
     os.environ[SUPERVISOR] = str(os.getpid())
     uvicorn.run(
         "voting_site.asgi:application",
-        host=given.text("ADDRESS", "127.0.0.1"),
-        port=given.number("PORT", 8000),
-        workers=given.number("WORKERS", 2),
-        forwarded_allow_ips=given.texts("FORWARDED_ALLOW_IPS", ",") or None,  # by default, this machine
-        http=Connection,
+        host=config.text("ADDRESS", "127.0.0.1"),
+        port=config.number("PORT", 8000),
+        workers=config.number("WORKERS", 2),
+        forwarded_allow_ips=config.texts("FORWARDED_ALLOW_IPS", ",") or None,  # by default, this machine
+        http=GracefulConnection,
         ws="none",
         access_log=False,
         log_config=LOGGING,
-        timeout_worker_healthcheck=PATIENCE,
+        timeout_worker_healthcheck=WORKER_START_SECONDS,
     )
 
 

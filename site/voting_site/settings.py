@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Django's settings, made from the organiser's; docs/how-to/voting-site.md lists those."""
+"""Django's settings, derived from the organiser's configuration (see docs/how-to/voting-site.md)."""
 
 from __future__ import annotations
 
@@ -10,56 +10,56 @@ from pathlib import Path
 from evote.errors import ParameterError
 from evote.languages import zone_of
 from voting_site import colours
-from voting_site.configuration import Configuration, WrongSetting
+from voting_site.configuration import Configuration, SettingError
 from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parent
-given = Configuration()
-TRIAL = given.switch("WITHOUT_TLS")
+config = Configuration()
+WITHOUT_TLS = config.switch("WITHOUT_TLS")
 
-# The elections, and who answers for them
-DESK = given.path(given.text("DESK")).absolute() if given.text("DESK") else None
+# Elections, host and support contacts
+DESK = config.path(config.text("DESK")).absolute() if config.text("DESK") else None
 DESK_IS_LOCAL = False
-online = given.online()  # what the desk has put online comes first
+online = config.online()  # the election that the desk has put online overrides ELECTIONS
 if DESK and online:
     ELECTIONS = [DESK / online["folder"]]
 else:
-    ELECTIONS = [given.path(one) for one in given.texts("ELECTIONS", os.pathsep)]
+    ELECTIONS = [config.path(one) for one in config.texts("ELECTIONS", os.pathsep)]
     if not (ELECTIONS or DESK):
-        given.needed("ELECTIONS")
-HOST = given.needed("HOST")
-SITE_ADDRESS = f"{'http' if TRIAL else 'https'}://{HOST}"
-SUPPORT_PHONE = given.text("SUPPORT_PHONE")
-SUPPORT_HOURS = given.text("SUPPORT_HOURS")
-PROOFS_AT_ONCE = given.number("PROOFS_AT_ONCE", 2)
-CHECK_MINUTES = given.number("CHECK_MINUTES", 60, least=0)
-ALERTS_TO = given.texts("ALERTS_TO", ",")
-if given.text("EVOTE_CONNECTIONS"):
-    os.environ["EVOTE_CONNECTIONS"] = given.text("EVOTE_CONNECTIONS")  # the library reads it there
+        config.required("ELECTIONS")
+HOST = config.required("HOST")
+SITE_ADDRESS = f"{'http' if WITHOUT_TLS else 'https'}://{HOST}"
+SUPPORT_PHONE = config.text("SUPPORT_PHONE")
+SUPPORT_HOURS = config.text("SUPPORT_HOURS")
+PROOFS_AT_ONCE = config.number("PROOFS_AT_ONCE", 2)
+CHECK_MINUTES = config.number("CHECK_MINUTES", 60, least=0)
+ALERTS_TO = config.texts("ALERTS_TO", ",")
+if config.text("EVOTE_CONNECTIONS"):
+    os.environ["EVOTE_CONNECTIONS"] = config.text("EVOTE_CONNECTIONS")  # the library reads it there
 
-# The look
-ORGANISER = given.text("ORGANISER")
-SITE_NAME = given.text("SITE_NAME")
-NUMBER_NAME = given.text("NUMBER_NAME", online.get("number_name", ""))
-PAGES = given.path(given.text("PAGES")) if given.text("PAGES") else None
-ACCESSIBILITY = given.choice("ACCESSIBILITY", "none", "partial", "full")
-EMBLEM = given.path(given.text("EMBLEM")) if given.text("EMBLEM") else None
+# Appearance
+ORGANISER = config.text("ORGANISER")
+SITE_NAME = config.text("SITE_NAME")
+NUMBER_NAME = config.text("NUMBER_NAME", online.get("number_name", ""))
+PAGES = config.path(config.text("PAGES")) if config.text("PAGES") else None
+ACCESSIBILITY = config.choice("ACCESSIBILITY", "none", "partial", "full")
+EMBLEM = config.path(config.text("EMBLEM")) if config.text("EMBLEM") else None
 if EMBLEM and not (EMBLEM.is_file() and EMBLEM.suffix.lower() in (".svg", ".png", ".jpg", ".jpeg")):
-    raise WrongSetting(f"The setting EMBLEM must name an SVG, PNG or JPEG file, and {EMBLEM} is not one.")
+    raise SettingError(f"The setting EMBLEM must name an SVG, PNG or JPEG file, and {EMBLEM} is not one.")
 try:
-    ACCENT = colours.accent_of(given.text("ACCENT", colours.DEFAULT))
+    ACCENT = colours.parse_accent(config.text("ACCENT", colours.DEFAULT))
 except ValueError as error:
-    raise WrongSetting(f"The setting ACCENT: {error}.") from None
+    raise SettingError(f"The setting ACCENT: {error}.") from None
 
 # Signing in
-KIOSK = given.switch("KIOSK")  # a shared machine at the workplace: nothing stays between two voters
-PRO_SANTE_CONNECT = bool(given.choice("OPENID_PROFILE", "", "pro-sante-connect"))
+KIOSK = config.switch("KIOSK")  # a shared machine at the workplace: nothing stays between two voters
+PRO_SANTE_CONNECT = bool(config.choice("OPENID_PROFILE", "", "pro-sante-connect"))
 issuer = "https://auth.esw.esante.gouv.fr/auth/realms/esante-wallet" if PRO_SANTE_CONNECT else ""
-OPENID = "" if KIOSK else given.text("OPENID", issuer)  # a provider would remember the last voter
-OPENID_CLIENT = given.text("OPENID_CLIENT", "voting-site")
-OPENID_SECRET = given.text("OPENID_SECRET")
+OPENID = "" if KIOSK else config.text("OPENID", issuer)  # a provider would remember the last voter
+OPENID_CLIENT = config.text("OPENID_CLIENT", "voting-site")
+OPENID_SECRET = config.text("OPENID_SECRET")
 if PRO_SANTE_CONNECT:
-    usual = {
+    openid_defaults = {
         "NAME": "Pro Santé Connect",
         "DISCOVERY": f"{OPENID}/.well-known/wallet-openid-configuration",
         "SCOPE": "openid scope_all",
@@ -68,7 +68,7 @@ if PRO_SANTE_CONNECT:
         "AUTH": "client_secret_post",
     }
 else:
-    usual = {
+    openid_defaults = {
         "NAME": "",
         "DISCOVERY": "",
         "SCOPE": "openid",
@@ -76,22 +76,26 @@ else:
         "CLAIM": "sub",
         "AUTH": "client_secret_basic",
     }
-OPENID_NAME = given.text("OPENID_NAME", usual["NAME"])
-OPENID_DISCOVERY = given.text("OPENID_DISCOVERY", usual["DISCOVERY"])
-OPENID_SCOPE = given.text("OPENID_SCOPE", usual["SCOPE"])
-OPENID_ACR = given.text("OPENID_ACR", usual["ACR"])
-OPENID_CLAIM = given.text("OPENID_CLAIM", usual["CLAIM"])  # what the column openid of the accounts holds
-OPENID_AUTH = given.text("OPENID_AUTH", usual["AUTH"])
-SEND_TEXT = given.text("SEND_TEXT") or (
-    "voting_site.accounts.messaging.to_console" if TRIAL else given.needed("SEND_TEXT")
+OPENID_NAME = config.text("OPENID_NAME", openid_defaults["NAME"])
+OPENID_DISCOVERY = config.text("OPENID_DISCOVERY", openid_defaults["DISCOVERY"])
+OPENID_SCOPE = config.text("OPENID_SCOPE", openid_defaults["SCOPE"])
+OPENID_ACR = config.text("OPENID_ACR", openid_defaults["ACR"])
+OPENID_CLAIM = config.text(
+    "OPENID_CLAIM", openid_defaults["CLAIM"]
+)  # what the column openid of the accounts holds
+OPENID_AUTH = config.text("OPENID_AUTH", openid_defaults["AUTH"])
+SEND_TEXT = config.text("SEND_TEXT") or (
+    "voting_site.accounts.messaging.to_console" if WITHOUT_TLS else config.required("SEND_TEXT")
 )
-if SEND_TEXT == "none":
-    SEND_TEXT = ""
-if given.folder:
-    sys.path.append(str(given.folder))  # the function that sends text messages may be there
+SEND_TEXT = {  # earlier releases had the console sender in another module
+    "none": "",
+    "voting_site.accounts.sending.to_console": "voting_site.accounts.messaging.to_console",
+}.get(SEND_TEXT, SEND_TEXT)
+if config.folder:
+    sys.path.append(str(config.folder))  # the function that sends text messages may be there
 
 # Django
-SECRET_KEY = given.needed("SECRET")
+SECRET_KEY = config.required("SECRET")
 ALLOWED_HOSTS = [HOST.partition(":")[0]]
 ROOT_URLCONF = "voting_site.urls"
 INSTALLED_APPS = [
@@ -107,13 +111,13 @@ INSTALLED_APPS = [
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "django.middleware.gzip.GZipMiddleware",
-    "voting_site.middleware.headers",
+    "voting_site.middleware.headers_and_preferences",
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.locale.LocaleMiddleware",
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
-    "voting_site.pages.views.vacant",
+    "voting_site.pages.views.no_election_middleware",
 ]
 TEMPLATES = [
     {
@@ -134,23 +138,23 @@ TEMPLATES = [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
-                "voting_site.page_context.everywhere",
+                "voting_site.page_context.base_context",
                 "voting_site.pages.signing_out.page_context",
             ],
         },
     }
 ]
 FORM_RENDERER = "voting_site.accounts.forms.Renderer"
-if given.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
-    from voting_site.postgresql import database_of
+if config.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
+    from voting_site.postgresql import database_settings
 
-    database = database_of(given.text("SITE_POSTGRESQL"))
+    database = database_settings(config.text("SITE_POSTGRESQL"))
 else:
-    file = given.path(given.needed("SITE_DATABASE"))
+    file = config.path(config.required("SITE_DATABASE"))
     try:
-        file.touch(mode=0o600)  # if it is new; accounts are nobody else's business
+        file.touch(mode=0o600)  # if it is new; other users must not read the accounts
     except OSError as error:
-        raise WrongSetting(
+        raise SettingError(
             f"The setting SITE_DATABASE: {file} cannot be written ({error.strerror})."
         ) from None
     database = {
@@ -171,11 +175,11 @@ AUTH_PASSWORD_VALIDATORS = [  # of officers; voters have no password
     {"NAME": "django.contrib.auth.password_validation.CommonPasswordValidator"},
 ]
 SESSION_ENGINE = "voting_site.accounts.sessions"
-SESSION_COOKIE_AGE = given.number("SESSION_SECONDS", 600)  # without a click
+SESSION_COOKIE_AGE = config.number("SESSION_SECONDS", 600)  # idle timeout
 SESSION_SAVE_EVERY_REQUEST = True
 SESSION_EXPIRE_AT_BROWSER_CLOSE = True
-SESSION_COOKIE_SAMESITE = CSRF_COOKIE_SAMESITE = "Lax"  # who comes by a link elsewhere is still signed in
-SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = not TRIAL
+SESSION_COOKIE_SAMESITE = CSRF_COOKIE_SAMESITE = "Lax"  # a link from another site keeps the session
+SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = not WITHOUT_TLS
 if SESSION_COOKIE_SECURE:  # so that no other site of the same domain can plant them
     SESSION_COOKIE_NAME, CSRF_COOKIE_NAME = "__Host-sessionid", "__Host-csrftoken"
 SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
@@ -190,16 +194,16 @@ LANGUAGE_CODE = "fr"
 LANGUAGES = [("fr", "Français"), ("en", "English")]
 LOCALE_PATHS = [HERE / "locale"]
 try:
-    TIME_ZONE = zone_of(online.get("zone") or given.text("TIME_ZONE", "Europe/Paris")).key
+    TIME_ZONE = zone_of(online.get("zone") or config.text("TIME_ZONE", "Europe/Paris")).key
 except ParameterError as error:
-    raise WrongSetting(f"The setting TIME_ZONE: {error}") from None
+    raise SettingError(f"The setting TIME_ZONE: {error}") from None
 USE_TZ = True
 
-EMAIL_BACKEND = given.text("EMAIL_BACKEND", "django.core.mail.backends.smtp.EmailBackend")
-EMAIL_HOST = given.text("EMAIL_HOST", "127.0.0.1")
-EMAIL_PORT = given.number("EMAIL_PORT", 25)
-EMAIL_HOST_USER, EMAIL_HOST_PASSWORD = given.text("EMAIL_USER"), given.text("EMAIL_PASSWORD")
+EMAIL_BACKEND = config.text("EMAIL_BACKEND", "django.core.mail.backends.smtp.EmailBackend")
+EMAIL_HOST = config.text("EMAIL_HOST", "127.0.0.1")
+EMAIL_PORT = config.number("EMAIL_PORT", 25)
+EMAIL_HOST_USER, EMAIL_HOST_PASSWORD = config.text("EMAIL_USER"), config.text("EMAIL_PASSWORD")
 EMAIL_USE_SSL = EMAIL_PORT == 465
 EMAIL_USE_TLS = not EMAIL_USE_SSL and (EMAIL_PORT == 587 or bool(EMAIL_HOST_USER))
 EMAIL_TIMEOUT = 10
-DEFAULT_FROM_EMAIL = given.text("EMAIL_FROM", f"vote@{HOST.partition(':')[0]}")
+DEFAULT_FROM_EMAIL = config.text("EMAIL_FROM", f"vote@{HOST.partition(':')[0]}")

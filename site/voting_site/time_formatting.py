@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Days and hours as pages and emails tell them: those of the election, with their zone in words.
+"""Template filters that format dates and times in the election's time zone, for pages and emails.
 
 `static/time.js` adds the reader's own hour where it differs.
 """
@@ -24,7 +24,7 @@ register = template.Library()
 
 
 def language() -> Language:
-    """Return the reader's language."""
+    """Return the language of the current request, "fr" or "en"."""
     return "fr" if get_language() == "fr" else "en"
 
 
@@ -34,34 +34,34 @@ def in_language(setting: str) -> str:
     return (english if english and language() == "en" else french).strip()
 
 
-def moment(seconds: float) -> datetime:
-    """Return the time that the library gives in POSIX seconds."""
+def from_timestamp(seconds: float) -> datetime:
+    """Convert POSIX seconds to an aware datetime in UTC."""
     return datetime.fromtimestamp(seconds, UTC)
 
 
 def zone_words() -> str:
-    """Return the zone whose hours are told, as «Paris time»."""
+    """Return the name of the site's time zone in words, such as «Paris time»."""
     return say_in(language(), zone_in_words(zone_of(settings.TIME_ZONE)))
 
 
 @register.simple_tag
 def day_names() -> str:
-    """Return the names of the days, from Monday."""
+    """Return the translated names of the weekdays from Monday, separated by spaces, for `time.js`."""
     return " ".join(map(str, WEEKDAYS.values()))
 
 
 @register.simple_tag
 def month_names() -> str:
-    """Return the names of the months."""
+    """Return the translated names of the months, separated by spaces, for `time.js`."""
     return " ".join(map(str, MONTHS.values()))
 
 
 @register.simple_tag
 def steady_offset(now: int) -> str:
-    """Return by how many seconds the election's clock is ahead of UTC; nothing within a day of its being changed."""
-    before, after = (localtime(moment(now + days * 86_400)).strftime("%z") for days in (-1, 1))
+    """Return the site's UTC offset in seconds, or an empty string within a day of a daylight saving change."""
+    before, after = (localtime(from_timestamp(now + days * 86_400)).strftime("%z") for days in (-1, 1))
     return (
-        f"{(localtime(moment(now)).utcoffset() or timedelta()).total_seconds():.0f}"
+        f"{(localtime(from_timestamp(now)).utcoffset() or timedelta()).total_seconds():.0f}"
         if before == after
         else ""
     )
@@ -69,7 +69,7 @@ def steady_offset(now: int) -> str:
 
 @register.filter
 def day(time: datetime) -> str:
-    """Write a day with its name."""
+    """Format a date with its weekday, such as «Monday 1 June 2026»."""
     local = localtime(time)
     first = "er" if language() == "fr" and local.day == 1 else ""
     return f"{date_format(local, 'l j')}{first}\u00a0{date_format(local, 'F Y')}"
@@ -77,31 +77,33 @@ def day(time: datetime) -> str:
 
 @register.filter
 def time_of_day(time: datetime) -> str:
-    """Write 17:05 or 17 h 05. Of the hour that comes twice in autumn, say which it is."""
+    """Format a time as 17:05 or 17 h 05; for the hour that repeats in autumn, say which of the two it is."""
     local = localtime(time)
     twice = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
     french = f"{local.hour}\u00a0h" + (f"\u00a0{local:%M}" if local.minute else "")
-    told = french if language() == "fr" else f"{local:%H:%M}"
+    text = french if language() == "fr" else f"{local:%H:%M}"
     if not twice:
-        return told
+        return text
     which = _("%(time)s after the clocks go back") if local.fold else _("%(time)s before the clocks go back")
-    return which % {"time": told}
+    return which % {"time": text}
 
 
 @register.filter
-def clock(time: datetime) -> str:
-    """Write day and hour, where the zone is named nearby."""
+def day_and_time(time: datetime) -> str:
+    """Format a date and time without the time zone, for pages that name the zone nearby."""
     return _("%(day)s at %(time)s") % {"day": day(time), "time": time_of_day(time)}
 
 
 @register.filter
-def written(time: datetime) -> str:
-    """Write an hour with its zone, for emails."""
-    return f"{clock(time)} ({zone_words()})"
+def time_with_zone(time: datetime) -> str:
+    """Format a date and time with the time zone as plain text, for emails."""
+    return f"{day_and_time(time)} ({zone_words()})"
 
 
 @register.filter
-def hour(time: datetime) -> SafeString:
-    """Write an hour with its zone, for pages."""
-    machine = f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}"
-    return format_html('<time datetime="{}"><b>{}</b> ({})</time>', machine, clock(time), zone_words())
+def time_element(time: datetime) -> SafeString:
+    """Format a date and time with the time zone as a `<time>` element, for pages."""
+    iso_time = f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}"
+    return format_html(
+        '<time datetime="{}"><b>{}</b> ({})</time>', iso_time, day_and_time(time), zone_words()
+    )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Titles and names, which are not translated: their language for screen readers, and French elision."""
+"""Template filters for untranslated titles and names: their `lang` attribute, and French elision."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ register = template.Library()
 
 @register.filter
 def as_written(title: str) -> str:
-    """Mark a title with the election's first language, unless that is the page's."""
+    """Wrap a title in `<span lang>` for screen readers if the election's language is not the page's."""
     if not title or not getattr(settings, "ELECTIONS", None):  # the desk shows ballots without an election
         return title
-    from voting_site.ballot_boxes import places  # needs the site's database, which a laptop lacks
+    from voting_site.ballot_boxes import served_elections  # needs the site's database, which a laptop lacks
 
-    written_in = places()[0].box.public.manifest.languages[0]
+    written_in = served_elections()[0].box.public.manifest.languages[0]
     return title if written_in == language() else format_html('<span lang="{}">{}</span>', written_in, title)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Addresses. Those of a voter's ballot have no voter in them, and no reference stands in any."""
+"""The site's URL patterns. No URL contains a voter's id or a ballot reference."""
 
 from __future__ import annotations
 
@@ -21,21 +21,23 @@ urlpatterns = [
     path("", views.home, name="home"),
     path("", include("voting_site.accounts.urls")),
     path("scrutins/", views.dashboard, name="dashboard"),
-    path("scrutins/<slug:place>/<slug:contest>/", views.vote, name="vote"),
-    path("scrutins/<slug:place>/<slug:contest>/attendance/", attendance.by_mail, name="attendance"),
-    path("scrutins/<slug:place>/<slug:contest>/attendance.pdf", attendance.download, name="attendance-pdf"),
+    path("scrutins/<slug:election>/<slug:contest>/", views.vote, name="vote"),
+    path("scrutins/<slug:election>/<slug:contest>/attendance/", attendance.by_mail, name="attendance"),
+    path(
+        "scrutins/<slug:election>/<slug:contest>/attendance.pdf", attendance.download, name="attendance-pdf"
+    ),
     path("attendance/", attendance.check, name="check-attendance"),
     path("lists/", views.lists, name="lists"),
-    path("lists/<slug:place>/<slug:contest>/", views.contest_lists, name="contest-lists"),
-    path("lists/<slug:place>/<slug:contest>.pdf", downloads.printed_lists, name="printed-lists"),
-    path("professions/<slug:place>/<str:file>", downloads.profession, name="profession"),
+    path("lists/<slug:election>/<slug:contest>/", views.contest_lists, name="contest-lists"),
+    path("lists/<slug:election>/<slug:contest>.pdf", downloads.printed_lists, name="printed-lists"),
+    path("professions/<slug:election>/<str:file>", downloads.profession, name="profession"),
     path("proof/", views.proof, name="proof"),
     path("proof/offline.html", offline_check_page.offline, name="offline"),
     path("proof/units.json", counting_units.units),
-    path("r", views.scanned),  # what QR codes hold
+    path("r", views.scanned),  # the target of the QR codes on receipts
     path("copied/", views.copied, name="copied"),
     path("advice/", views.advice, name="advice"),
-    path("program/", software_check.program, name="program"),
+    path("program/", software_check.software_page, name="program"),
     path("program/SHA256SUMS", software_check.checksums, name="checksums"),
     *(path(f"{page}/", custom_pages.text_page, {"page": page}, name=page) for page in custom_pages.TITLES),
     path("emblem", custom_pages.emblem, name="emblem"),

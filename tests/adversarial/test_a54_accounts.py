@@ -111,7 +111,7 @@ def test_sign_in_never_waits_for_sms_and_writes_same_rows_for_unknown_voter(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """What would make times differ, without measuring any."""
-    from voting_site.accounts.models import Code, Trial
+    from voting_site.accounts.models import RateLimitCounter, SignInCode
 
     answered, stranger = Event(), Stranger(site).visit("/sign-in/")
     monkeypatch.setattr(
@@ -125,7 +125,7 @@ def test_sign_in_never_waits_for_sms_and_writes_same_rows_for_unknown_voter(
             "csrfmiddlewaretoken": stranger.cookie("csrftoken"),
         }
         stranger.http.post("/sign-in/", data=form, headers={"Origin": site.url})
-        assert Code.objects.count() == Trial.objects.count() == made
+        assert SignInCode.objects.count() == RateLimitCounter.objects.count() == made
     answered.set()
     messages_sent()
     assert answered_first == [True]

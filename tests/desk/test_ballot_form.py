@@ -13,27 +13,27 @@ from evote.manifest.question_templates import KINDS
 from evote.manifest.templates import made_up, small
 from support.desk_client import NOW
 from voting_site.desk import ballot_form
-from voting_site.desk.attachments import keep_statement
+from voting_site.desk.attachments import save_pdf
 from voting_site.desk.ballot_draft import with_ballots
-from voting_site.desk.ballot_form import Asked, Ballot, Entry
+from voting_site.desk.ballot_form import BallotForm, OptionForm, QuestionForm
 from voting_site.desk.candidates_table import fill_from_table
-from voting_site.desk.election_templates import EXAMPLES
-from voting_site.desk.form_errors import Wrong
+from voting_site.desk.election_templates import TEMPLATES
+from voting_site.desk.form_errors import FormError
 
 pytestmark = pytest.mark.usefixtures("english")
 
 
-def page_of(draft: Draft) -> list[Ballot]:
-    return ballot_form.numbered(ballot_form.from_draft(draft))
+def page_of(draft: Draft) -> list[BallotForm]:
+    return ballot_form.assign_keys(ballot_form.from_draft(draft))
 
 
-def read(ballots: list[Ballot], *rows: str) -> int:
+def read(ballots: list[BallotForm], *rows: str) -> int:
     """Read a table into a template's page, whose candidates give way."""
     invented = {one.name for one in made_up(1, 30)}
     return len(fill_from_table(ballots, "\n".join(rows).encode(), invented).names)
 
 
-def lists_of(ballot: Ballot) -> list[tuple[str, list[str]]]:
+def lists_of(ballot: BallotForm) -> list[tuple[str, list[str]]]:
     return [(one.name, one.people.splitlines()) for one in ballot.parts[0].parts]
 
 
@@ -55,8 +55,8 @@ def test_reimported_candidate_list_keeps_id_and_statement() -> None:
     page[0].parts[0].parts[1].statement = "b.pdf"
     read(page, "Liste;Nom de la liste;Nom", "b;LISTE B;Roy", "c;Liste C;Duc")
     assert page[0].parts[0].parts == [
-        Entry(key="b0-0-1", was="liste-b", name="LISTE B", people="Roy", statement="b.pdf"),
-        Entry(name="Liste C", people="Duc"),
+        OptionForm(key="b0-0-1", was="liste-b", name="LISTE B", people="Roy", statement="b.pdf"),
+        OptionForm(name="Liste C", people="Duc"),
     ]
 
 
@@ -84,13 +84,13 @@ def test_candidate_import_with_ambiguous_or_unknown_contest_changes_nothing(cont
 
 
 def test_candidate_import_prefers_exact_contest_title_match() -> None:
-    page = [Ballot(title=one, parts=[Asked(kind="lists")]) for one in ("Non cadres", "Cadres")]
+    page = [BallotForm(title=one, parts=[QuestionForm(kind="lists")]) for one in ("Non cadres", "Cadres")]
     read(page, "Scrutin;Liste;Nom", "Cadres;A;Roy")
     assert list(map(lists_of, page)) == [[], [("A", ["Roy"])]]
 
 
 def test_candidate_import_into_referendum_is_rejected() -> None:
-    with pytest.raises(Wrong, match="No question here has candidates"):
+    with pytest.raises(FormError, match="No question here has candidates"):
         read(page_of(KINDS["referendum"](NOW)), "Liste;Nom", "A;Roy")
 
 
@@ -127,9 +127,11 @@ def test_only_added_motion_defaults_to_majority_requirement() -> None:
 
 
 def test_default_tie_rule_is_age_only_for_works_council() -> None:
-    for kind, example in EXAMPLES.items():
+    for kind, example in TEMPLATES.items():
         ties = {
-            each.tie for one in ballot_form.from_example(example.template(NOW), example) for each in one.parts
+            each.tie
+            for one in ballot_form.from_template(example.template(NOW), example)
+            for each in one.parts
         }
         assert ties == {ballot_form.OLDEST if kind == "works-council" else "lot"}, kind
 
@@ -138,9 +140,9 @@ def test_renaming_contest_or_list_keeps_ids_and_updates_derived_names(tmp_path: 
     page = page_of(draft := small(NOW))
     page[0].title, page[0].college, page[0].parts[0].parts[0].name = "Conseil", "Cadres", "Avenir"
     page[0].parts[0].parts += [
-        Entry(name="Liste A", people="Ada Roy"),
-        Entry(name="Blank", people="Bo"),
-        Entry(),
+        OptionForm(name="Liste A", people="Ada Roy"),
+        OptionForm(name="Blank", people="Bo"),
+        OptionForm(),
     ]
     page[0].parts[0].tie = "lot"
     changed = with_ballots(tmp_path, draft, page)
@@ -173,20 +175,20 @@ def test_selection_limit_defaults_to_number_of_seats(
     page[0].parts[2].seats, page[0].parts[2].most = seats, typed
     question = with_ballots(tmp_path, draft, page).contests[0].questions[2]
     assert (question.seats, question.least, question.most) == (int(seats), 1, most)
-    assert ballot_form.shown(question).most == typed
+    assert ballot_form.from_question(question).most == typed
 
 
 def test_invalid_birth_date_error_names_first_affected_candidate(tmp_path: Path) -> None:
     page = page_of(draft := KINDS["board"](NOW))
     page[0].parts[0].lines = "Ada ; 13/1/1970\nBo ; 31/02/1964\nCy ; 32/01/1964"
-    with pytest.raises(Wrong, match=r"^Bo: "):
+    with pytest.raises(FormError, match=r"^Bo: "):
         with_ballots(tmp_path, draft, page)
 
 
 def test_ballot_form_with_changed_question_kind_is_rejected(tmp_path: Path) -> None:
     page = page_of(draft := KINDS["referendum"](NOW))
     page[0].parts[0].kind = "grades"
-    with pytest.raises(Wrong, match="changed elsewhere"):
+    with pytest.raises(FormError, match="changed elsewhere"):
         with_ballots(tmp_path, draft, page)
 
 
@@ -195,7 +197,7 @@ def test_new_list_statement_replaces_previous_statement(tmp_path: Path) -> None:
     (tmp_path / "professions").mkdir()
     for data in (b"%PDF-1", b"\n%PDF-2"):
         page = page_of(draft)
-        page[0].parts[0].parts[0].statement = keep_statement(tmp_path, data, "")
+        page[0].parts[0].parts[0].statement = save_pdf(tmp_path, data, "")
         draft = with_ballots(tmp_path, draft, page)
         (statement,) = draft.options[0].professions
         assert (tmp_path / "professions" / statement.file).read_bytes() == data

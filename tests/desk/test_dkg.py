@@ -40,7 +40,7 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
         assert "could take the key unseen" in at.text
         assert "Holder 1, Holder 2" in at.text
         with monkeypatch.context() as patch:  # the relay asks nothing until the others have joined
-            patch.setattr(wizard_thread, "_PATIENCE", 0)
+            patch.setattr(wizard_thread, "_PROMPT_WAIT_SECONDS", 0)
             at.press("Yes")
         address = wait_until(lambda: re.search(r"joins with this address: (\S+)", at.visit(at.path).text))[1]
         joined = [machines.join(one, "--relay", address) for one in ("h2", "h3")]

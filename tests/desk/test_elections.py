@@ -15,16 +15,16 @@ from evote.manifest.templates import small
 from evote.storage.files import try_lock
 from support.desk_client import NOW, Laptop
 from voting_site.desk import elections, local_test_site, transfer_file
-from voting_site.desk.elections import Dossier, Notes
-from voting_site.desk.form_errors import Wrong
-from voting_site.desk.usb_drives import sticks
+from voting_site.desk.elections import DeskElection, DeskNotes
+from voting_site.desk.form_errors import FormError
+from voting_site.desk.usb_drives import mounted_drives
 
 pytestmark = pytest.mark.usefixtures("english")
 DRAFT = small(NOW).replace(parameters="toy-512")
 
 
-def noted(at: Laptop, name: str, **notes: object) -> Dossier:
-    (dossier := Dossier(at.folder / name)).note(**notes)
+def noted(at: Laptop, name: str, **notes: object) -> DeskElection:
+    (dossier := DeskElection(at.folder / name)).update_notes(**notes)
     return dossier
 
 
@@ -37,7 +37,7 @@ def test_election_title_yields_unused_folder_name_without_rehearsal_suffix(at: L
 
 def test_election_url_uses_hash_for_unusual_or_external_folder(at: Laptop) -> None:
     folders = (at.folder / "club", at.folder / "Mon club", at.sticks / "club")
-    plain, *others = (Dossier(one).name for one in folders)
+    plain, *others = (DeskElection(one).name for one in folders)
     assert (plain, len(set(others))) == ("club", 2)
     assert all(re.fullmatch("_[0-9a-f]{12}", one) for one in others)
 
@@ -45,14 +45,14 @@ def test_election_url_uses_hash_for_unusual_or_external_folder(at: Laptop) -> No
 def test_desk_notes_file_is_private_ordered_and_validated_on_read(at: Laptop) -> None:
     dossier = noted(at, "one", to_do=["hours", "review"])
     for step, done in (("bureau", False), ("ballots", False), ("hours", True)):
-        dossier.mark(step, done=done)
-    file = dossier.own("notes.json")
+        dossier.mark_step(step, done=done)
+    file = dossier.desk_path("notes.json")
     assert (dossier.notes.to_do, file.stat().st_mode & 0o777) == (["ballots", "bureau", "review"], 0o600)
     file.write_text('{"journey": true, "away": "yes", "zone": "UTC", "later": 1}')
-    assert dossier.notes == Notes(zone="UTC")
+    assert dossier.notes == DeskNotes(zone="UTC")
     file.write_text("{")
     with pytest.raises(WrongFile, match="is damaged"):
-        dossier.note(away=False)
+        dossier.update_notes(away=False)
 
 
 def test_desk_secrets_differ_by_election_and_purpose(at: Laptop) -> None:
@@ -65,15 +65,15 @@ def test_desk_secrets_differ_by_election_and_purpose(at: Laptop) -> None:
 def test_usb_drives_are_listed_by_name_on_laptop_only(at: Laptop) -> None:
     at.plug_in("B", ".hidden", "A", "C")
     (at.sticks / "file").touch()
-    assert [one.label for one in sticks()] == ["A", "B", "C"]
+    assert [one.label for one in mounted_drives()] == ["A", "B", "C"]
     with override_settings(DESK_IS_LOCAL=False):
-        assert sticks() == []
+        assert mounted_drives() == []
 
 
 def test_election_backup_on_usb_drive_is_not_listed(at: Laptop) -> None:
     dossier = elections.create(DRAFT)
     shutil.copytree(dossier.folder, at.sticks / "BACKUP" / "one")
-    assert elections.dossiers() == [dossier]
+    assert elections.list_elections() == [dossier]
 
 
 def test_desk_started_on_election_folder_opens_that_election(at: Laptop) -> None:
@@ -87,10 +87,10 @@ def test_transfer_file_is_accepted_only_if_newer_than_every_local_copy(at: Lapto
     """A copy that is not away was taken back, which counted its journey down; only the laptop can do that."""
     earlier = noted(at, "earlier", journey=1, away=True)
 
-    def is_taken(known: list[Dossier], journey: int) -> bool:
+    def is_taken(known: list[DeskElection], journey: int) -> bool:
         try:
             transfer_file._verify_later(known, journey)
-        except Wrong:
+        except FormError:
             return False
         return True
 
@@ -124,12 +124,12 @@ def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) 
     for name, data in (travelling | dict.fromkeys(staying, b"x")).items():
         (dossier.folder / name).write_bytes(data)
     (dossier.folder / "link").symlink_to(dossier.folder / "large")
-    transfer_file.send_away(dossier)
+    transfer_file.mark_transferred(dossier)
     data, password = b"".join(transfer_file.pack(dossier)), transfer_file.password_of(dossier)
     transfer_file.discard(dossier.folder)
     with (
         try_lock(elections.desk_file("arriving.lock")),
-        pytest.raises(Wrong, match="Another election is arriving"),
+        pytest.raises(FormError, match="Another election is arriving"),
     ):
         transfer_file.receive(BytesIO(data), password)
     (stale := elections.desk_file("arriving")).mkdir()
@@ -142,13 +142,13 @@ def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) 
 
 def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop, monkeypatch) -> None:
     monkeypatch.setattr(transfer_file, "has_stores_file", lambda _: True)
-    with pytest.raises(Wrong, match="cannot travel"):
-        transfer_file.send_away(dossier := noted(at, "one"))
-    assert dossier.notes == Notes()
+    with pytest.raises(FormError, match="cannot travel"):
+        transfer_file.mark_transferred(dossier := noted(at, "one"))
+    assert dossier.notes == DeskNotes()
 
 
 def test_starting_trial_site_stops_previous_trial_site(at: Laptop) -> None:
-    one, other = Dossier(at.folder / "one"), Dossier(at.folder / "other")
+    one, other = DeskElection(at.folder / "one"), DeskElection(at.folder / "other")
     local_test_site.start(one)
     first = local_test_site.site_of(one)
     local_test_site.start(other)

@@ -15,7 +15,7 @@ from support.desk_data import TITLES, electors_table
 from support.form_client import text_of
 from voting_site.desk import voter_import
 from voting_site.desk.election_templates import LICENCES, STAFF, VOTERS
-from voting_site.desk.elections import Dossier
+from voting_site.desk.elections import DeskElection
 
 
 def colleges(at: Laptop, name: str, *ballots: tuple[str, str]) -> Laptop:
@@ -128,7 +128,7 @@ def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     assert faults(at) == ["2-contests"]
 
 
-def table_of(*rows: str) -> voter_import.Electors:
+def table_of(*rows: str) -> voter_import.VoterTable:
     return voter_import.read_table("table.csv", "\n".join(rows).encode())
 
 
@@ -148,15 +148,15 @@ def table_of(*rows: str) -> voter_import.Electors:
 def test_roll_rows_are_invalid_only_beyond_each_limit(
     english, rows: list[str], wrong: dict[str, str]
 ) -> None:
-    found = voter_import.faults_of(table_of("Matricule;Nom;Mail", *rows), small(NOW))
+    found = voter_import.row_errors(table_of("Matricule;Nom;Mail", *rows), small(NOW))
     assert {one.line: one.column for one in found} == wrong
 
 
 def test_roll_corrections_change_only_submitted_rows(english) -> None:
     table = table_of("Matricule;Nom;Mail", *(f"{one};N{one};{one}@example.org;x" for one in (1, 2, 3)))
-    voter_import.mend(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
+    voter_import.apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
     assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
-    assert (list(table.rows), [one.line for one in voter_import.faults_of(table, small(NOW))]) == (
+    assert (list(table.rows), [one.line for one in voter_import.row_errors(table, small(NOW))]) == (
         ["2", "4"],
         ["4"],
     )
@@ -165,9 +165,9 @@ def test_roll_corrections_change_only_submitted_rows(english) -> None:
 @pytest.mark.parametrize(("number", "end"), [(10, "N9."), (12, "N9 (+2).")])
 def test_roll_warning_names_ten_voters_and_counts_the_rest(english, number: int, end: str) -> None:
     table = table_of("Nom;Portable", *(f"N{one};061234567{one % 10}" for one in range(number)))
-    (remark,) = voter_import.remarks_on(table)
+    (remark,) = voter_import.table_warnings(table)
     assert remark.endswith(end)
-    assert not list(voter_import.remarks_on(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
+    assert not list(voter_import.table_warnings(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
 
 
 def test_roll_page_shows_thirty_invalid_rows_and_total_count(at: Laptop) -> None:
@@ -183,23 +183,25 @@ def test_empty_roll_leaves_electors_step_unfinished(at: Laptop) -> None:
     at.begin("board").step("electors/")
     assert at.read(b"Nom;Mail\n").alert
     assert "First choose a file." in at.post("electors/").alert
-    assert "electors" in Dossier(at.office.folder).notes.to_do
+    assert "electors" in DeskElection(at.office.folder).notes.to_do
 
 
 def test_each_roll_row_yields_contests_and_voter_account(at: Laptop, english) -> None:
-    dossier = Dossier(colleges(at, "accounts", ("Un", "Cadres"), ("Deux", "Autres")).office.folder)
+    dossier = DeskElection(colleges(at, "accounts", ("Un", "Cadres"), ("Deux", "Autres")).office.folder)
 
     def accounts(*rows: str) -> dict[str, dict[str, str]]:
-        assert voter_import.take(dossier, table_of("Matricule,Nom,Prénom,Mail,Portable,Collège", *rows))
+        assert voter_import.import_table(
+            dossier, table_of("Matricule,Nom,Prénom,Mail,Portable,Collège", *rows)
+        )
         return voter_import.accounts_of(dossier)
 
     ada = "007,Roy,Ada,mailto:a@example.org,0612345678,Cadres;Autres"
     first = accounts(ada, "8,Duc,Bo,b@example.org,,Deux")
-    assert voter_import.by_ballot(voter_import.imported(dossier), dossier.election) == [
+    assert voter_import.voters_per_contest(voter_import.imported_table(dossier), dossier.election) == [
         ("Un", 1),
         ("Deux", 2),
     ]
-    assert voter_import.waiting(dossier) is None
+    assert voter_import.pending_table(dossier) is None
     (account, bo), (again, moved) = first.values(), accounts(ada, "8,Duc,Bo,c@example.org,,un").values()
     assert account == again
     assert bo["identifier"] != moved["identifier"]  # the first went to the wrong address
@@ -226,7 +228,7 @@ def test_voter_number_label_follows_roll_column_heading(
     at: Laptop, heading: str, number: str, name: str, field: str
 ) -> None:
     colleges(at, "named", ("Conseil", "Tous")).read(f"{heading};Nom;Mail\n{number};A;a@example.org".encode())
-    dossier = Dossier(at.office.folder)
+    dossier = DeskElection(at.office.folder)
     assert (voter_import.number_name(dossier), voter_import.accounts_of(dossier)[number][field]) == (
         name,
         number,

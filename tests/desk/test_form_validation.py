@@ -15,42 +15,42 @@ from evote.params import MAX_GROUP_SIZE
 from evote.tables import BadLine
 from support.desk_client import NOW
 from voting_site.desk import form_errors, timetable, trustees_page
-from voting_site.desk.form_errors import Wrong
-from voting_site.desk.trustees_page import Bureau
+from voting_site.desk.form_errors import FormError
+from voting_site.desk.trustees_page import BureauForm
 
 pytestmark = pytest.mark.usefixtures("english")
 POLICY = small(NOW).policy
 
 
 def test_text_field_normalises_spaces_and_rejects_long_empty_or_invisible_text() -> None:
-    assert form_errors.text_of(" Ada\t  Roy ", "name", missing="") == "Ada Roy"
-    assert form_errors.text_of("x" * 200, "name", missing="") == "x" * 200
+    assert form_errors.parse_text(" Ada\t  Roy ", "name", missing="") == "Ada Roy"
+    assert form_errors.parse_text("x" * 200, "name", missing="") == "x" * 200
     for text, words in (("x" * 201, "longer"), ("a\x07b", "invisible"), (" \t", "Missing")):
-        with pytest.raises(Wrong, match=words) as refusal:
-            form_errors.text_of(text, "name", missing="Missing")
-        assert refusal.value.place == "name"
+        with pytest.raises(FormError, match=words) as refusal:
+            form_errors.parse_text(text, "name", missing="Missing")
+        assert refusal.value.field_id == "name"
 
 
 def test_number_field_accepts_only_integers_from_one_to_limit() -> None:
-    assert [form_errors.number_of(one, "seats", 1000) for one in ("1", " 7 ", "1000")] == [1, 7, 1000]
+    assert [form_errors.parse_number(one, "seats", 1000) for one in ("1", " 7 ", "1000")] == [1, 7, 1000]
     for text in ("", "0", "-1", "1001", "1.5", "٣", "²", "1" * 5000):
-        with pytest.raises(Wrong, match=r"^Seats – Enter a number from 1 to 1000\.$"):
-            form_errors.number_of(text, "seats", 1000, "Seats")
+        with pytest.raises(FormError, match=r"^Seats – Enter a number from 1 to 1000\.$"):
+            form_errors.parse_number(text, "seats", 1000, "Seats")
 
 
 def test_upload_is_accepted_up_to_size_limit() -> None:
     most = 2 << 20
-    assert len(form_errors.bytes_of(BytesIO(bytes(most)), most)) == most
-    with pytest.raises(Wrong, match="the limit is 2 MB"):
-        form_errors.bytes_of(BytesIO(bytes(most + 1)), most)
+    assert len(form_errors.read_upload(BytesIO(bytes(most)), most)) == most
+    with pytest.raises(FormError, match="the limit is 2 MB"):
+        form_errors.read_upload(BytesIO(bytes(most + 1)), most)
 
 
 def test_sentence_formatter_capitalises_and_adds_missing_full_stop() -> None:
-    assert [form_errors.sentence(one) for one in ("no", "no.", "no?")] == ["No.", "No.", "No?"]
+    assert [form_errors.as_sentence(one) for one in ("no", "no.", "no?")] == ["No.", "No.", "No?"]
 
 
 def test_import_error_collector_keeps_first_error_per_line() -> None:
-    faults, first = form_errors.EveryFault("{reason}", "", ""), BadLine("first")
+    faults, first = form_errors.FaultsByLine("{reason}", "", ""), BadLine("first")
     for fault in (first, BadLine("second")):
         for line in range(15):
             faults.add(line, fault)
@@ -81,18 +81,18 @@ def test_timetable_form_accepts_times_only_within_limits(
     form: dict[str, str], refusal: tuple[str, str] | None
 ) -> None:
     if refusal:
-        with pytest.raises(Wrong, match=refusal[1]) as wrong:
+        with pytest.raises(FormError, match=refusal[1]) as wrong:
             timetable.with_hours(small(NOW), form)
-        assert wrong.value.place == refusal[0]
+        assert wrong.value.field_id == refusal[0]
     else:
         with in_zone("UTC"):
-            assert timetable.shown(timetable.with_hours(small(NOW), form)) == form
+            assert timetable.to_fields(timetable.with_hours(small(NOW), form)) == form
 
 
 def test_timetable_form_keeps_seconds_of_unchanged_time() -> None:
     draft = small(NOW + 7)
     with in_zone("Asia/Tokyo"):
-        form = timetable.shown(draft)
+        form = timetable.to_fields(draft)
     assert form == hours("2099-01-01 18:00", "2099-01-02 02:00", "Asia/Tokyo")
     changed = timetable.with_hours(draft, form | {"closes_hour": "01:00"}).timetable
     assert (changed.opens, changed.closes) == (NOW + 7, NOW + 7 * 3600)
@@ -112,32 +112,35 @@ def people(number: int) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize(("size", "needed"), [(2, 2), (3, 2), (4, 3), (5, 3), (MAX_GROUP_SIZE, 11)])
 def test_bureau_threshold_defaults_to_majority(size: int, needed: int) -> None:
-    policy = trustees_page.policy_of(Bureau(people(size)), POLICY)
+    policy = trustees_page.to_policy(BureauForm(people(size)), POLICY)
     assert ([one.threshold for one in policy.groups], policy.accept_disjoint_quorums) == ([needed], False)
-    assert trustees_page.policy_of(Bureau(people(size), needed=str(size)), POLICY).groups[0].threshold == size
+    assert (
+        trustees_page.to_policy(BureauForm(people(size), needed=str(size)), POLICY).groups[0].threshold
+        == size
+    )
 
 
 @pytest.mark.parametrize(
     ("bureau", "place", "words"),
     [
-        (Bureau(people(MAX_GROUP_SIZE + 1)), f"name-{MAX_GROUP_SIZE}", "At most 20"),
-        (Bureau(people(5), needed="1", rivals=True), "needed", "open the box alone"),
-        (Bureau(people(5), needed="2"), "needed", "Enter 3 or more"),
-        (Bureau(people(5), "officer", "4"), "needed", "from 1 to 3"),
-        (Bureau([*people(3), ("HOLDER 1", "trustee")]), "name-3", "appears twice"),
+        (BureauForm(people(MAX_GROUP_SIZE + 1)), f"name-{MAX_GROUP_SIZE}", "At most 20"),
+        (BureauForm(people(5), needed="1", rivals=True), "needed", "open the box alone"),
+        (BureauForm(people(5), needed="2"), "needed", "Enter 3 or more"),
+        (BureauForm(people(5), "officer", "4"), "needed", "from 1 to 3"),
+        (BureauForm([*people(3), ("HOLDER 1", "trustee")]), "name-3", "appears twice"),
     ],
 )
-def test_invalid_bureau_error_names_form_field(bureau: Bureau, place: str, words: str) -> None:
-    with pytest.raises(Wrong, match=words) as wrong:
-        trustees_page.policy_of(bureau, POLICY)
-    assert wrong.value.place == place
+def test_invalid_bureau_error_names_form_field(bureau: BureauForm, place: str, words: str) -> None:
+    with pytest.raises(FormError, match=words) as wrong:
+        trustees_page.to_policy(bureau, POLICY)
+    assert wrong.value.field_id == place
 
 
 def test_bureau_form_round_trips_through_key_policy() -> None:
     named = [*people(2), ("Deputy", "substitute"), *people(6)[2:]]
-    policy = trustees_page.policy_of(Bureau(named, "officer", "2", rivals=True), POLICY)
+    policy = trustees_page.to_policy(BureauForm(named, "officer", "2", rivals=True), POLICY)
     assert [[one.index for one in group.members] for group in policy.groups] == [[1, 2, 2], [1, 2, 3, 4]]
-    assert trustees_page.shown(policy) == Bureau(named, "officer", "2", rivals=True)
+    assert trustees_page.from_policy(policy) == BureauForm(named, "officer", "2", rivals=True)
     officers, others = policy.groups
     assert trustees_page.is_expressible(policy)
     assert trustees_page.is_expressible(POLICY)
@@ -147,14 +150,16 @@ def test_bureau_form_round_trips_through_key_policy() -> None:
 
 @pytest.mark.parametrize("change", [{"needed": "4"}, {"rivals": True}])
 def test_changing_quorum_rule_keeps_trustee_ids(change: dict[str, object]) -> None:
-    policy = trustees_page.policy_of(bureau := Bureau(**vars(trustees_page.shown(POLICY)) | change), POLICY)
-    assert trustees_page.shown(policy) == bureau
+    policy = trustees_page.to_policy(
+        bureau := BureauForm(**vars(trustees_page.from_policy(POLICY)) | change), POLICY
+    )
+    assert trustees_page.from_policy(policy) == bureau
     assert [one for _, one in policy.members] == [one for _, one in POLICY.members]
 
 
 def test_default_bureau_has_delegates_only_in_list_elections() -> None:
     for example, role in (("works-council", "delegate"), ("lists", "delegate"), ("board", "trustee")):
-        assert [one for _, one in trustees_page.usual(example).people] == [
+        assert [one for _, one in trustees_page.empty_form(example).people] == [
             "president",
             "secretary",
             *3 * [role],

@@ -11,7 +11,7 @@ from starlette.responses import PlainTextResponse
 from support.asgi import AsgiTransport
 from support.desk_client import ADDRESS, HOME, Laptop
 from support.form_client import Tab
-from voting_site.desk.laptop.middleware import Door, new_entry
+from voting_site.desk.laptop.middleware import LocalAccessMiddleware, new_entry_path
 
 OWN = f"http://{ADDRESS}"
 
@@ -21,8 +21,8 @@ def another_browser(at: Laptop) -> httpx.Client:
 
 
 def test_desk_rejects_non_loopback_client_despite_valid_token(tmp_path) -> None:
-    door = Door(PlainTextResponse("inside"), ADDRESS, HOME, tmp_path / "entry")
-    entry = new_entry(tmp_path / "entry")
+    door = LocalAccessMiddleware(PlainTextResponse("inside"), ADDRESS, HOME, tmp_path / "entry")
+    entry = new_entry_path(tmp_path / "entry")
 
     def ask(address: str) -> httpx.Response:
         transport = AsgiTransport(lambda scope, *streams: door(scope | {"client": (address, 5)}, *streams))
@@ -33,7 +33,7 @@ def test_desk_rejects_non_loopback_client_despite_valid_token(tmp_path) -> None:
 
 
 def test_desk_login_url_is_single_use_and_new_login_revokes_old_session(at: Laptop) -> None:
-    address, client, stranger = new_entry(at.entry), another_browser(at), another_browser(at)
+    address, client, stranger = new_entry_path(at.entry), another_browser(at), another_browser(at)
     assert address.rpartition("/")[2].encode() not in at.entry.read_bytes()
     assert stranger.get(address[:-1]).status_code == 403
     home = client.get(address).raise_for_status().url
@@ -42,19 +42,19 @@ def test_desk_login_url_is_single_use_and_new_login_revokes_old_session(at: Lapt
     headers = client.get(home).raise_for_status().headers
     assert headers["Cache-Control"] == "no-store"
     assert "frame-ancestors 'none'" in headers["Content-Security-Policy"]
-    stranger.get(new_entry(at.entry)).raise_for_status()
+    stranger.get(new_entry_path(at.entry)).raise_for_status()
     assert client.get(home).status_code == 403
 
 
 @pytest.mark.parametrize(("seconds", "status"), [(899, 200), (901, 403)])
 def test_desk_login_url_expires_after_fifteen_minutes(at: Laptop, seconds: int, status: int) -> None:
-    address = new_entry(at.entry)
+    address = new_entry_path(at.entry)
     with time_machine.travel(at.entry.stat().st_mtime + seconds, tick=False):
         assert another_browser(at).get(address).status_code == status
 
 
 def test_desk_cookie_is_httponly_samesite_strict_and_path_scoped(at: Laptop) -> None:
-    cookie = at.http.get(new_entry(at.entry), follow_redirects=False).headers["Set-Cookie"]
+    cookie = at.http.get(new_entry_path(at.entry), follow_redirects=False).headers["Set-Cookie"]
     assert set(cookie.split("; ")[1:]) == {"HttpOnly", f"Path={HOME}", "SameSite=strict"}
 
 

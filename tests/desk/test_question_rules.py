@@ -58,8 +58,8 @@ def test_non_fraction_threshold_is_rejected(english, typed: str) -> None:
     from voting_site.desk import form_errors as fields
     from voting_site.desk import thresholds
 
-    with pytest.raises(fields.Wrong, match="Enter a fraction"):
-        thresholds.read("1/2", typed, "place")
+    with pytest.raises(fields.FormError, match="Enter a fraction"):
+        thresholds.parse("1/2", typed, "place")
 
 
 @pytest.mark.parametrize("fields", [{"abstention": True}, {"lines": "Yes\nAbstention\nNo"}])

@@ -15,7 +15,7 @@ from evote.wizard.runner import QuitSession
 from support.desk_client import NOW, Laptop, laptop
 from support.django_in_process import configured, site_application
 from support.form_client import Tab
-from voting_site.desk.rehearsal import _rehearsed
+from voting_site.desk.rehearsal import _rehearsal_draft
 
 
 def test_rehearsal_is_tallied_in_a_copy_and_deleted_with_draft(at: Laptop) -> None:
@@ -38,15 +38,15 @@ def test_rehearsal_is_tallied_in_a_copy_and_deleted_with_draft(at: Laptop) -> No
 
 
 def test_rehearsal_key_generation_message_gives_no_duration(at: Laptop, monkeypatch) -> None:
-    from voting_site.desk.wizard_thread import Conversation
+    from voting_site.desk.wizard_thread import WizardThread
 
     titles = []
 
-    def note(_talk: Conversation, title: object) -> None:
+    def note(_talk: WizardThread, title: object) -> None:
         titles.append(str(title))
         raise QuitSession
 
-    monkeypatch.setattr(Conversation, "working", note)
+    monkeypatch.setattr(WizardThread, "working", note)
     at.open("board", KINDS["board"](NOW))
     at.press("Start a rehearsal")
     assert titles == ["Creating a key"]
@@ -72,14 +72,14 @@ def test_desk_shows_trial_site_messages_and_stops_site_at_hand_over(stage) -> No
 
 def test_trial_site_prints_sign_in_code_for_desk(stage, tmp_path, capsys) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.accounts.account_import import hold
+        from voting_site.accounts.account_import import sync_accounts
         from voting_site.desk import elections, local_test_site, voter_import
 
-        dossier = elections.Dossier(at.go(general_meeting.PAGE).office.folder)
+        dossier = elections.DeskElection(at.go(general_meeting.PAGE).office.folder)
         environment = local_test_site._environment(dossier, "localhost:4322", tmp_path)
         accounts = voter_import.accounts_of(dossier)
     with configured(environment):
-        hold(accounts, partial=False, complete=True)
+        sync_accounts(accounts, partial=False, complete=True)
         voter = Tab(site_application(), "http://localhost:4322").visit("/sign-in/")
         voter.fill({"Voter ID": accounts["1001"]["identifier"], "Staff number": "1001"})
         voter.press("Send me a sign-in code")
@@ -93,7 +93,7 @@ def test_rehearsal_copies_contests_and_bureau_and_lasts_a_week(at: Laptop) -> No
     draft = KINDS["works-council"](NOW)
     real = draft.replace(mode="REAL", contests=[one.replace(accept_small=False) for one in draft.contests])
     with time_machine.travel(now := NOW - 10**6, tick=False):
-        made = _rehearsed(real)
+        made = _rehearsal_draft(real)
     assert (made.mode, made.parameters, made.contests, made.policy) == (
         "TEST",
         "toy-512",

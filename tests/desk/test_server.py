@@ -20,7 +20,7 @@ from evote.manifest.templates import small
 from support.desk_client import NOW, Desk, laptop, server
 from support.desk_data import PDF
 from support.form_client import Tab
-from voting_site.configuration import ONLINE
+from voting_site.configuration import ONLINE_FILE
 from voting_site.desk import elections, voter_import
 from voting_site.desk.election_templates import STAFF
 
@@ -135,7 +135,7 @@ def send_all(office: Desk, button: str = "Send them") -> Desk:
 
 def test_only_failed_invitations_are_resent(office: Desk) -> None:
     office.press("Put it online").follow("Send the voter IDs")
-    with patch("voting_site.desk.server_views._SECONDS_OF_MAIL", 0):
+    with patch("voting_site.desk.server_views._MAIL_BATCH_SECONDS", 0):
         assert office.press("Send them").page.select("button[data-at-once]")
     with patch("voting_site.desk.server_views.mail_now", lambda one: one.to != ["e1001@example.org"]):
         assert "Sent: 11 of 12." in send_all(office).text
@@ -147,9 +147,9 @@ def test_only_failed_invitations_are_resent(office: Desk) -> None:
 def test_untallied_real_election_cannot_be_replaced_online(office: Desk) -> None:
     page = office.path
     office.open("real", small(NOW).replace(mode="REAL"))
-    (office.folder / ONLINE).write_text(shown := json.dumps({"folder": "real"}))
+    (office.folder / ONLINE_FILE).write_text(shown := json.dumps({"folder": "real"}))
     assert "The site still shows “Élection du comité”" in office.visit(page).press("Put it online").alert
-    assert ((office.folder / ONLINE).read_text(), voters()) == (shown, [])
+    assert ((office.folder / ONLINE_FILE).read_text(), voters()) == (shown, [])
 
 
 def test_putting_election_online_asks_for_manual_restart_when_restart_fails(office: Desk) -> None:
@@ -175,7 +175,7 @@ def test_votes_transfer_to_laptop_and_old_server_copy_is_deleted_after_five_minu
     with server(site) as office:
         office.follow("Receive it back").receive(parcel).post("do/put-online/")
     with server(site) as office:
-        online = (office.folder / ONLINE).stat().st_mtime
+        online = (office.folder / ONLINE_FILE).stat().st_mtime
         for seconds, kept in ((299, True), (301, False)):
             with time_machine.travel(online + seconds, tick=False):
                 office.go()
@@ -200,12 +200,12 @@ def test_putting_new_election_online_closes_previous_voter_accounts(office: Desk
     page = office.path
     office.open("trial", small(NOW))
     office.visit(page).press("Put it online")
-    shown = json.loads((office.folder / ONLINE).read_text())
+    shown = json.loads((office.folder / ONLINE_FILE).read_text())
     assert (shown["folder"], shown["zone"], shown["number_name"]) == (office.name, "UTC", STAFF)
     User.objects.filter(username="1001").update(is_active=False)
     office.post("do/put-online/")
     assert not User.objects.get(username="1001").is_active
-    (office.folder / ONLINE).write_text(json.dumps({"folder": "trial", "election": "another"}))
+    (office.folder / ONLINE_FILE).write_text(json.dumps({"folder": "trial", "election": "another"}))
     with patch.object(voter_import, "accounts_of", return_value={}):
         office.post("do/put-online/")
     assert (voters(), User.objects.get(username="1001").is_active) == ([], True)
@@ -213,17 +213,19 @@ def test_putting_new_election_online_closes_previous_voter_accounts(office: Desk
 
 def test_handed_over_election_cannot_be_put_online_or_handed_over_again(office: Desk) -> None:
     office.post("do/hand-over/").post("do/hand-over/").post("do/put-online/")
-    assert (elections.Dossier(office.office.folder).notes.journey, voters()) == (2, [])
-    assert not (office.folder / ONLINE).exists()
+    assert (elections.DeskElection(office.office.folder).notes.journey, voters()) == (2, [])
+    assert not (office.folder / ONLINE_FILE).exists()
     assert "Receive it back" in office.begin("board").go().text
     assert office.go("elections/essai/").post("do/hand-over/").page.find(id="password") is None
 
 
 def test_invitation_includes_generated_number_and_page_counts_postal_voters(office: Desk) -> None:
-    table = voter_import.imported(dossier := elections.Dossier(office.office.folder))
+    table = voter_import.imported_table(dossier := elections.DeskElection(office.office.folder))
     ada, bo, *_ = table.rows.values()
     rows = {"1": ada, "2": bo | {"email": "", "phone": "0612345678"}}
-    elections.write_json(dossier.own(voter_import.IMPORTED), vars(table) | {"rows": rows, "numbered": True})
+    elections.write_json(
+        dossier.desk_path(voter_import.IMPORTED_FILE), vars(table) | {"rows": rows, "numbered": True}
+    )
     send_all(office.press("Put it online").follow("Send the voter IDs"))
     assert all(one in office.text for one in ("Sent: 1 of 1.", "who need a letter: 1."))
     (sent,) = mail.outbox

@@ -14,7 +14,7 @@ from evote.box import Phase
 from evote.manifest.templates import small
 from support.desk_client import NOW
 from voting_site.desk import status, wizard_views
-from voting_site.desk.elections import Notes
+from voting_site.desk.elections import DeskNotes
 
 DRAFT = small(NOW)
 
@@ -27,7 +27,7 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
         words = set(description.split())
         phase = next((one for one in Phase if one in words), Phase.DRAFT)
         election = DRAFT.replace(mode="REAL" if "real" in words else "TEST")
-        notes = Notes(
+        notes = DeskNotes(
             to_do=[one for one in ("ballots", "hours") if one in words],
             zone="UTC",
             journey=2 * ("back" in words),
@@ -46,24 +46,24 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
                 election=election, agenda=lambda: SimpleNamespace(phase=phase, done=words)
             ),
         )
-        monkeypatch.setattr(status, "running", lambda _: "running" in words)
+        monkeypatch.setattr(status, "running_wizard", lambda _: "running" in words)
         monkeypatch.setattr(status, "is_published", lambda _: "published" in words)
         monkeypatch.setattr(status, "online", lambda: {"folder": "one" if "online" in words else "other"})
         with (
             override_settings(DESK=Path("desk"), DESK_IS_LOCAL="server" not in words),
             time_machine.travel(now, tick=False),
         ):
-            one = status.Standing(dossier)
-            rights = ("may_change", "may_be_deleted", "may_come_back", "is_untried")
+            one = status.ElectionStatus(dossier)
+            rights = ("may_change", "may_be_deleted", "may_undo_transfer", "needs_rehearsal")
             return SimpleNamespace(
                 state=one.state,
                 marks=[mark for mark, _ in one.stages],
-                next=one.next.deed or one.next.page,
+                next=one.next.action or one.next.page,
                 text=one.next.text,
                 button=one.next.button,
                 hours=one.hours,
                 rights={name for name in rights if getattr(one, name)},
-                deeds=wizard_views._allowed(one) - {""},
+                deeds=wizard_views._allowed_actions(one) - {""},
             )
 
     return judge
@@ -141,9 +141,9 @@ def test_server_desk_offers_next_step_for_each_stage(judged, election: str, step
     ("election", "rights"),
     [
         ("hours", "may_change may_be_deleted"),
-        ("draft", "may_change may_be_deleted is_untried"),
+        ("draft", "may_change may_be_deleted needs_rehearsal"),
         ("tried", "may_change may_be_deleted"),
-        ("whole", "may_change is_untried"),
+        ("whole", "may_change needs_rehearsal"),
         ("server", "may_change may_be_deleted"),
         ("key", "may_change"),
         ("sealed seal", "may_change"),
@@ -151,8 +151,8 @@ def test_server_desk_offers_next_step_for_each_stage(judged, election: str, step
         ("copy", ""),
         ("rehearsal", ""),
         ("open", ""),
-        ("away real", "may_come_back"),
-        ("away open", "may_come_back"),
+        ("away real", "may_undo_transfer"),
+        ("away open", "may_undo_transfer"),
         ("away open real", ""),
         ("away server", ""),
     ],

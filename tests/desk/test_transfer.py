@@ -11,7 +11,7 @@ from desk import general_meeting
 from evote.manifest.templates import small
 from evote.office.setup.folder import voter_ids
 from support.desk_client import NOW, Laptop, laptop
-from voting_site.desk.elections import Dossier
+from voting_site.desk.elections import DeskElection
 
 HAND_OVER = "Hand over to the voting site"
 
@@ -47,12 +47,12 @@ def test_transfer_file_is_accepted_only_intact_once_and_without_key_shares(stage
 
 def test_hand_over_of_open_real_election_cannot_be_undone(stage, monkeypatch) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.desk.status import Standing
+        from voting_site.desk.status import ElectionStatus
 
         parcel, _ = at.go(general_meeting.PAGE).hand_over(HAND_OVER)
         assert b"example.org" not in parcel
         assert "The site never received it" in at.text
-        monkeypatch.setattr(Standing, "is_trial", False)  # a real election would need a key of full size
+        monkeypatch.setattr(ElectionStatus, "is_test", False)  # a real election would need a key of full size
         assert "Receive it back" in at.post("take-back/").text
         assert "The site never received it" not in at.text
 
@@ -61,7 +61,7 @@ def test_hand_over_of_open_real_election_cannot_be_undone(stage, monkeypatch) ->
 def test_transfer_file_with_forbidden_path_is_rejected(tmp_path: Path, name: str) -> None:
     with laptop(tmp_path / "one") as at, pytest.MonkeyPatch.context() as patch:
         name = name if name[0] != "/" else f"{tmp_path}{name}"
-        patch.setattr("voting_site.desk.transfer_file._pieces", lambda _: [f"{name}\0data".encode(), b""])
+        patch.setattr("voting_site.desk.transfer_file._chunks", lambda _: [f"{name}\0data".encode(), b""])
         at.open("small", small(NOW).replace(parameters="toy-512"))
         at.post("do/hand-over/")
         parcel, password = at.download("Download the file"), at.page.find(id="password").text
@@ -72,7 +72,7 @@ def test_transfer_file_with_forbidden_path_is_rejected(tmp_path: Path, name: str
 
 
 def test_hand_over_is_undone_only_once_and_after_confirmation(at: Laptop) -> None:
-    dossier = Dossier(at.open("small", small(NOW)).folder)
+    dossier = DeskElection(at.open("small", small(NOW)).folder)
     at.post("do/hand-over/").step("take-back/")
     assert (dossier.notes.away, dossier.notes.journey) == (True, 1)
     at.press("Take it back").post("take-back/")

@@ -14,69 +14,69 @@ from evote.phrases import Phrase
 from evote.wizard.runner import QuitSession
 from evote.wizard.ui import GoBack
 from support.desk_client import NOW, Laptop
-from voting_site.desk.elections import Dossier
-from voting_site.desk.wizard_thread import Conversation, Line
-from voting_site.desk.wizard_ui import Pages
+from voting_site.desk.elections import DeskElection
+from voting_site.desk.wizard_thread import OutputLine, WizardThread
+from voting_site.desk.wizard_ui import WebWizardUI
 
 ASKED = Phrase("Asked")
 pytestmark = pytest.mark.usefixtures("english")
 
 
 @pytest.fixture
-def talk(at: Laptop) -> Conversation:
-    return Conversation(Dossier(at.folder / "one"), "en", "Title", small(NOW))
+def talk(at: Laptop) -> WizardThread:
+    return WizardThread(DeskElection(at.folder / "one"), "en", "Title", small(NOW))
 
 
-def answering(talk: Conversation, *answers: dict[str, object]) -> list[str]:
+def answering(talk: WizardThread, *answers: dict[str, object]) -> list[str]:
     """Answer the next questions at once; return a list that fills with their kinds."""
     left, kinds = list(answers), []
     talk.ask = lambda kind, *_, **__: kinds.append(kind) or left.pop(0)
     return kinds
 
 
-def test_wizard_menu_accepts_only_offered_choices(talk: Conversation) -> None:
+def test_wizard_menu_accepts_only_offered_choices(talk: WizardThread) -> None:
     answering(talk, {}, {"way": "2"}, {"way": "1"}, {"way": "0"}, {"way": "-1"}, {"way": "2"})
-    pages = Pages(talk)
+    pages = WebWizardUI(talk)
     assert (pages.confirm(ASKED), pages.confirm(ASKED), pages.choose(ASKED, 3 * [ASKED])) == (False, True, 2)
 
 
-def test_wizard_back_button_discards_typed_secret(talk: Conversation) -> None:
+def test_wizard_back_button_discards_typed_secret(talk: WizardThread) -> None:
     answering(talk, {"secret": " a b "}, {"secret": "a", "back": ""})
-    assert [Pages(talk).ask_hidden(ASKED) for _ in range(2)] == [" a b ", ""]
+    assert [WebWizardUI(talk).ask_hidden(ASKED) for _ in range(2)] == [" a b ", ""]
 
 
 @pytest.mark.parametrize("shape", ["digest", "list", "right", "wrong", "text"])
 def test_wizard_waits_for_confirmation_of_read_aloud_output_before_next_step(
-    talk: Conversation, shape: str
+    talk: WizardThread, shape: str
 ) -> None:
     kinds = answering(talk, {})
     talk.say(shape, "")
-    Pages(talk).begin_step("b", ASKED, "TEST", ["a", "b", "c"])
+    WebWizardUI(talk).begin_step("b", ASKED, "TEST", ["a", "b", "c"])
     assert kinds == ["continue"] * (shape != "text")
     assert talk.way == [("done", "a"), ("now", "b"), ("", "c")]
 
 
-def test_wizard_shows_full_digest_in_groups_of_four(talk: Conversation) -> None:
-    Pages(talk).show_digest(digest := bytes(range(32)))
-    assert talk.lines == [Line("digest", [digest.hex()[at : at + 4] for at in range(0, 64, 4)])]
+def test_wizard_shows_full_digest_in_groups_of_four(talk: WizardThread) -> None:
+    WebWizardUI(talk).show_digest(digest := bytes(range(32)))
+    assert talk.lines == [OutputLine("digest", [digest.hex()[at : at + 4] for at in range(0, 64, 4)])]
 
 
 @pytest.mark.parametrize(
     ("failures", "shape", "verdict"), [([], "right", "VERIFIED"), (["x"], "wrong", "NOT VERIFIED")]
 )
 def test_wizard_report_marks_each_step_and_ends_with_verdict(
-    talk: Conversation, failures: list[str], shape: str, verdict: str
+    talk: WizardThread, failures: list[str], shape: str, verdict: str
 ) -> None:
     step = SimpleNamespace(
         title="Step", failures=failures, shortened=[SimpleNamespace(phrase=one) for one in failures]
     )
-    Pages(talk).show_report(SimpleNamespace(steps=[step], remarks=["few"], verified=not failures))
+    WebWizardUI(talk).show_report(SimpleNamespace(steps=[step], remarks=["few"], verified=not failures))
     assert [one.shape for one in talk.lines] == [shape, *["list"] * len(failures), "text", "text"]
     assert [str(one.content) for one in talk.lines[-2:]] == ["Note: few", verdict]
 
 
-def test_wizard_path_prompt_allows_download_only_for_key_share(at: Laptop, talk: Conversation) -> None:
-    pages = Pages(talk)
+def test_wizard_path_prompt_allows_download_only_for_key_share(at: Laptop, talk: WizardThread) -> None:
+    pages = WebWizardUI(talk)
     answering(
         talk, {"download": ""}, {"path": "x"}, {"typed": "", "path": "a\0"}, {"typed": "", "path": " '~/b' "}
     )
@@ -96,25 +96,25 @@ def test_wizard_path_prompt_allows_download_only_for_key_share(at: Laptop, talk:
         pages.ask_path(ASKED, "share")
 
 
-def test_uploaded_key_share_is_private_and_deleted_at_next_menu(talk: Conversation) -> None:
+def test_uploaded_key_share_is_private_and_deleted_at_next_menu(talk: WizardThread) -> None:
     answering(talk, {"file": b"sealed"}, {"way": "0"})
-    share = (pages := Pages(talk)).ask_share_file(ASKED, None, lambda _: None)
+    share = (pages := WebWizardUI(talk)).ask_share_file(ASKED, None, lambda _: None)
     assert (share.read_bytes(), share.stat().st_mode & 0o777) == (b"sealed", 0o600)
     pages.choose(ASKED, [ASKED])
     assert not share.exists()
 
 
-def test_downloaded_key_share_is_deleted_once_trustee_continues(talk: Conversation) -> None:
-    kinds, pages = answering(talk, {"download": ""}, {}), Pages(talk)
+def test_downloaded_key_share_is_deleted_once_trustee_continues(talk: WizardThread) -> None:
+    kinds, pages = answering(talk, {"download": ""}, {}), WebWizardUI(talk)
     (share := pages.ask_path(ASKED, "share") / "a.share").touch()
     pages.deliver_share(ASKED, share)
     assert (kinds, share.exists()) == (["place", "download"], False)
 
 
-def test_wizard_asks_for_known_key_share_file_only_after_failure(at: Laptop, talk: Conversation) -> None:
+def test_wizard_asks_for_known_key_share_file_only_after_failure(at: Laptop, talk: WizardThread) -> None:
     (known := at.machine / "known.share").touch()
     answering(talk, {"secret": "code"}, {"typed": "", "path": "other.share"})
-    pages = Pages(talk)
+    pages = WebWizardUI(talk)
 
     def share() -> Path:
         return pages.ask_share_file(ASKED, known, lambda _: None)
@@ -126,16 +126,16 @@ def test_wizard_asks_for_known_key_share_file_only_after_failure(at: Laptop, tal
     assert (share(), share()) == (at.machine / "other.share", known)
 
 
-def test_wizard_strips_blank_lines_from_observations(talk: Conversation) -> None:
+def test_wizard_strips_blank_lines_from_observations(talk: WizardThread) -> None:
     kept = []
     answering(talk, {"text": "Un\r\n \r\nDeux"})
     assert (
-        Pages(talk).ask_remarks(SimpleNamespace(save_draft=kept.append, load_draft=lambda: kept[-1]))
+        WebWizardUI(talk).ask_remarks(SimpleNamespace(save_draft=kept.append, load_draft=lambda: kept[-1]))
         == "Un\nDeux"
     )
 
 
-def test_paused_wizard_interrupts_wait_with_leave_exception(talk: Conversation) -> None:
+def test_paused_wizard_interrupts_wait_with_leave_exception(talk: WizardThread) -> None:
     talk.rest(0)
     talk.ended = True
     talk.leave()
@@ -152,7 +152,7 @@ def test_paused_wizard_interrupts_wait_with_leave_exception(talk: Conversation) 
     ],
 )
 def test_stopped_wizard_shows_reason_unless_paused(
-    talk: Conversation, end: BaseException, shapes: list[str]
+    talk: WizardThread, end: BaseException, shapes: list[str]
 ) -> None:
     def session() -> None:
         raise end

@@ -240,16 +240,16 @@ def test_wizard_shows_progress_and_crash_leaks_no_secret(at: Laptop, monkeypatch
 
     begun, go_on = Event(), Event()
 
-    def work(talk: wizard_thread.Conversation) -> None:
+    def work(talk: wizard_thread.WizardThread) -> None:
         with talk.working("Counting") as progress:
             progress("ballots", 2, 5)
             begun.set()
             go_on.wait(DEADLINE)
         raise ValueError(HOLDERS[ABSENT])
 
-    monkeypatch.setitem(wizard_views._SITTINGS, "ceremony", ("Work", work))
+    monkeypatch.setitem(wizard_views._SESSIONS, "ceremony", ("Work", work))
     with monkeypatch.context() as patch:
-        patch.setattr(wizard_thread, "_PATIENCE", 0)
+        patch.setattr(wizard_thread, "_PROMPT_WAIT_SECONDS", 0)
         start_ceremony(at)
         assert begun.wait(DEADLINE)
         state = at.http.get(at.page.find(id="work")["data-from"]).json()

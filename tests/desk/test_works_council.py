@@ -11,11 +11,11 @@ from evote.office.setup.folder import voter_ids
 from evote.office.setup.second_round import create_second_round
 from support.desk_client import NOW, Laptop, laptop
 from voting_site.desk import voter_import
-from voting_site.desk.elections import Dossier
+from voting_site.desk.elections import DeskElection
 
 
 def addresses(at: Laptop) -> list[str]:
-    return [one["email"] for one in voter_import.accounts_of(Dossier(at.office.folder)).values()]
+    return [one["email"] for one in voter_import.accounts_of(DeskElection(at.office.folder)).values()]
 
 
 def test_works_council_tally_keeps_key_shares_for_expert(stage) -> None:
@@ -59,7 +59,7 @@ def test_second_round_created_outside_desk_inherits_voter_emails(stage) -> None:
         create_second_round(at.folder / "second", at.go(works_council.PAGE).office.folder)
         at.go("elections/second/")
         assert addresses(at) == ["b@example.org", "c@example.org"]
-        assert Dossier(at.office.folder).notes.organiser == "Ateliers"
+        assert DeskElection(at.office.folder).notes.organiser == "Ateliers"
 
 
 def test_origin_suffix_alone_does_not_make_a_second_round(stage) -> None:
@@ -68,7 +68,7 @@ def test_origin_suffix_alone_does_not_make_a_second_round(stage) -> None:
         other = Office.create(at.folder / "other", KINDS["board"](NOW).replace(origin=f"{origin}/2"))
         other.import_roll([{"voter_id": "2", "name": "Ada"}])
         assert "first round" not in at.go("elections/other/ballots/").text
-        assert voter_import.imported(Dossier(other.folder)) is None
+        assert voter_import.imported_table(DeskElection(other.folder)) is None
         assert "Go to the second round" not in at.go(works_council.PAGE).text
 
 

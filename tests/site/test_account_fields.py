@@ -21,9 +21,9 @@ LINE = {
 
 
 def read(**changed: str) -> dict[str, str]:
-    from voting_site.accounts.account_import import fields_of
+    from voting_site.accounts.account_import import parse_account_row
 
-    return fields_of(LINE | changed)
+    return parse_account_row(LINE | changed)
 
 
 def test_account_table_cells_are_normalised() -> None:

@@ -245,8 +245,8 @@ def test_clearsessions_leaves_no_trace_of_expired_sign_ins(site: LocalSite) -> N
 def test_site_clears_expired_sessions_automatically(site: LocalSite, monkeypatch: pytest.MonkeyPatch) -> None:
     from voting_site.accounts import sessions
 
-    before, clear, cleared = rows(site), sessions._clear, Event()
-    monkeypatch.setattr(sessions, "_clear", lambda: (clear(), cleared.set()))
+    before, clear, cleared = rows(site), sessions._clear_expired, Event()
+    monkeypatch.setattr(sessions, "_clear_expired", lambda: (clear(), cleared.set()))
     signed_in(site, ANNA)
     site.clock.shift(3540)
     application = site_application()
@@ -277,10 +277,10 @@ apps.get_model("voting_site", "Reissue").objects.create(officer=User.objects.get
 NEW = """
 from django.contrib.auth.models import User
 from voting_site.accounts.models import Account
-from voting_site.models import Help
+from voting_site.models import HelpDeskAction
 print(*Account.objects.order_by("pk").values_list("professional_number", "rpps"))
 print(*User.objects.filter(is_staff=False).values_list("last_login", flat=True))
-print(*Help.objects.values_list("officer__username", "account__user__username", "deed"))
+print(*HelpDeskAction.objects.values_list("officer__username", "account__user__username", "deed"))
 print(User.objects.get(username="garnier").has_perm("voting_site.see_turnout"))
 """
 

@@ -39,7 +39,7 @@ from support.site_stages import (
 from support.waiting import DEADLINE
 from voting_site.demo import VOTERS
 from voting_site.office import integrity_worker
-from voting_site.time_formatting import moment as time_at
+from voting_site.time_formatting import from_timestamp as time_at
 
 LOOKS = "/bureau/attendance/"
 BUREAU = "bureau@example.org"
@@ -198,17 +198,17 @@ def test_integrity_check_runs_when_due_and_failed_alert_email_is_retried(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="10")
-    from voting_site.ballot_boxes import places
+    from voting_site.ballot_boxes import served_elections
     from voting_site.office import alerts, integrity_scheduler
 
     def watched(seconds: int) -> tuple[int, int]:
         """Return how many checks and mails there have been, some seconds later."""
         site.clock.shift(seconds)
         alerts.mail_overdue()
-        integrity_scheduler.check(places()[0])
+        integrity_scheduler.run_check(served_elections()[0])
         return operations(site.election).count(("service", "integrity-checked")), len(site.mails_to(BUREAU))
 
-    assert places()[0].box  # the site has started
+    assert served_elections()[0].box  # the site has started
     (site.election / "private" / "register.key").unlink()
     assert watched(599) == (0, 0)
     with monkeypatch.context() as away:
@@ -246,23 +246,25 @@ def test_two_workers_run_one_integrity_check_and_alert_survives_mail_outage(tmp_
 
 
 def test_integrity_check_schedule_avoids_publication_and_closing_times(site: LocalSite) -> None:
-    from voting_site.office.integrity_scheduler import first_free
+    from voting_site.office.integrity_scheduler import first_free_start
 
-    starts = [first_free(due, 200, (1000, 1200, 5000), 9000) for due in (700, 900, 1030, 4990, 8700, 8900)]
+    starts = [
+        first_free_start(due, 200, (1000, 1200, 5000), 9000) for due in (700, 900, 1030, 4990, 8700, 8900)
+    ]
     assert starts == [700, 1260, 1260, 5060, 8700, None]
 
 
 def test_integrity_check_runs_once_and_emails_alert_without_site_database(
     site: LocalSite, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from voting_site.ballot_boxes import places
-    from voting_site.office.integrity_scheduler import beside, check
+    from voting_site.ballot_boxes import served_elections
+    from voting_site.office.integrity_scheduler import run_check, run_in_background
 
     (site.election / "private" / "register.key").unlink()
     os.utime(site.election / "private" / "checking.lock", (0, NOW - 3660))
     (site.folder / "site.db").write_bytes(b"")
     for _ in range(2):
-        beside(check, places()[0]).join()
+        run_in_background(run_check, served_elections()[0]).join()
     assert "OperationalError" in caplog.text
     (alert,) = site.mails_to(BUREAU)
     assert "a key of the service is missing" in alert.body
@@ -270,10 +272,12 @@ def test_integrity_check_runs_once_and_emails_alert_without_site_database(
 
 def report(site: LocalSite, ago: int, *kinds: str, **fields: object) -> None:
     """Keep a report of some seconds ago, whose findings read as their kinds."""
-    from voting_site.models import Report
+    from voting_site.models import IntegrityReport
 
     findings = [{"kind": kind, "en": kind, "fr": kind} for kind in kinds]
-    Report.objects.create(**{"election": site.place} | fields, time=time_at(NOW - ago), findings=findings)
+    IntegrityReport.objects.create(
+        **{"election": site.place} | fields, time=time_at(NOW - ago), findings=findings
+    )
 
 
 def points(member: Stranger) -> list[tuple[str, bool]]:
@@ -303,16 +307,16 @@ def test_bureau_page_lists_recent_findings_with_severe_ones_first(site: LocalSit
 def test_bureau_page_counts_unsent_sign_in_codes_and_recent_officer_actions(
     site: LocalSite, member: Stranger
 ) -> None:
-    from voting_site.accounts.models import Account, Code
-    from voting_site.models import Help, Look
+    from voting_site.accounts.models import Account, SignInCode
+    from voting_site.models import AttendanceLookup, HelpDeskAction
 
     for news in ("", "mailed", "not sent", "not sent"):
-        Code.objects.create(news=news)
+        SignInCode.objects.create(news=news)
     account = Account.objects.first()
     for ago in (86_400, 86_399):
         site.clock.move_to(NOW - ago)
-        Help.objects.create(officer=account.user, account=account)
-        Look.objects.create(officer=account.user, voter="1001")
+        HelpDeskAction.objects.create(officer=account.user, account=account)
+        AttendanceLookup.objects.create(officer=account.user, voter="1001")
     site.clock.move_to(NOW)
     assert points(member) == [
         ("2 sign-in codes could not be sent in the last 15 minutes.", False),
@@ -322,11 +326,11 @@ def test_bureau_page_counts_unsent_sign_in_codes_and_recent_officer_actions(
 
 
 def test_bureau_timeline_and_turnout_chart_end_at_closing(site: LocalSite) -> None:
-    from voting_site.ballot_boxes import places
+    from voting_site.ballot_boxes import served_elections
     from voting_site.office.turnout import by_hour
 
     def hours() -> list[int]:
-        return [start.hour for start, _ in by_hour(places()[0], "", "")["hours"]]
+        return [start.hour for start, _ in by_hour(served_elections()[0], "", "")["hours"]]
 
     assert hours() == [10]
     site.clock.move_to(CLOSES + 7200)
@@ -367,17 +371,17 @@ def test_integrity_check_does_not_start_when_disabled_or_already_running(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="0")
-    from voting_site.ballot_boxes import places
+    from voting_site.ballot_boxes import served_elections
     from voting_site.office import integrity_scheduler
 
-    (place,) = places()
+    (place,) = served_elections()
     monkeypatch.setattr(integrity_scheduler, "time", Mock(wraps=time, sleep=Mock()))
     site.clock.shift(1200)
-    integrity_scheduler.check(place)
+    integrity_scheduler.run_check(place)
     assert not integrity_scheduler.is_checking(place)
-    with integrity_scheduler._turn(place):
+    with integrity_scheduler._try_check_lock(place):
         assert integrity_scheduler.is_checking(place)
-        integrity_scheduler.check(place, "member")
+        integrity_scheduler.run_check(place, "member")
     assert integrity_scheduler.last_check(place) is None
     assert "Nothing needs attention." in officer(site, "member").text
 
@@ -385,7 +389,7 @@ def test_integrity_check_does_not_start_when_disabled_or_already_running(
 def test_identical_alerts_are_deduplicated_for_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from voting_site.models import Report
+    from voting_site.models import IntegrityReport
     from voting_site.office import alerts
 
     monkeypatch.setattr(alerts, "time", clock := Mock())
@@ -399,7 +403,7 @@ def test_identical_alerts_are_deduplicated_for_ten_minutes(
         alerts.raise_alert(site.place, {"kind": integrity_worker.REFUSED, "en": text, "fr": text})
         assert len(site.mails_to(BUREAU)) == mails
     assert site.mails_to(BUREAU)[0].subject.endswith("Alert on the voting site")
-    assert set(Report.objects.values_list("time", "mail_due")) == {(time_at(NOW), None)}
+    assert set(IntegrityReport.objects.values_list("time", "mail_due")) == {(time_at(NOW), None)}
 
 
 def test_integrity_check_distinguishes_rejection_from_storage_error(monkeypatch: pytest.MonkeyPatch) -> None:

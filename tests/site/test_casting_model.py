@@ -175,9 +175,9 @@ def start(
             start_django()
             from voting_site.pages import signing_out
 
-            marks = signing_out._marks
+            marks = signing_out._ballot_states
             monkeypatch.setattr(
-                signing_out, "_marks", lambda voter: [(*one[:2], True) for one in marks(voter)]
+                signing_out, "_ballot_states", lambda voter: [(*one[:2], True) for one in marks(voter)]
             )
         process = stack.enter_context(tabs.programs(tmp_path / "static", change))
         return Sites(stage, tmp_path, process, stack.enter_context(ExitStack()))

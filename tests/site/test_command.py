@@ -29,8 +29,8 @@ from support.site_commands import MAILS_STAY_HERE, environment, evote_site
 from support.site_stages import NOW, WITHOUT_ACCOUNT, stage
 from support.waiting import DEADLINE, wait_until
 from voting_site import colours
-from voting_site.asset_digests import in_groups, site_digest
-from voting_site.configuration import FOLDER, Configuration, WrongSetting
+from voting_site.asset_digests import grouped_hex, site_digest
+from voting_site.configuration import FOLDER, Configuration, SettingError
 from voting_site.demo import VOTERS
 
 ROOT = Path(__file__).parents[2]
@@ -286,7 +286,7 @@ def test_publish_results_command_succeeds_only_after_tally(
 def test_setup_rejects_pale_accent_colour_and_suggests_darker_shade(election: Path, tmp_path: Path) -> None:
     said = evote_site(*setup(tmp_path, election), "--accent", "#ffcc00", status=1)
     suggested = re.search("too pale to read; the nearest shade that works is (#[0-9a-f]{6})", said)[1]
-    assert colours.accent_of(suggested) == suggested
+    assert colours.parse_accent(suggested) == suggested
     assert not list(tmp_path.iterdir())
 
 
@@ -364,7 +364,7 @@ def test_invalid_or_missing_settings_file_raises_explanatory_error(
     if text is not None:
         (tmp_path / "settings.toml").write_text(text)
     monkeypatch.setenv(FOLDER, str(tmp_path))
-    with pytest.raises(WrongSetting, match=re.escape(sentence)):
+    with pytest.raises(SettingError, match=re.escape(sentence)):
         Configuration()
 
 
@@ -407,7 +407,7 @@ def test_library_and_site_wheels_run_without_source_checkout(tmp_path: Path) -> 
     wheels, commands, empty = tmp_path / "wheels", tmp_path / "fresh" / "bin", tmp_path / "empty"
     for source in (ROOT, ROOT / "site"):
         run("build", "-t", "wheel", "-d", wheels, program=(sys.executable, "-m", "hatchling"), cwd=source)
-    digest = in_groups(site_digest.__wrapped__())
+    digest = grouped_hex(site_digest.__wrapped__())
     run(commands.parent, program=(sys.executable, "-m", "venv"))
     subprocess.run(
         [commands / "pip", "install", "--quiet", "--no-compile", *wheels.iterdir()],
@@ -452,7 +452,7 @@ def test_site_setup_writes_options_to_settings_file(tmp_path: Path) -> None:
 
 
 def test_version_option_prints_site_digest() -> None:
-    assert evote_site("--version").endswith(f"  {in_groups(site_digest())}\n")
+    assert evote_site("--version").endswith(f"  {grouped_hex(site_digest())}\n")
 
 
 def test_demo_count_option_requires_folder() -> None:

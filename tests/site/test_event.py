@@ -17,10 +17,12 @@ from support.site_stages import count
 
 def test_voter_sees_contests_of_all_elections_in_event(start_site: Callable[..., LocalSite]) -> None:
     anna = signed_in(start_site(beside=("questions",)), PEOPLE["anna"])
-    from voting_site.ballot_boxes import places
+    from voting_site.ballot_boxes import served_elections
 
     page = anna.http.get("/scrutins/").text
-    for place, contests in zip(places(), (("cspm-1", "csn"), ("conseil", "referendum")), strict=True):
+    for place, contests in zip(
+        served_elections(), (("cspm-1", "csn"), ("conseil", "referendum")), strict=True
+    ):
         for contest in contests:
             path = f"/scrutins/{place.name}/{contest}/"
             assert path in page
@@ -40,12 +42,12 @@ def test_event_tally_completion_time_is_that_of_latest_minutes(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site("counted", beside=("public-log",))
-    from voting_site.ballot_boxes import places
+    from voting_site.ballot_boxes import served_elections
 
     site.clock.shift(600)
-    count(places()[1].folder.parent)
-    for order in (places(), places()[::-1]):
-        monkeypatch.setattr("voting_site.pages.results.places", lambda order=order: order)
+    count(served_elections()[1].folder.parent)
+    for order in (served_elections(), served_elections()[::-1]):
+        monkeypatch.setattr("voting_site.pages.results.served_elections", lambda order=order: order)
         assert "completed on Tuesday 17 March 2026 at 10:11" in Stranger(site).visit("/results/").text
 
 
@@ -55,11 +57,11 @@ def test_event_status_prefers_open_election_and_earliest_deadline(
     from voting_site import page_context
 
     def first(*elections: tuple[str, int, int]) -> tuple[str, int, int]:
-        monkeypatch.setattr(page_context, "places", lambda: elections)
-        found = page_context.event()
+        monkeypatch.setattr(page_context, "served_elections", lambda: elections)
+        found = page_context.overall_status()
         return found.phase, found.opens, found.closes
 
-    monkeypatch.setattr(page_context, "standing", lambda one: page_context.Standing(*one, 9))
+    monkeypatch.setattr(page_context, "vote_status_of", lambda one: page_context.VoteStatus(*one, 9))
     for behind, ahead in pairwise(("open", "grace", "before", "closed", "counted")):
         assert first((ahead, 1, 2), (behind, 3, 4)) == (behind, 3, 4)
     assert first(("before", 2, 3), ("before", 1, 4)) == ("before", 1, 4)

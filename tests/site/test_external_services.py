@@ -13,8 +13,8 @@ import pytest
 
 from support.waiting import DEADLINE
 from voting_site.accounts import external_services
-from voting_site.accounts.external_services import Outside
-from voting_site.postgresql import database_of
+from voting_site.accounts.external_services import ExternalService
+from voting_site.postgresql import database_settings
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
 def test_external_call_over_concurrency_limit_waits_unless_service_is_slow(
     monkeypatch: pytest.MonkeyPatch, clock: SimpleNamespace, answer: Event, healthy: bool
 ) -> None:
-    service, begun, queued, patience = Outside(at_once=1, seconds=DEADLINE), Event(), Event(), []
+    service, begun, queued, patience = ExternalService(at_once=1, seconds=DEADLINE), Event(), Event(), []
     wait_for = service._turns.wait_for
 
     def queue(has_turn: object, seconds: float) -> bool:
@@ -62,19 +62,19 @@ def test_external_call_over_concurrency_limit_waits_unless_service_is_slow(
 def test_hanging_external_calls_are_capped_and_service_is_retried_later(
     clock: SimpleNamespace, answer: Event
 ) -> None:
-    service, made = Outside(at_once=40, seconds=0), Semaphore(0)
-    assert not service.silent
+    service, made = ExternalService(at_once=40, seconds=0), Semaphore(0)
+    assert not service.is_unresponsive
     for _ in range(100):
         with pytest.raises(TimeoutError):
             service.ask(lambda: made.release() or answer.wait())
     assert all(made.acquire(timeout=DEADLINE) for _ in range(40))
     assert not made.acquire(blocking=False)
     service._seconds, clock.now = DEADLINE, 29.9
-    assert service.silent
+    assert service.is_unresponsive
     with pytest.raises(TimeoutError):
         service.ask(int, "0")
     clock.now = 30
-    assert not service.silent
+    assert not service.is_unresponsive
     assert service.ask(int, "1") == 1
     clock.now = 0  # an answer has ended the rest
     assert service.ask(int, "2") == 2
@@ -85,6 +85,6 @@ def test_postgresql_service_file_timeouts_override_defaults(
 ) -> None:
     (tmp_path / "services").write_text("[site]\nconnect_timeout=30\ntcp_user_timeout=0\n")
     monkeypatch.setenv("PGSERVICEFILE", str(tmp_path / "services"))
-    options = database_of("site")["OPTIONS"]
+    options = database_settings("site")["OPTIONS"]
     names = ("connect_timeout", "tcp_user_timeout", "keepalives_idle")
     assert [int(options[name]) for name in names] == [30, 0, 3]

@@ -27,7 +27,7 @@ from support.local_site import LocalSite
 from support.site_browser import LARGE, PEOPLE, PHONE, Person, VotingSite, scan, voting_site
 from support.site_client import Stranger, signed_in
 from support.site_commands import evote_site, requests_answered_by
-from voting_site.deployment_check import Altered, Page
+from voting_site.deployment_check import PageResources, SiteAltered
 
 
 @pytest.fixture
@@ -339,17 +339,17 @@ def test_swapped_sign_in_and_tracking_codes_get_specific_errors(served: LocalSit
 
 def test_page_scanner_detects_every_way_to_load_a_script() -> None:
     for markup in ("<p onclick='x'>", "<a href='javascript:x'>", "<script src='/a' src='/b'></script>"):
-        with pytest.raises(Altered):
-            Page(markup)
+        with pytest.raises(SiteAltered):
+            PageResources(markup)
     page = "<iframe src='/a'></iframe><embed src='/b'><link rel='stylesheet' href='/c'><link rel='icon' href='/d'>"
-    assert Page(page).loaded == {"/a", "/b", "/c"}
-    assert Page("<object data='/a'></object>").loaded == {"a program in the page itself"}
+    assert PageResources(page).loaded == {"/a", "/b", "/c"}
+    assert PageResources("<object data='/a'></object>").loaded == {"a program in the page itself"}
 
 
 def test_compare_command_is_inconclusive_for_other_version_or_expired_session(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("voting_site.deployment_check.program_names", tuple)
+    monkeypatch.setattr("voting_site.deployment_check.script_names", tuple)
     with requests_answered_by(Stranger(site).http.send):
         for name, value, reason in (
             ("getpass", "ended", "This session has ended"),

@@ -76,7 +76,7 @@ class Crooked(Provider):
 
     async def token(self, request: Request) -> JSONResponse:
         answer = await super().token(request)
-        return JSONResponse({"access_token": "x", "token_type": "Bearer"}) if self.silent else answer
+        return JSONResponse({"access_token": "x", "token_type": "Bearer"}) if self.is_unresponsive else answer
 
 
 @pytest.fixture
@@ -284,7 +284,7 @@ def test_seventh_request_to_slow_openid_provider_fails_fast(
         over.wait(DEADLINE)
         raise requests.ConnectionError
 
-    monkeypatch.setattr(external_services, "BRIEFLY", 0)
+    monkeypatch.setattr(external_services, "HEALTHY_SECONDS", 0)
     *first, seventh = [Stranger(site).visit("/sign-in/") for _ in range(7)]
     with requests_answered_by(hang), ThreadPoolExecutor(6) as hands:
         waiting = [hands.submit(one.press, "Use ") for one in first]

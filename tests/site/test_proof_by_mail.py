@@ -67,5 +67,5 @@ def test_proof_of_voting_page_reports_mail_server_failure(
         monkeypatch.setattr(mail.EmailMessage, "send", Mock(side_effect=OSError))
     else:
         monkeypatch.setattr("voting_site.pages.attendance.send_mail", lambda *_: Future())
-        monkeypatch.setattr("voting_site.pages.attendance.PATIENCE", 0)
+        monkeypatch.setattr("voting_site.pages.attendance.MAIL_WAIT_SECONDS", 0)
     assert "The mail server has not accepted the email" in send(anna, "anna@example.org")

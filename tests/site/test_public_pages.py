@@ -144,8 +144,8 @@ def test_unreadable_custom_page_falls_back_to_other_language(
     (tmp_path / "eligibility.en.md").write_bytes(b"a" * (custom_pages.MAX_BYTES + 1))
     (tmp_path / "eligibility.fr.md").write_text("# Titre\n\nUn.\n\nDeux. ![a](/a.png)")
     with override_settings(PAGES=tmp_path):
-        text = custom_pages.text_of("eligibility", "en")
-    assert (text.language, text.opening, text.has_gaps) == ("fr", "Un.", False)
+        text = custom_pages.page_text("eligibility", "en")
+    assert (text.language, text.opening, text.has_placeholders) == ("fr", "Un.", False)
     assert text.html.startswith("<h2>Titre</h2>")
     assert "<img" not in text.html
     assert "eligibility.en.md cannot be read" in caplog.text

@@ -14,19 +14,19 @@ from evote.documents.record_data import QuestionResult
 from evote.manifest import Question
 from evote.record.tally import QuestionOutcome
 from support.all_question_kinds import CONTESTS, OWN
-from voting_site.pages.outcomes import Shown
-from voting_site.question_text import Asked
+from voting_site.pages.outcomes import DisplayedResult
+from voting_site.question_text import QuestionText
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 
 
 def shown(
     question: Question, *, registered: int = 0, votes: tuple[int, ...] = (), **outcome: object
-) -> Shown:
+) -> DisplayedResult:
     figures = QuestionOutcome.make(
         question=question.id, blank=0, votes=votes, votes_cast=sum(votes), lots=(), drawing=(), **outcome
     )
-    return Shown(Asked(OWN, question), QuestionResult(question, figures, None, registered))
+    return DisplayedResult(QuestionText(OWN, question), QuestionResult(question, figures, None, registered))
 
 
 def test_results_sort_candidates_by_votes_with_tie_winner_first() -> None:
@@ -46,8 +46,12 @@ def test_results_explain_tie_between_lists_under_seats() -> None:
     step = SimpleNamespace(seat=3, tied=question.ids[:2], winner=question.ids[1], decided_by="most-votes")
     outcome = shown(question, votes=(0,) * len(question.ids)).outcome.model_copy(update={"steps": (step,)})
     reading = QuestionResult(question, outcome, None, 0)
-    assert not Shown(Asked(CONTESTS["titulaires"], question), reading).ties  # its mandates tell it
-    found = Shown(Asked(OWN.model_copy(update={"questions": (question, question)}), question), reading)
+    assert not DisplayedResult(
+        QuestionText(CONTESTS["titulaires"], question), reading
+    ).ties  # its mandates tell it
+    found = DisplayedResult(
+        QuestionText(OWN.model_copy(update={"questions": (question, question)}), question), reading
+    )
     with translation.override("en"):
         page = render_to_string("parts/seats.html", {"shown": {"ties": found.ties}})
     assert "Tied for seat 3: Syndicat A / Syndicat B. It goes to Syndicat B (most votes)." in page

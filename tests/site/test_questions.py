@@ -38,7 +38,7 @@ from support.site_client import Stranger, signed_in
 from support.site_stages import (
     count,
 )
-from voting_site.demo import make
+from voting_site.demo import make_demo
 
 WINNERS = ["Oui", "Non", *(one.name for one in COMMITTEE.options[1:4]), "Bien", "Passable"]
 ALWAYS_EXAMINED = {"all-struck", "strike-recap", "names", "unanswered", "results"}
@@ -318,7 +318,7 @@ def test_site_demo_serves_and_tallies_every_template(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, template: str
 ) -> None:
     monkeypatch.setenv("PARAMETERS", "toy-512")
-    make(tmp_path / "site", template)
+    make_demo(tmp_path / "site", template)
     with voting_site(tmp_path / "site") as site:
         home = httpx.get(f"{site.url}/?lang=en", follow_redirects=True).text
         assert ("Lists and candidates" in home) == (template == "works-council")

@@ -31,7 +31,7 @@ from support.site_stages import (
     count,
     receipt_in,
 )
-from voting_site.pages.seat_chart import chamber
+from voting_site.pages.seat_chart import draw_seat_chart
 
 
 def test_results_are_not_shown_or_published_before_record_ends(
@@ -178,13 +178,13 @@ def assert_verdict(page: Page, typed: str, *texts: str) -> None:
 
 @pytest.mark.parametrize("seats", [1, 2, 12, 13, 120])
 def test_seat_chart_draws_every_seat_once_within_bounds(seats: int) -> None:
-    drawn = ET.fromstring(chamber([("1", "first")] * seats, "<A & B>", "seats"))
+    drawn = ET.fromstring(draw_seat_chart([("1", "first")] * seats, "<A & B>", "seats"))
     _, _, width, height = map(int, drawn.get("viewBox").split())
     labels = {(int(one.get("x")), int(one.get("y"))) for one in drawn.findall("g/text")}
     assert len(labels) == seats
     assert all(0 < x < width and 0 < y < height for x, y in labels)
     assert drawn.get("aria-label") == "<A & B>"
-    assert chamber([("1", "first")] * 121, "", "") == ""
+    assert draw_seat_chart([("1", "first")] * 121, "", "") == ""
 
 
 def test_proof_of_voting_pdf_is_publicly_verifiable(start_site: Callable[..., LocalSite]) -> None:

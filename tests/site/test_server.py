@@ -101,7 +101,7 @@ def served(folder: Path) -> Iterator[Served]:
     site = Served(folder, server, f"http://localhost:{port}/", said)
     try:
         wait_until(site.answers, "the site")
-        site.settle()
+        site.wait_for_prompt()
         yield site
     finally:
         server.send_signal(signal.SIGTERM)
@@ -117,7 +117,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
 def test_killed_site_worker_is_replaced_and_logged(site) -> None:
     killed = min(site.workers())
     os.kill(killed, signal.SIGKILL)
-    site.settle(killed)
+    site.wait_for_prompt(killed)
     assert f"Child process [{killed}] died" in site.said
     assert site.answers()
 
@@ -140,7 +140,7 @@ def test_site_restart_with_slow_workers_drops_no_request(site, seconds: int) -> 
         ):  # a box that opens waits for it
             site.server.send_signal(signal.SIGHUP)
             ended.wait(seconds)
-        site.settle(*before)
+        site.wait_for_prompt(*before)
     finally:
         ended.set()
         voter.join()
@@ -187,7 +187,7 @@ async def connected(options: dict[str, Any]) -> AsyncIterator[Worker]:
 def options(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """Return what the site asks of uvicorn."""
     monkeypatch.setattr(uvicorn, "run", run := Mock())
-    monkeypatch.setattr(serve, "allow_many_files", Mock())
+    monkeypatch.setattr(serve, "raise_open_file_limit", Mock())
     monkeypatch.setenv(serve.SUPERVISOR, "")  # so that it is restored
     serve.main()
     return run.call_args.kwargs
@@ -198,7 +198,7 @@ def options(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
 def test_a_request_that_arrives_during_a_stop_is_answered_as_the_last(
     options, monkeypatch: pytest.MonkeyPatch, reused: bool, early: int
 ) -> None:
-    monkeypatch.setattr(connections, "GRACE", DEADLINE)
+    monkeypatch.setattr(connections, "GRACE_SECONDS", DEADLINE)
 
     async def ask() -> bytes:
         async with connected(options) as one:
@@ -220,7 +220,7 @@ def test_a_request_that_arrives_during_a_stop_is_answered_as_the_last(
 def test_a_silent_connection_does_not_prevent_a_stop(
     options, monkeypatch: pytest.MonkeyPatch, early: int
 ) -> None:
-    monkeypatch.setattr(connections, "GRACE", 0)
+    monkeypatch.setattr(connections, "GRACE_SECONDS", 0)
 
     async def keep_silent() -> bytes:
         async with connected(options) as one:
@@ -232,7 +232,7 @@ def test_a_silent_connection_does_not_prevent_a_stop(
 
 
 def test_a_request_under_way_outlasts_the_grace(options, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(connections, "GRACE", 0)
+    monkeypatch.setattr(connections, "GRACE_SECONDS", 0)
 
     async def ask() -> bytes:
         async with connected(options) as one:

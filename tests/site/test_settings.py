@@ -13,7 +13,7 @@ import pytest
 from support.django_in_process import SITE, read_settings, site_environment
 from support.site_commands import environment
 from voting_site import colours, serve
-from voting_site.configuration import FOLDER, ONLINE, WrongSetting
+from voting_site.configuration import FOLDER, ONLINE_FILE, SettingError
 
 Read = Callable[..., dict[str, object]]
 
@@ -69,37 +69,37 @@ def test_organiser_settings_map_to_django_settings(
     ],
 )
 def test_invalid_site_setting_error_names_setting(read: Read, name: str, value: str) -> None:
-    with pytest.raises(WrongSetting, match=f"^The setting {name}"):
+    with pytest.raises(SettingError, match=f"^The setting {name}"):
         read(**{name: value})
 
 
 def test_bad_emblem_type_database_path_or_setting_type_is_rejected(read: Read, tmp_path: Path) -> None:
     (tmp_path / "emblem.gif").touch()
-    with pytest.raises(WrongSetting, match="SVG, PNG or JPEG"):
+    with pytest.raises(SettingError, match="SVG, PNG or JPEG"):
         read(EMBLEM=str(tmp_path / "emblem.gif"))
-    with pytest.raises(WrongSetting, match="cannot be written"):
+    with pytest.raises(SettingError, match="cannot be written"):
         read(SITE_DATABASE=str(tmp_path / "missing" / "site.db"))
     (tmp_path / "settings.toml").write_text("ORGANISER = true")
-    with pytest.raises(WrongSetting, match="ORGANISER must be text"):
+    with pytest.raises(SettingError, match="ORGANISER must be text"):
         read(**{FOLDER: str(tmp_path)})
 
 
 def test_election_put_online_by_desk_overrides_site_settings(read: Read, tmp_path: Path) -> None:
-    (file := tmp_path / ONLINE).parent.mkdir()
+    (file := tmp_path / ONLINE_FILE).parent.mkdir()
     file.write_text('{"folder": "board", "zone": "Indian/Reunion", "number_name": "Matricule"}')
     found = read(DESK=str(tmp_path), TIME_ZONE="Europe/Paris")
     assert found["ELECTIONS"] == [tmp_path / "board"]
     assert (found["TIME_ZONE"], found["NUMBER_NAME"]) == ("Indian/Reunion", "Matricule")
     file.write_text("{")
-    with pytest.raises(WrongSetting, match="put the election online again"):
+    with pytest.raises(SettingError, match="put the election online again"):
         read(DESK=str(tmp_path))
 
 
 def test_accent_colour_is_accepted_only_with_wcag_contrast() -> None:
     """By WCAG's formula, #6b6b6b has 4.58 on #fbeae8 and #6d6d6d has 4.44."""
-    assert colours.accent_of("#6b6b6b") == "#6b6b6b"
+    assert colours.parse_accent("#6b6b6b") == "#6b6b6b"
     with pytest.raises(ValueError, match="too pale"):
-        colours.accent_of("#6d6d6d")
+        colours.parse_accent("#6d6d6d")
 
 
 def test_only_supervised_worker_can_request_site_restart(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -210,7 +210,7 @@ def test_flood_of_sign_in_code_requests_does_not_lock_voter_out(site: LocalSite)
 def test_rate_limited_voter_gets_long_sign_in_code_every_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("voting_site.accounts.views.CODES", 1)
+    monkeypatch.setattr("voting_site.accounts.views.MAX_CODES", 1)
     anna = Stranger(site)
     for moment, sent in ((NOW, 1), (NOW, 2), (NOW + 599, 2), (NOW + 600, 3), (OPENS + 3600, 4)):
         site.clock.move_to(moment)
@@ -227,7 +227,7 @@ def test_hanging_sms_provider_is_skipped_and_late_sign_in_code_works(
         django_in_process, "send_text", lambda *message: goes_on.wait(DEADLINE) and late.put(message)
     )
     monkeypatch.setattr("voting_site.accounts.messaging._texts._seconds", 0)
-    monkeypatch.setattr(external_services, "REST", 1e9)
+    monkeypatch.setattr(external_services, "COOLDOWN_SECONDS", 1e9)
     anna, paul = Stranger(site), Stranger(site)
     anna.ask(ANNA["identifier"], ANNA["number"])
     code = code_mailed(site, ANNA)

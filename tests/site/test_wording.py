@@ -58,10 +58,10 @@ def test_chart_bars_are_proportional_to_value() -> None:
 )
 def test_times_are_formatted_in_election_time_zone(utc: str, english: str, french: str) -> None:
     time = datetime.fromisoformat(f"{utc}+00:00")
-    assert plain(time_formatting.written(time)) == f"{english} (Paris time)"
-    assert f'datetime="{utc}:00Z"' in time_formatting.hour(time_formatting.localtime(time))
+    assert plain(time_formatting.time_with_zone(time)) == f"{english} (Paris time)"
+    assert f'datetime="{utc}:00Z"' in time_formatting.time_element(time_formatting.localtime(time))
     with override("fr"):
-        assert plain(time_formatting.clock(time)) == french
+        assert plain(time_formatting.day_and_time(time)) == french
 
 
 def test_utc_offset_is_omitted_within_a_day_of_daylight_saving_change() -> None:
@@ -85,8 +85,8 @@ def test_question_instruction_states_selection_limits_and_count() -> None:
         (2, 3): "Tick from 2 to 3 names.",
         (1, 1): "Choose one name.",
     }.items():
-        assert question_text.Asked(OWN, NAMES.replace(least=least, most=most)).instruction == told
-    counts = question_text.Asked(OWN, NAMES).counts
+        assert question_text.QuestionText(OWN, NAMES.replace(least=least, most=most)).instruction == told
+    counts = question_text.QuestionText(OWN, NAMES).counts
     assert counts == [f"{some} ticked out of 3" for some in ("0 names", "1 name", "2 names", "3 names")]
 
 
@@ -95,8 +95,8 @@ def test_contest_summary_gives_number_of_seats_or_questions() -> None:
         "2 seats",
         "3 questions",
     ]
-    assert question_text.asked(OWN)[0].title == "Qui ira au congrès ?"
-    assert question_text.asked(OWN.replace(title="Qui ira au congrès ?"))[0].title == ""
+    assert question_text.question_texts(OWN)[0].title == "Qui ira au congrès ?"
+    assert question_text.question_texts(OWN.replace(title="Qui ira au congrès ?"))[0].title == ""
     for contests, subject in {
         "titulaires": "lists",
         "titulaires conseil": "candidates",
@@ -110,7 +110,7 @@ def test_candidates_are_listed_unless_option_name_includes_them_all() -> None:
     candidates = [one.candidates[0] for one in NAMES.options[:2]]
     first, second = (one.name for one in candidates)
     for name, told in {f"{first} et {second}": "", first: f"{first}, {second}"}.items():
-        assert question_text.unnamed(Option.make(id="a", name=name, candidates=candidates)) == told
+        assert question_text.candidate_names(Option.make(id="a", name=name, candidates=candidates)) == told
 
 
 def test_percentages_are_never_rounded_onto_a_threshold() -> None:

@@ -26,7 +26,7 @@ from support.django_in_process import HOST, LAPTOP, configured, site_application
 from support.form_client import Tab, text_of
 from support.waiting import DEADLINE
 from voting_site.desk.laptop import start
-from voting_site.desk.laptop.middleware import new_entry
+from voting_site.desk.laptop.middleware import new_entry_path
 
 ADDRESS, HOME = "127.0.0.1:4321", "/0123abcd"
 """Where the laptop's desk believes that it is. No socket is involved."""
@@ -141,7 +141,7 @@ class Laptop(Desk):
     def __init__(self, machine: Path) -> None:
         self.machine, self.sticks, self.entry = machine, machine / "sticks", settings.DESK / ".desk" / "entry"
         super().__init__(start.application(ADDRESS, HOME, self.entry), f"http://{ADDRESS}", HOME)
-        self.visit(new_entry(self.entry))
+        self.visit(new_entry_path(self.entry))
 
     def plug_in(self, *labels: str) -> None:
         for label in labels:
@@ -171,14 +171,14 @@ def laptop(machine: Path) -> Iterator[Laptop]:
 
         with (
             patch.object(engines, "_engines", _ENGINES),
-            patch.object(wizard_thread, "_PATIENCE", DEADLINE),
-            patch.object(local_test_site, "TrialSite", NoProcess),
+            patch.object(wizard_thread, "_PROMPT_WAIT_SECONDS", DEADLINE),
+            patch.object(local_test_site, "LocalSite", NoProcess),
             patch("os.sync"),  # it would wait for the writes of all other tests
         ):
             try:
                 yield Laptop(machine)
             finally:
-                for talk in list(wizard_thread.conversations.values()):
+                for talk in list(wizard_thread.wizards.values()):
                     talk.leave()
 
 

@@ -161,33 +161,35 @@ def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
     from voting_site import ballot_boxes, page_context
     from voting_site.accounts import messaging
-    from voting_site.accounts.external_services import Outside
+    from voting_site.accounts.external_services import ExternalService
     from voting_site.desk import local_test_site, wizard_thread
     from voting_site.office import alerts
     from voting_site.pages import downloads, offline_check_page
 
     caches = (
-        ballot_boxes.places,
-        ballot_boxes.proof_processes,
-        page_context.subject,
-        offline_check_page.programs,
+        ballot_boxes.served_elections,
+        ballot_boxes.proof_pool,
+        page_context.event_subject,
+        offline_check_page.import_map,
         downloads.lists_pdf,
     )
-    services = {name: Outside(at_once=40, seconds=600) for name in ("_texts", "_mails")}
+    services = {name: ExternalService(at_once=40, seconds=600) for name in ("_texts", "_mails")}
     pools = {"_codes": dict.fromkeys(services.values(), _senders), "_others": _senders}
     with ExitStack() as stack:
         stack.enter_context(patch.object(ballot_boxes, "ProofProcesses", ThreadPoolExecutor))
         stack.enter_context(patch.multiple(messaging, **services, **pools))
-        stack.enter_context(patch.object(alerts, "beside", partial(_waited_for, alerts.beside)))
+        stack.enter_context(
+            patch.object(alerts, "run_in_background", partial(_waited_for, alerts.run_in_background))
+        )
         if getattr(settings, "OPENID", ""):  # the module reads its settings when it is imported
             from voting_site.accounts import openid
 
             fresh = runpy.run_path(openid.__file__)
             stack.enter_context(
-                patch.multiple(openid, oauth=fresh["oauth"], service=Outside(at_once=6, seconds=600))
+                patch.multiple(openid, oauth=fresh["oauth"], service=ExternalService(at_once=6, seconds=600))
             )
         stack.enter_context(patch.object(mail, "outbox", [], create=True))
-        for memory in (alerts._raised, wizard_thread.conversations, local_test_site._sites):
+        for memory in (alerts._last_raised, wizard_thread.wizards, local_test_site._sites):
             stack.enter_context(patch.dict(memory, clear=True))
         for one in caches:
             one.cache_clear()
@@ -196,7 +198,9 @@ def _own_state() -> Iterator[None]:
             yield
         finally:
             messages_sent()
-            for place in ballot_boxes.places() if ballot_boxes.places.cache_info().currsize else ():
+            for place in (
+                ballot_boxes.served_elections() if ballot_boxes.served_elections.cache_info().currsize else ()
+            ):
                 if "box" in vars(place):
                     place.box.close()
             for one in caches:

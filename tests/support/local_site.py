@@ -135,8 +135,8 @@ def _checks_in_process(election: Path) -> Iterator[None]:
     processes = SimpleNamespace(**vars(subprocess) | {"run": _examine_here})
     with (
         patch.multiple(integrity_scheduler, subprocess=processes, os=SimpleNamespace(utime=touch)),
-        patch.object(bureau, "PATIENCE", DEADLINE),
-        patch("voting_site.pages.attendance.PATIENCE", DEADLINE),
+        patch.object(bureau, "CHECK_WAIT_SECONDS", DEADLINE),
+        patch("voting_site.pages.attendance.MAIL_WAIT_SECONDS", DEADLINE),
     ):
         yield
 

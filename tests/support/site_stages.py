@@ -27,7 +27,7 @@ from evote.record.reference import Receipt, Reference
 from support import all_question_kinds, edge_case_election, honest_server
 from support.django_in_process import configured, site_environment
 from support.shared import built_once
-from voting_site.demo import HEADER, VOTERS, make_election, make_from
+from voting_site.demo import HEADER, VOTERS, make_election, make_from_draft
 from voting_site.result_files import publish
 
 OPENS = int(datetime(2026, 3, 17, 9, tzinfo=UTC).timestamp())
@@ -160,7 +160,7 @@ def _with_many_voters(folder: Path) -> None:
 
 
 def _with_questions(folder: Path) -> None:
-    make_from(folder, all_question_kinds.draft(OPENS), all_question_kinds.CROWD)
+    make_from_draft(folder, all_question_kinds.draft(OPENS), all_question_kinds.CROWD)
     _make_accounts(folder)
 
 
@@ -171,7 +171,7 @@ def _with_verdicts(folder: Path) -> None:
             attach_text(election, question, folder / file)
 
     with patch("voting_site.demo.bind_professions", bind_texts):
-        make_from(folder, edge_case_election.draft(OPENS), edge_case_election.CROWD)
+        make_from_draft(folder, edge_case_election.draft(OPENS), edge_case_election.CROWD)
     _make_accounts(folder)
 
 

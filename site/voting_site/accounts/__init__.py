@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who voters are: signing in with two proofs, and getting a lost identifier back."""
+"""Voter accounts: two-factor sign-in, and recovery of a lost identifier."""

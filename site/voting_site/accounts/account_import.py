@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of accounts. What it says holds at once: who is changed or gone is signed out."""
+"""Imports voter accounts from a spreadsheet. Voters whose account changes or is removed are signed out at once."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from evote.storage.files import read_bounded
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_id, read_rows
 from evote.tables.cells import clean_cell
 from voting_site.accounts.contacts import mail_address, phone_number, read_cell
-from voting_site.accounts.identifiers import kind_of, normal_identifier
+from voting_site.accounts.identifiers import normal_identifier, number_field
 from voting_site.accounts.models import Account, read_number, sign_out_everywhere
 
 COLUMNS = (
     Column(
         "voter", ("voter_id", "électeur", "matricule"), tidy=str.strip
-    ),  # first as it is: the roll decides
+    ),  # not tidied, so that `RollIndex.find` can try the exact text first
     Column("identifier", ("identifiant",)),
     Column("name", ("full name", "nom complet", "nom")),
     FIRST_NAME,
@@ -32,47 +32,48 @@ COLUMNS = (
     Column("openid", optional=True),
 )
 MAX_BYTES = 256 << 20
-PERSON = ("first_name", "last_name", "email")
-WAYS = ("identifier", "professional_number", "rpps", "phone", "openid_subject")
-GONE = {"identifier": None, **dict.fromkeys(WAYS[1:], "")}
+USER_FIELDS = ("first_name", "last_name", "email")
+ACCOUNT_FIELDS = ("identifier", "professional_number", "rpps", "phone", "openid_subject")
+CLEARED_FIELDS = {"identifier": None, **dict.fromkeys(ACCOUNT_FIELDS[1:], "")}
+"""The field values of an account that can no longer sign in."""
 Fields = Mapping[str, str | None]
 
 
-class Refused(Exception):
-    """One sentence that says why nothing was loaded."""
+class ImportRefused(Exception):
+    """The table of accounts was refused as a whole; the message says why."""
 
 
-class Roll:
-    """The ids of those who vote in one of the site's elections."""
+class RollIndex:
+    """Looks up spreadsheet cells among the voter ids on the rolls of the site's elections."""
 
     def __init__(self, voters: Iterable[str]) -> None:
         self.voters = set(voters)
-        self._alike = {self._bare(voter): voter for voter in self.voters}
+        self._by_normal_form = {self._normal_form(voter): voter for voter in self.voters}
 
     def find(self, cell: str) -> str:
-        """Return the voter whom a cell names.
+        """Return the voter id that a cell holds.
 
         Raises:
-            BadLine: Nobody.
+            BadLine: The id is on no roll; the message suggests a similar one.
         """
-        for reading in (str, clean_cell):
-            if reading(cell) in self.voters:
-                return str(reading(cell))
+        for normalise in (str, clean_cell):
+            if normalise(cell) in self.voters:
+                return str(normalise(cell))
         voter = read_id(clean_cell(cell), "voter", MAX_VOTER)
-        if like := self._alike.get(self._bare(voter)):
+        if similar := self._by_normal_form.get(self._normal_form(voter)):
             raise BadLine(
                 "voter {voter} is on no roll, but {like} is: leading zeros and letter case count",
                 voter=voter,
-                like=like,
+                like=similar,
             )
         raise BadLine("voter {voter} is not on any roll", voter=voter)
 
     @staticmethod
-    def _bare(voter: str) -> str:
+    def _normal_form(voter: str) -> str:
         return voter.casefold().lstrip("0")
 
 
-def read_table(file: Path, roll: Roll) -> dict[str, Fields]:
+def read_table(file: Path, roll: RollIndex) -> dict[str, Fields]:
     """Return the fields of each voter's account, by voter id.
 
     Raises:
@@ -83,7 +84,7 @@ def read_table(file: Path, roll: Roll) -> dict[str, Fields]:
     lines: dict[tuple[str, str | None], int] = {}
     for line, row in read_rows(read_bounded(file, MAX_BYTES), COLUMNS, faults, MAX_BYTES):
         try:
-            voter, fields = roll.find(row["voter"]), fields_of(row)
+            voter, fields = roll.find(row["voter"]), parse_account_row(row)
             for column, value in (
                 ("voter", voter),
                 ("identifier", fields["identifier"]),
@@ -98,11 +99,11 @@ def read_table(file: Path, roll: Roll) -> dict[str, Fields]:
     return found
 
 
-def fields_of(row: dict[str, str]) -> Fields:
-    """Return what a line says of an account.
+def parse_account_row(row: dict[str, str]) -> Fields:
+    """Validate one row of the table and return the account's fields.
 
     Raises:
-        BadLine: Something is missing or wrong.
+        BadLine: A value is missing or invalid.
     """
     if not row["phone"] and not row["email"]:
         raise BadLine("it has neither phone nor email, so no code can reach this voter")
@@ -114,7 +115,7 @@ def fields_of(row: dict[str, str]) -> Fields:
         raise BadLine("identifier is empty, longer than 20 characters, or formatted as a number") from None
     columns = ("number",) if settings.NUMBER_NAME else ("number", "rpps")
     typed = {read_cell(row, column, read_number) for column in columns} - {""}
-    numbers = {kind_of(number): number for number in typed}
+    numbers = {number_field(number): number for number in typed}
     if not numbers or len(numbers) < len(typed):
         raise BadLine("it needs a professional number, an RPPS number, or one of each")
     first, _, last = (
@@ -124,7 +125,7 @@ def fields_of(row: dict[str, str]) -> Fields:
         "first_name": first,
         "last_name": last,
         "email": read_cell(row, "email", mail_address),
-        **GONE,
+        **CLEARED_FIELDS,
         **numbers,
         "identifier": identifier,
         "phone": read_cell(row, "phone", phone_number),
@@ -132,59 +133,73 @@ def fields_of(row: dict[str, str]) -> Fields:
     }
 
 
-def hold(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:
-    """Make accounts what a table says, all or none; return how many were changed, and how many are gone.
+def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:
+    """Create, update and clear accounts to match a table, atomically; return the numbers changed and removed.
 
     Args:
-        table: What `read_table` returns.
-        partial: Who is not in it keeps their account.
-        complete: It has everybody, even if it lacks more than half of those who have accounts.
+        table: The result of `read_table`.
+        partial: Keep the accounts of voters who are not in the table.
+        complete: Accept the table even if it removes more than half of the existing accounts.
 
     Raises:
-        Refused: An officer is in it, it looks like another table, or it gives away what another account holds.
+        ImportRefused: The table names an officer, would remove most accounts, or reuses another account's identifier
+            or OpenID subject.
     """
     known = {user.username: user for user in User.objects.select_related("account")}
     if officers := [voter for voter in table if voter in known and known[voter].is_staff]:
-        raise Refused(f"{officers[0]} is an officer, and needs another name there.")
-    old = {voter: user for voter, user in known.items() if _stored(user)["identifier"]}
+        raise ImportRefused(f"{officers[0]} is an officer, and needs another name there.")
+    old = {voter: user for voter, user in known.items() if _stored_fields(user)["identifier"]}
     if partial:
-        _refuse_taken(table, {voter: _stored(user) for voter, user in old.items() if voter not in table})
-    gone = [] if partial else [old[voter] for voter in old.keys() - table.keys()]
-    if len(gone) > len(old) / 2 and not complete:
-        raise Refused(
-            f"The table lacks {len(gone)} of {len(old)} voters who have accounts. "
+        _refuse_taken(
+            table, {voter: _stored_fields(user) for voter, user in old.items() if voter not in table}
+        )
+    removed = [] if partial else [old[voter] for voter in old.keys() - table.keys()]
+    if len(removed) > len(old) / 2 and not complete:
+        raise ImportRefused(
+            f"The table lacks {len(removed)} of {len(old)} voters who have accounts. "
             "Say --add if they keep them, or --all if they shall not vote."
         )
-    changed = [known[voter] for voter in table if voter in known and table[voter] != _stored(known[voter])]
+    changed = [
+        known[voter] for voter in table if voter in known and table[voter] != _stored_fields(known[voter])
+    ]
     with transaction.atomic():
-        for user in (*changed, *gone):
+        for user in (*changed, *removed):
             sign_out_everywhere(user)
-            Account.objects.filter(user=user).update(**GONE)  # two may exchange their identifiers
+            Account.objects.filter(user=user).update(**CLEARED_FIELDS)  # two may exchange their identifiers
         for user in changed:
             fields = table[user.username]
-            User.objects.filter(pk=user.pk).update(**{name: fields[name] for name in PERSON})
-            Account.objects.update_or_create(user=user, defaults={name: fields[name] for name in WAYS})
-        _make({voter: fields for voter, fields in table.items() if voter not in known})
-    return len(changed), len(gone)
+            User.objects.filter(pk=user.pk).update(**{name: fields[name] for name in USER_FIELDS})
+            Account.objects.update_or_create(
+                user=user, defaults={name: fields[name] for name in ACCOUNT_FIELDS}
+            )
+        _create_accounts({voter: fields for voter, fields in table.items() if voter not in known})
+    return len(changed), len(removed)
 
 
 def _refuse_taken(table: Mapping[str, Fields], others: dict[str, Fields]) -> None:
+    """Raise ImportRefused if the table reuses an identifier or OpenID subject of one of the `others`."""
     for column, name in (("identifier", "identifier"), ("openid", "openid_subject")):
-        holders = {fields[name]: voter for voter, fields in others.items() if fields[name]}
+        owners = {fields[name]: voter for voter, fields in others.items() if fields[name]}
         for voter, fields in table.items():
-            if holder := holders.get(fields[name]):
-                raise Refused(f"Voter {voter} has the same {column} as the account of voter {holder}.")
+            if owner := owners.get(fields[name]):
+                raise ImportRefused(f"Voter {voter} has the same {column} as the account of voter {owner}.")
 
 
-def _stored(user: User) -> Fields:
-    account = getattr(user, "account", None) or Account(**GONE)
-    return {name: getattr(user, name) for name in PERSON} | {name: getattr(account, name) for name in WAYS}
+def _stored_fields(user: User) -> Fields:
+    account = getattr(user, "account", None) or Account(**CLEARED_FIELDS)
+    return {name: getattr(user, name) for name in USER_FIELDS} | {
+        name: getattr(account, name) for name in ACCOUNT_FIELDS
+    }
 
 
-def _make(table: dict[str, Fields]) -> None:
-    """Make accounts that are new; tens of thousands take some seconds."""
-    users = [User(username=voter, **{name: of[name] for name in PERSON}) for voter, of in table.items()]
-    made = User.objects.bulk_create(users)
+def _create_accounts(table: dict[str, Fields]) -> None:
+    """Create new users and accounts in bulk; tens of thousands take a few seconds."""
+    users = [
+        User(username=voter, **{name: fields[name] for name in USER_FIELDS})
+        for voter, fields in table.items()
+    ]
+    created = User.objects.bulk_create(users)
     Account.objects.bulk_create(
-        Account(user=user, **{name: table[user.username][name] for name in WAYS}) for user in made
+        Account(user=user, **{name: table[user.username][name] for name in ACCOUNT_FIELDS})
+        for user in created
     )

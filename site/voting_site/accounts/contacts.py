@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Email addresses and phone numbers as spreadsheets hold them."""
+"""Parses and validates email addresses and phone numbers from spreadsheet cells."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _LONGEST_ADDRESS = 254
 
 
 def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str]) -> str:
-    """Read a cell that may be empty; decimals that a spreadsheet added are no digits of it."""
+    """Parse an optional cell with `normal`, dropping a ".0" that a spreadsheet added; raise BadLine if invalid."""
     verify_not_rounded(row[column], column)
     cell = re.sub(r"^([0-9][0-9 ]*)[.,]00?$", r"\1", row[column])
     try:
@@ -27,7 +27,7 @@ def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str])
 
 
 def mail_address(cell: str) -> str:
-    """Return an address without the name or link around it."""
+    """Extract and validate an email address, dropping a display name or `mailto:` around it."""
     address = re.sub(r"^mailto:|^[^<@]*<(.*)>$", r"\1", cell)
     if len(address) > _LONGEST_ADDRESS:
         raise ValueError(cell)
@@ -36,7 +36,7 @@ def mail_address(cell: str) -> str:
 
 
 def phone_number(cell: str) -> str:
-    """Return a phone number as it is written, which is how the sender of text messages gets it."""
+    """Validate a phone number and return it as written, which is how the SMS sender receives it."""
     digits = re.sub(r"[ ./()-]", "", cell)
     if not re.fullmatch(r"\+?[0-9]{8,17}", digits):
         raise ValueError(cell)

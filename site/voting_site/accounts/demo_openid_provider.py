@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An OpenID provider for demonstrations and tests: whoever clicks on a name is that person. Never for an election.
+"""A fake OpenID provider for demonstrations and tests: clicking a name signs in as that person. Never for real use.
 
-As real ones do, it remembers in the browser who signed in last, until it is told to ask anew or to sign them out.
+Like a real provider, it keeps a session in a cookie until it is asked for `prompt=login` or to sign out.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ COOKIE = "provider"
 
 
 class Provider:
-    """What a provider remembers of who is signed in, and of sign-ins under way."""
+    """A minimal OpenID Connect provider that keeps its sessions and authorization codes in memory."""
 
     def __init__(self, issuer: str, voters: Path) -> None:
         self.issuer, self.voters = issuer, voters
@@ -38,7 +38,7 @@ class Provider:
         self.signed_in: dict[str, tuple[str, int]] = {}
 
     def configuration(self, _: Request) -> JSONResponse:
-        """Tell clients where everything is."""
+        """Serve the OpenID discovery document."""
         return JSONResponse(
             {
                 "issuer": self.issuer,
@@ -53,24 +53,24 @@ class Provider:
         )
 
     def authorize(self, request: Request) -> Response:
-        """Let somebody say who they are, unless that is known; then send them back."""
+        """Authorization endpoint: ask who the user is unless a session says so, then redirect with a code."""
         query = dict(request.query_params)
         browser = request.cookies.get(COOKIE, "")
         if subject := query.pop("subject", ""):
             browser = secrets.token_urlsafe()
             self.signed_in[browser] = (subject, int(time.time()))
         elif query.get("prompt") == "login" or browser not in self.signed_in:
-            return self.people(query)
+            return self.account_chooser(query)
         code = secrets.token_urlsafe()
         self.granted[code] = query | dict(zip(("subject", "auth_time"), self.signed_in[browser], strict=True))
-        answer = RedirectResponse(
+        response = RedirectResponse(
             f"{query['redirect_uri']}?{urlencode({'code': code, 'state': query['state']})}"
         )
-        answer.set_cookie(COOKIE, browser)
-        return answer
+        response.set_cookie(COOKIE, browser)
+        return response
 
-    def people(self, query: dict[str, str]) -> HTMLResponse:
-        """Ask who it is."""
+    def account_chooser(self, query: dict[str, str]) -> HTMLResponse:
+        """Return a page that lists the voters; clicking one signs in as that voter."""
         with self.voters.open(encoding="utf-8", newline="") as lines:
             people = {
                 row["name"]: urlencode({**query, "subject": row["openid"]}) for row in csv.DictReader(lines)
@@ -85,32 +85,32 @@ class Provider:
         return HTMLResponse(f"{head}<main><h1>Who are you?</h1><ul>{links}</ul></main></html>")
 
     async def token(self, request: Request) -> JSONResponse:
-        """Hand out the identity for a code, once, to whoever began the sign-in."""
+        """Token endpoint: exchange a single-use authorization code for an ID token, checking PKCE."""
         form = dict(parse_qsl((await request.body()).decode()))
-        asked = self.granted.pop(form.get("code", ""), None)
+        grant = self.granted.pop(form.get("code", ""), None)
         verifier = hashlib.sha256(form.get("code_verifier", "").encode()).digest()
         challenge = base64.urlsafe_b64encode(verifier).rstrip(b"=").decode()
-        if asked is None or asked.get("code_challenge") != challenge:
+        if grant is None or grant.get("code_challenge") != challenge:
             return JSONResponse({"error": "invalid_grant"}, 400)
         token = {"access_token": secrets.token_urlsafe(), "token_type": "Bearer"}
         header = {"alg": "RS256", "kid": "demonstration"}
-        return JSONResponse(token | {"id_token": jwt.encode(header, self.claims(asked), self.key)})
+        return JSONResponse(token | {"id_token": jwt.encode(header, self.claims(grant), self.key)})
 
-    def claims(self, asked: dict[str, Any]) -> dict[str, Any]:
-        """Say who signed in, when, and for whom."""
+    def claims(self, grant: dict[str, Any]) -> dict[str, Any]:
+        """Return the ID token's claims for an authorization request."""
         now = int(time.time())
         return {
             "iss": self.issuer,
-            "sub": asked["subject"],
-            "aud": asked["client_id"],
+            "sub": grant["subject"],
+            "aud": grant["client_id"],
             "iat": now,
             "exp": now + 300,
-            "auth_time": asked["auth_time"],
-            "nonce": asked["nonce"],
+            "auth_time": grant["auth_time"],
+            "nonce": grant["nonce"],
         }
 
     def end(self, request: Request) -> RedirectResponse:
-        """Sign out whoever has the identity that is shown."""
+        """End-session endpoint: sign out the subject of `id_token_hint` and redirect back."""
         hint = jwt.decode(request.query_params["id_token_hint"], self.key).claims["sub"]
         browser = request.cookies.get(COOKIE, "")
         if self.signed_in.get(browser, ("",))[0] == hint:
@@ -119,11 +119,11 @@ class Provider:
         return RedirectResponse(f"{request.query_params['post_logout_redirect_uri']}?{state}")
 
     def keys(self, _: Request) -> JSONResponse:
-        """Publish the key that signs identities."""
+        """Serve the public key that signs ID tokens, as a JWK set."""
         return JSONResponse({"keys": [self.key.as_dict(private=False)]})
 
     def application(self) -> Starlette:
-        """Return what answers."""
+        """Return the provider's ASGI application."""
         return Starlette(
             routes=[
                 Route("/.well-known/openid-configuration", self.configuration),
@@ -135,8 +135,8 @@ class Provider:
         )
 
 
-def serve_beside(port: int, voters: Path) -> None:
-    """Serve a provider in a thread of this process."""
+def serve_in_thread(port: int, voters: Path) -> None:
+    """Serve the fake OpenID provider in a background thread of this process."""
     application = Provider(f"http://localhost:{port}", voters).application()
     server = uvicorn.Server(
         uvicorn.Config(application, host="127.0.0.1", port=port, access_log=False, log_level="error")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Services that others run, and that may hang: messages, mail, identities."""
+"""Timeouts, a concurrency limit and a circuit breaker for calls to SMS, mail and OpenID providers."""
 
 from __future__ import annotations
 
@@ -11,76 +11,79 @@ from concurrent.futures import Future
 from contextlib import contextmanager
 from typing import TypeVar
 
-REST = 30.0
-BRIEFLY = 2.0  # seconds within which a healthy service answers
-MOST_UNANSWERED = 40  # in a row, each of which keeps a thread; then one call is tried after each rest
-Answer = TypeVar("Answer")
+COOLDOWN_SECONDS = 30.0
+"""How long a service counts as unresponsive after a timeout."""
+HEALTHY_SECONDS = 2.0
+"""The time within which a healthy service answers."""
+MAX_TIMEOUTS = 40
+"""Consecutive timeouts, each of which leaks a thread, after which only one call per cooldown is tried."""
+Result = TypeVar("Result")
 
 
-class Outside:
-    """A service that is asked by few threads at once, and waited for shortly. That it was silent is remembered.
+class ExternalService:
+    """Guards calls to a service that may hang, with a timeout, a concurrency limit and a circuit breaker.
 
     Args:
-        at_once: How many calls are waited for. Another one waits for its turn, unless one of them is slow.
-        seconds: How long an answer may take.
+        at_once: The most calls in progress. A further call waits for a free slot, unless one of them is slow.
+        seconds: The timeout of each call.
     """
 
     def __init__(self, at_once: int, seconds: float) -> None:
         self._at_once, self._seconds = at_once, seconds
-        self._turns = threading.Condition()
-        self._begun: list[float] = []
-        self._unanswered = 0
-        self._given_up = -math.inf
+        self._condition = threading.Condition()
+        self._start_times: list[float] = []
+        self._timeouts = 0
+        self._last_timeout = -math.inf
 
     @property
-    def silent(self) -> bool:
-        """Whether an answer took too long some seconds ago."""
-        return time.monotonic() < self._given_up + REST
+    def is_unresponsive(self) -> bool:
+        """Whether a call timed out within the cooldown period."""
+        return time.monotonic() < self._last_timeout + COOLDOWN_SECONDS
 
-    def ask(self, call: Callable[..., Answer], *given: object) -> Answer:
-        """Return what a call returns, or raise what it raises.
+    def call(self, function: Callable[..., Result], *args: object) -> Result:
+        """Run a function in its own thread and return its result, or raise its exception.
 
         Raises:
-            TimeoutError: It takes too long, or too many do already. What was asked for may still happen.
+            TimeoutError: The call timed out, or too many are slow already. It may still take effect later.
         """
-        answer: Future[Answer] = Future()
+        future: Future[Result] = Future()
 
         def run() -> None:
             try:
                 try:
-                    found = call(*given)
+                    result = function(*args)
                 finally:
-                    with self._turns:
-                        self._unanswered = 0
-            except BaseException as error:  # noqa: BLE001 - it is raised where it was asked
-                answer.set_exception(error)
+                    with self._condition:
+                        self._timeouts = 0
+            except BaseException as error:  # noqa: BLE001 - re-raised in the calling thread
+                future.set_exception(error)
             else:
-                answer.set_result(found)
+                future.set_result(result)
 
-        with self._turn():
-            threading.Thread(target=run, daemon=True).start()  # one that hangs keeps no process from ending
+        with self._slot():
+            threading.Thread(target=run, daemon=True).start()  # a hung daemon does not block the exit
             try:
-                return answer.result(self._seconds)
+                return future.result(self._seconds)
             except TimeoutError:
-                with self._turns:
-                    self._given_up = time.monotonic()
-                    self._unanswered += 1
+                with self._condition:
+                    self._last_timeout = time.monotonic()
+                    self._timeouts += 1
                 raise
 
     @contextmanager
-    def _turn(self) -> Iterator[None]:
-        """Hold a place as long as an answer is waited for: a call that was given up holds none."""
-        with self._turns:
-            if self._unanswered >= MOST_UNANSWERED and (self.silent or self._begun):
+    def _slot(self) -> Iterator[None]:
+        """Hold one of the concurrency slots while a call is awaited; a call that timed out holds none."""
+        with self._condition:
+            if self._timeouts >= MAX_TIMEOUTS and (self.is_unresponsive or self._start_times):
                 raise TimeoutError
             now = time.monotonic()
-            patience = min(self._begun, default=now) + BRIEFLY - now
-            if not self._turns.wait_for(lambda: len(self._begun) < self._at_once, patience):
+            max_wait = min(self._start_times, default=now) + HEALTHY_SECONDS - now
+            if not self._condition.wait_for(lambda: len(self._start_times) < self._at_once, max_wait):
                 raise TimeoutError
-            self._begun.append(begun := time.monotonic())
+            self._start_times.append(started := time.monotonic())
         try:
             yield
         finally:
-            with self._turns:
-                self._begun.remove(begun)
-                self._turns.notify_all()
+            with self._condition:
+                self._start_times.remove(started)
+                self._condition.notify_all()

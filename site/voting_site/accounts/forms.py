@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What people type to sign in. Browsers keep none of it: the next person may be somebody else."""
+"""The sign-in forms. Autocomplete is off, because the next user of the browser may be somebody else."""
 
 from __future__ import annotations
 
@@ -13,40 +13,40 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from voting_site.accounts.identifiers import begins_with_department, kind_of, normal_identifier
+from voting_site.accounts.identifiers import begins_with_department, normal_identifier, number_field
 from voting_site.accounts.models import known_kinds, read_number
-from voting_site.accounts.sign_in_codes import LONG, SHORT
+from voting_site.accounts.sign_in_codes import LONG_DIGITS, SHORT_DIGITS
 from voting_site.time_formatting import in_language
 
 LABELS = {
     "rpps": _("RPPS number"),
     "professional_number": _("Ordre registration number"),
 }
-WHERE = {
+HELP_TEXTS = {
     "rpps": _("RPPS: 11 digits, on your CPS card or under the bar code on your prescriptions."),
     "professional_number": _("Ordre: 4 to 6 digits, on your Ordre card, without the département number."),
 }
-UNKEPT = {"autocomplete": "off", "spellcheck": "false"}
+NO_AUTOCOMPLETE = {"autocomplete": "off", "spellcheck": "false"}
 
 
 class Renderer(TemplatesSetting):
-    """Lays every form out alike: label, hint, error, then the field."""
+    """Renders every form with the same template: label, hint, error, then the field."""
 
     form_template_name = "parts/form.html"
 
 
 class NumberForm(forms.Form):
-    """The professional number that completes every way to sign in, asked for by the name of what the site knows."""
+    """Asks for the voter's professional or staff number, labelled after the kinds of number that accounts have."""
 
     number = forms.CharField(
         label=_("RPPS or Ordre number"),
         max_length=30,
         error_messages={"required": _("Enter this number.")},
-        widget=forms.TextInput({**UNKEPT, "inputmode": "numeric"}),
+        widget=forms.TextInput({**NO_AUTOCOMPLETE, "inputmode": "numeric"}),
     )
 
-    def __init__(self, *given: Any, **named: Any) -> None:
-        super().__init__(*given, **named)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         field = self.fields["number"]
         if settings.NUMBER_NAME:
             self.kinds, field.label = [], in_language(settings.NUMBER_NAME)
@@ -54,13 +54,13 @@ class NumberForm(forms.Form):
             return
         self.kinds = known_kinds()
         field.help_text = format_lazy(
-            "\n".join(["{}"] * len(self.kinds)), *(WHERE[kind] for kind in self.kinds)
+            "\n".join(["{}"] * len(self.kinds)), *(HELP_TEXTS[kind] for kind in self.kinds)
         )
         if len(self.kinds) == 1:
             field.label = LABELS[self.kinds[0]]
 
     def clean_number(self) -> str:
-        """Return the number in its one form."""
+        """Validate the typed number and return it normalised."""
         try:
             number = read_number(self.cleaned_data["number"])
         except ValueError:
@@ -69,36 +69,36 @@ class NumberForm(forms.Form):
             raise forms.ValidationError(
                 _("This number has up to ten letters and digits. Check what you typed.")
             )
-        if not settings.NUMBER_NAME and kind_of(number) not in self.kinds:
+        if not settings.NUMBER_NAME and number_field(number) not in self.kinds:
             raise forms.ValidationError(self._advice(self.cleaned_data["number"]))
         return number
 
     def _advice(self, typed: str) -> str:
-        """Say what to change in a doctor's number that was refused."""
+        """Return the error message for an invalid doctor's number, saying what to change."""
         if "professional_number" in self.kinds and begins_with_department(typed):
             return gettext("Leave out the département number: type only the 4 to 6 digits that follow it.")
         return gettext("This is not the kind of number described above. Check how many digits it has.")
 
 
 class SignInForm(NumberForm):
-    """Identifier and professional number."""
+    """The first step of signing in: voter identifier and professional number."""
 
     identifier = forms.CharField(
         label=_("Voter ID"),
         max_length=30,
         help_text=_("Letters and digits, sent to you by post or email."),
         error_messages={"required": _("Enter your voter ID.")},
-        widget=forms.TextInput({**UNKEPT, "autocapitalize": "characters", "autocorrect": "off"}),
+        widget=forms.TextInput({**NO_AUTOCOMPLETE, "autocapitalize": "characters", "autocorrect": "off"}),
     )
     field_order = ("identifier", "number")
 
     def clean_identifier(self) -> str:
-        """Return the identifier in its one form."""
+        """Return the typed identifier normalised."""
         return normal_identifier(self.cleaned_data["identifier"])
 
 
 class CodeForm(forms.Form):
-    """The one-time code, alone or with the message that it came in."""
+    """Asks for the one-time sign-in code; the whole text message may be pasted."""
 
     code = forms.CharField(
         label=_("Sign-in code"),
@@ -108,13 +108,13 @@ class CodeForm(forms.Form):
         widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short"}),
     )
 
-    def __init__(self, *given: Any, long: bool = False, **named: Any) -> None:
+    def __init__(self, *args: Any, long: bool = False, **kwargs: Any) -> None:
         """`long` says that the last code sent was a long one. An earlier one of the other length is still good."""
-        super().__init__(*given, **named)
-        self.digits = LONG if long else SHORT
+        super().__init__(*args, **kwargs)
+        self.digits = LONG_DIGITS if long else SHORT_DIGITS
 
     def clean_code(self) -> str:
-        """Return the digits."""
+        """Extract the digits of the sign-in code, and refuse a tracking code or a wrong length."""
         if re.fullmatch("(?=.*[A-Z])[0-9A-Z]{4}(-[0-9A-Z]{4}){2}", self.cleaned_data["code"].upper()):
             raise forms.ValidationError(
                 _(
@@ -124,7 +124,7 @@ class CodeForm(forms.Form):
             )
         after_sender = self.cleaned_data["code"].rpartition(":")[2]  # a sender's name may have digits
         digits = re.sub("[^0-9]", "", after_sender)
-        if len(digits) not in (SHORT, LONG):
+        if len(digits) not in (SHORT_DIGITS, LONG_DIGITS):
             raise forms.ValidationError(
                 _("The sign-in code has %(digits)s digits. You typed %(typed)s."),
                 params={"digits": self.digits, "typed": len(digits)},

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Identifiers and professional numbers as people type them."""
+"""Normalises typed voter identifiers and professional, staff or membership numbers."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ _DEPARTMENT = r"(?:[0-9]{2}|2[ABab]|9[78][0-9])"
 
 
 def normal_number(typed: str) -> str:
-    """Return a professional number in the one form that is stored.
+    """Normalise a doctor's professional number (Ordre or RPPS) to the form that is stored.
 
     Of «75/12 345», «75-12345», «12345A», «012345» it is 12345: without the department, the letter at the end, and
     leading zeros. An RPPS number has eleven digits; some cards print an 8 before them. A space sets a department apart
     only where the whole is no number: «12 3456» is 123456.
 
     Raises:
-        ValueError: It cannot be one.
+        ValueError: The text is not a professional number.
     """
-    text = re.sub(r"[\s.]+", " ", _plain(typed)).strip()
+    text = re.sub(r"[\s.]+", " ", _strip_invisible(typed)).strip()
     whole = text.replace(" ", "").rpartition("/")[2]
     if found := _NUMBER.fullmatch(whole) or re.fullmatch("([0-9]{11})", whole):
         return found[1]
@@ -57,16 +57,18 @@ def plain_number(typed: str) -> str:
     raise ValueError(typed)
 
 
-def kind_of(number: str) -> str:
-    """Return the name of the field that a number in its one form belongs to; of an empty one there is none."""
+def number_field(number: str) -> str:
+    """Return the account field for a normalised number: "rpps" or "professional_number"; "" if it is empty."""
     return number and ("rpps" if len(number) == 11 else "professional_number")
 
 
 def normal_identifier(typed: str) -> str:
     """Return an identifier in capitals, without spaces and hyphens."""
-    return re.sub(r"[\s-]", "", _plain(typed)).upper()
+    return re.sub(r"[\s-]", "", _strip_invisible(typed)).upper()
 
 
-def _plain(typed: str) -> str:
-    """Return a text without signs that nobody sees, and with one kind of dash."""
-    return _DASHES.sub("-", "".join(sign for sign in typed if unicodedata.category(sign) != "Cf"))
+def _strip_invisible(typed: str) -> str:
+    """Remove invisible formatting characters, and replace every kind of dash with a hyphen."""
+    return _DASHES.sub(
+        "-", "".join(character for character in typed if unicodedata.category(character) != "Cf")
+    )

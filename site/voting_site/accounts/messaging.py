@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Codes, identifiers and notices on their way to voters.
+"""Sends sign-in codes, identifiers and notices to voters by SMS or email.
 
-They are sent beside the request, so that no answer takes longer for somebody who exists. A code goes by mail if text
-messages fail or hang; what could not be sent counts against nobody.
+Messages are sent in background threads, so that response times do not reveal whether an account exists. A code goes
+by email if SMS fails or hangs. A message that could not be sent does not count against a rate limit.
 """
 
 from __future__ import annotations
@@ -19,114 +19,121 @@ from django.db import connection
 from django.utils.module_loading import import_string
 from django.utils.translation import gettext as _
 
-from voting_site.accounts.external_services import Outside
-from voting_site.accounts.models import Account, Code
-from voting_site.accounts.rate_limits import forgive
-from voting_site.configured_texts import assistance
+from voting_site.accounts.external_services import ExternalService
+from voting_site.accounts.models import Account, SignInCode
+from voting_site.accounts.rate_limits import refund_attempt
+from voting_site.configured_texts import support_contact
 
 log = logging.getLogger("voting_site")
-_texts, _mails = Outside(at_once=40, seconds=8), Outside(at_once=40, seconds=12)
-_codes = {service: ThreadPoolExecutor(16) for service in (_texts, _mails)}  # one that hangs stops its own
-_others = ThreadPoolExecutor(4)
+_texts, _mails = ExternalService(at_once=40, seconds=8), ExternalService(at_once=40, seconds=12)
+_code_pools = {
+    service: ThreadPoolExecutor(16) for service in (_texts, _mails)
+}  # a hung service blocks only its pool
+_notice_pool = ThreadPoolExecutor(4)
 
 
-class Way(NamedTuple):
-    """A message that is ready to go one way."""
+class Delivery(NamedTuple):
+    """One way to deliver a message: the external service, and the function and arguments that send it."""
 
-    service: Outside
+    service: ExternalService
     send: Callable[..., object]
-    given: tuple[str, ...] = ()
+    args: tuple[str, ...] = ()
 
 
 def to_console(phone: str, text: str) -> None:
-    """Stand in for a provider of text messages: print it. For demonstrations alone."""
+    """Print a text message instead of sending it: the `SEND_TEXT` function of demonstrations."""
     sys.stdout.write(f"Text message to {phone}: {text}\n")
     sys.stdout.flush()
 
 
-def send_code(account: Account, code: Code, typed: str, counted: str) -> None:
-    """Send a one-time code to the phone that is known, else by mail; note on the code what did not go as planned.
+def send_code(account: Account, code: SignInCode, digits: str, limit_key: str) -> None:
+    """Send a sign-in code by SMS, or else by email, and record on `code` a fallback or a failure.
 
     Args:
-        code: In which browsers it is good.
-        typed: What is to be typed.
-        counted: The name under which it was counted.
+        code: The stored code.
+        digits: The code as the voter must type it.
+        limit_key: The rate-limit key to refund if nothing can be sent.
     """
-    text = _("Your sign-in code for the vote: %(code)s") % {"code": typed}
-    ways = _by_text(account, text) + _by_mail(account, _("Your sign-in code"), text)
-    beside = _codes[min(ways, key=_is_silent).service] if ways else _others
-    beside.submit(_deliver, code, ways, counted)
+    text = _("Your sign-in code for the vote: %(code)s") % {"code": digits}
+    deliveries = _by_text(account, text) + _by_mail(account, _("Your sign-in code"), text)
+    pool = _code_pools[min(deliveries, key=_is_unresponsive).service] if deliveries else _notice_pool
+    pool.submit(_deliver_code, code, deliveries, limit_key)
 
 
-def _deliver(code: Code, ways: list[Way], counted: str) -> None:
-    sent = _first_that_works(ways)
-    if sent and sent is ways[0]:
+def _deliver_code(code: SignInCode, deliveries: list[Delivery], limit_key: str) -> None:
+    sent = _first_that_works(deliveries)
+    if sent and sent is deliveries[0]:
         return
     try:
-        news = Code.News.MAILED if sent else Code.News.NOT_SENT
-        Code.objects.filter(account=code.account, digest=code.digest).update(news=news)
+        news = SignInCode.DeliveryStatus.MAILED if sent else SignInCode.DeliveryStatus.NOT_SENT
+        SignInCode.objects.filter(account=code.account, digest=code.digest).update(news=news)
         if not sent:
-            forgive(counted)
+            refund_attempt(limit_key)
     finally:
         connection.close()
 
 
 def send_notice(account: Account, subject: str, text: str, *, phone_first: bool = False) -> None:
-    """Tell a voter by mail or on the phone, whichever is there and works."""
+    """Send a voter a notice in the background by email, or by SMS if that fails; `phone_first` reverses the order."""
     by_mail, by_text = _by_mail(account, subject, text), _by_text(account, text)
-    _others.submit(_first_that_works, by_text + by_mail if phone_first else by_mail + by_text)
+    _notice_pool.submit(_first_that_works, by_text + by_mail if phone_first else by_mail + by_text)
 
 
-def send_identifier(account: Account, counted: str = "") -> Future[bool]:
-    """Mail a voter their identifier, and tell the phone that is known; who has no mail address gets it there.
+def send_identifier(account: Account, limit_key: str = "") -> Future[bool]:
+    """Email a voter their identifier and notify their phone; without an email address, send it by SMS.
 
     Returns:
-        Whether it was sent, once that is known.
+        A future that tells whether the identifier was sent.
     """
     text = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
-    told = _("Your voter ID has been emailed to you. If you did not ask for it, contact %(assistance)s.") % {
-        "assistance": assistance()
-    }
+    notice = _(
+        "Your voter ID has been emailed to you. If you did not ask for it, contact %(assistance)s."
+    ) % {"assistance": support_contact()}
     by_mail, by_text = _by_mail(account, _("Your voter ID"), text), _by_text(account, text)
-    return _others.submit(_send, by_mail or by_text, counted, _by_text(account, told) if by_mail else [])
+    return _notice_pool.submit(
+        _send, by_mail or by_text, limit_key, _by_text(account, notice) if by_mail else []
+    )
 
 
-def send_mail(mail: EmailMessage, counted: str = "") -> Future[bool]:
-    """Send a mail beside the request; if that fails, take back what was counted under a name."""
-    return _others.submit(_send, [Way(_mails, mail.send)], counted, [])
+def send_mail(mail: EmailMessage, limit_key: str = "") -> Future[bool]:
+    """Send an email in the background; if that fails, refund the attempt counted under `limit_key`."""
+    return _notice_pool.submit(_send, [Delivery(_mails, mail.send)], limit_key, [])
 
 
 def mail_now(mail: EmailMessage) -> bool:
-    """Send a mail from this thread, ahead of all that wait; tell whether the mail server accepted it."""
-    return _first_that_works([Way(_mails, mail.send)]) is not None
+    """Send an email synchronously, bypassing the queue; return whether the mail server accepted it."""
+    return _first_that_works([Delivery(_mails, mail.send)]) is not None
 
 
-def _send(ways: list[Way], counted: str, then: list[Way]) -> bool:
-    if _first_that_works(ways):
-        _first_that_works(then)
+def _send(deliveries: list[Delivery], limit_key: str, follow_up: list[Delivery]) -> bool:
+    """Deliver a message and then its follow-up, or refund the rate limit if it fails. Return whether it was sent."""
+    if _first_that_works(deliveries):
+        _first_that_works(follow_up)
         return True
-    if counted:
+    if limit_key:
         try:
-            forgive(counted)
+            refund_attempt(limit_key)
         finally:
             connection.close()
     return False
 
 
-def signed(text: str) -> str:
-    """Return an email's text with who sends it, and whom to call."""
+def with_signature(text: str) -> str:
+    """Append the organiser's name, the site's address and the help desk's number to an email's text."""
     call = settings.SUPPORT_PHONE and _("Help desk: %(phone)s") % {"phone": settings.SUPPORT_PHONE}
     return "\n".join(filter(None, (f"{text}\n\n-- ", settings.ORGANISER, settings.SITE_ADDRESS, call)))
 
 
-def _by_mail(account: Account, subject: str, text: str) -> list[Way]:
+def _by_mail(account: Account, subject: str, text: str) -> list[Delivery]:
     address = account.user.email
-    return [Way(_mails, EmailMessage(subject, signed(text), to=[address]).send)] if address else []
-
-
-def _by_text(account: Account, text: str) -> list[Way]:
     return (
-        [Way(_texts, _send_text, (account.phone, " – ".join(filter(None, (settings.ORGANISER, text)))))]
+        [Delivery(_mails, EmailMessage(subject, with_signature(text), to=[address]).send)] if address else []
+    )
+
+
+def _by_text(account: Account, text: str) -> list[Delivery]:
+    return (
+        [Delivery(_texts, _send_text, (account.phone, " – ".join(filter(None, (settings.ORGANISER, text)))))]
         if account.phone and settings.SEND_TEXT
         else []
     )
@@ -136,17 +143,17 @@ def _send_text(phone: str, text: str) -> None:
     import_string(settings.SEND_TEXT)(phone, text)
 
 
-def _is_silent(way: Way) -> bool:
-    return way.service.silent
+def _is_unresponsive(delivery: Delivery) -> bool:
+    return delivery.service.is_unresponsive
 
 
-def _first_that_works(ways: Iterable[Way]) -> Way | None:
-    """Send by the first way that does not fail, silent ones last; say in the log that one did, and not for whom."""
-    for way in sorted(ways, key=_is_silent):
+def _first_that_works(deliveries: Iterable[Delivery]) -> Delivery | None:
+    """Try each delivery, unresponsive services last, and return the first that succeeds. Logs no recipient."""
+    for delivery in sorted(deliveries, key=_is_unresponsive):
         try:
-            way.service.ask(way.send, *way.given)
+            delivery.service.call(delivery.send, *delivery.args)
         except Exception as error:  # noqa: BLE001 - of any provider; its text may hold the address
             log.error("A message could not be sent: %s", type(error).__name__)  # noqa: TRY400 - no traceback
         else:
-            return way
+            return delivery
     return None

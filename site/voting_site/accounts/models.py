@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the site knows of a voter beside the roll. Nothing here is about a ballot, and no time stays for long."""
+"""Django models for voter accounts and sign-in. None refers to a ballot, and timestamps are soon deleted."""
 
 from __future__ import annotations
 
@@ -11,13 +11,14 @@ from django.db import models
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from voting_site.accounts.identifiers import kind_of, normal_number, plain_number
+from voting_site.accounts.identifiers import normal_number, number_field, plain_number
 
 
 class Account(models.Model):
-    """A voter's ways to sign in. `user.username` is the voter's id on the roll.
+    """A voter's sign-in data and phone number. `user.username` is the voter's id on the roll.
 
-    Who is no longer in the table of accounts has no identifier. Whom the help desk stopped is a user who is not active.
+    A voter who was removed from the table of accounts has no identifier. One whom the help desk blocked has an
+    inactive user.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE)
@@ -33,31 +34,31 @@ class Account(models.Model):
 
 
 def accounts_with(number: str) -> QuerySet[Account]:
-    """Return who has a professional number, of either kind."""
-    return Account.objects.filter(**{kind_of(number): number}).select_related("user")
+    """Return the accounts that have this normalised professional or RPPS number."""
+    return Account.objects.filter(**{number_field(number): number}).select_related("user")
 
 
 def read_number(typed: str) -> str:
-    """Return a voter's number in its one form: the organiser's own kind if it has a name, else a doctor's."""
+    """Normalise a typed number: as a staff or membership number if NUMBER_NAME is set, otherwise as a doctor's."""
     return plain_number(typed) if settings.NUMBER_NAME else normal_number(typed)
 
 
 def known_kinds() -> list[str]:
-    """Return which kinds of professional number the site knows of voters."""
+    """Return which number fields at least one account has filled in; both if none has."""
     kinds = ["rpps", "professional_number"]
     return [kind for kind in kinds if Account.objects.filter(**{f"{kind}__gt": ""}).exists()] or kinds
 
 
 def sign_out_everywhere(user: AbstractBaseUser) -> None:
-    """End all sessions of a voter, and whatever an intruder could come back with: codes on their way, and passkeys."""
+    """End all sessions of a voter, and delete the pending codes and passkeys that an intruder could return with."""
     user.set_unusable_password()  # a new one each time; sessions hold a digest of it
     user.save(update_fields=["password"])
-    Code.objects.filter(account__user=user).delete()
+    SignInCode.objects.filter(account__user=user).delete()
     Passkey.objects.filter(account__user=user).delete()
 
 
 class Passkey(models.Model):
-    """The public half of a passkey. When it was made or used is not kept."""
+    """The public key of a voter's passkey. When it was created or used is not stored."""
 
     account = models.ForeignKey(Account, models.CASCADE, related_name="passkeys")
     name = models.CharField(max_length=64, unique=True)
@@ -69,18 +70,19 @@ class Passkey(models.Model):
 
     @staticmethod
     def name_of(credential_id: bytes) -> str:
-        """Return the name under which a passkey is found."""
+        """Return the lookup key of a passkey: the SHA-256 of its credential id."""
         return hashlib.sha256(credential_id).hexdigest()
 
 
-class Code(models.Model):
-    """A one-time code, known to the browser that asked for it alone: who else asks voids nothing and uses up nothing.
+class SignInCode(models.Model):
+    """A one-time sign-in code, valid only in the browser that requested it, so that others cannot use it up.
 
-    It is nobody's if whoever was named does not exist, so that everything takes as long.
+    A request for an unknown voter stores a code without an account, so that it takes the same time. `trials` counts
+    the attempts to enter it, and `news` is its delivery status.
     """
 
-    class News(models.TextChoices):
-        """What became of it if it did not go as the page says by itself."""
+    class DeliveryStatus(models.TextChoices):
+        """How delivery departed from the plan: emailed instead of texted, or not sent at all."""
 
         MAILED = "mailed"
         NOT_SENT = "not sent"
@@ -91,20 +93,24 @@ class Code(models.Model):
     made = models.DateTimeField(default=timezone.now, db_index=True)
     trials = models.PositiveSmallIntegerField(default=0)
     long = models.BooleanField(default=False)
-    news = models.CharField(max_length=8, choices=News.choices, blank=True)
+    news = models.CharField(max_length=8, choices=DeliveryStatus.choices, blank=True)
+
+    class Meta:
+        db_table = "accounts_code"
 
     def __str__(self) -> str:
         return f"Code {self.pk}"
 
 
-class Trial(models.Model):
-    """How often something was tried within an hour."""
+class RateLimitCounter(models.Model):
+    """The number of attempts under one rate-limit key in one clock hour. `what` is an HMAC of the key."""
 
     what = models.CharField(max_length=64)
     hour = models.PositiveIntegerField(db_index=True)
     count = models.PositiveIntegerField(default=0)
 
     class Meta:
+        db_table = "accounts_trial"
         constraints = [models.UniqueConstraint(fields=["what", "hour"], name="once_an_hour")]
 
     def __str__(self) -> str:

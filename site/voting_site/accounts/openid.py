@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signing in with a health professional's identity (OpenID Connect), completed by the professional number.
+"""Sign-in through OpenID Connect, after which the voter still enters their professional number.
 
-The provider must ask anew who it is, and say when it did: a colleague may still be signed in there on this computer.
+The provider must authenticate the user afresh and report when it did, because a colleague may still be signed in
+there on the same computer.
 """
 
 from __future__ import annotations
@@ -21,13 +22,18 @@ from django.urls import reverse
 from django.views.decorators.http import require_GET, require_http_methods
 from requests import RequestException
 
-from voting_site.accounts.external_services import Outside
+from voting_site.accounts.external_services import ExternalService
 from voting_site.accounts.models import Account
-from voting_site.accounts.views import LEAVE, forget_last_voter, onward, proven
+from voting_site.accounts.views import (
+    LOGOUT_URL_KEY,
+    accept_identity,
+    redirect_off_site,
+    sign_out_previous_user,
+)
 
 log = logging.getLogger("voting_site")
-FAILED, SILENT = "/sign-in/?failed=1", "/sign-in/?failed=silent"
-ROUNDING = 5
+FAILED_URL, TIMEOUT_URL = "/sign-in/?failed=1", "/sign-in/?failed=silent"
+CLOCK_TOLERANCE_SECONDS = 5
 oauth = OAuth()
 oauth.register(
     "provider",
@@ -42,120 +48,126 @@ oauth.register(
         "default_timeout": 10,
     },
 )
-service = Outside(at_once=6, seconds=5)  # of the 16 threads that answer voters
+service = ExternalService(at_once=6, seconds=5)  # at most 6 of the 16 threads that serve pages
 
 
-class NotConfirmed(Exception):
-    """The provider does not say who it is."""
+class IdentityNotConfirmed(Exception):
+    """The OpenID provider's response does not establish the user's identity."""
 
 
-class OfAnotherSite(NotConfirmed):
-    """It says so to somebody else."""
+class WrongAudience(IdentityNotConfirmed):
+    """The ID token was issued for another client."""
 
 
-class OtherLevel(NotConfirmed):
-    """It does not confirm a level of OPENID_ACR."""
+class WrongAssuranceLevel(IdentityNotConfirmed):
+    """The ID token's `acr` is not one of the levels in OPENID_ACR."""
 
 
-class NoSuchClaim(NotConfirmed):
-    """It does not tell the OPENID_CLAIM of this person."""
+class MissingClaim(IdentityNotConfirmed):
+    """The provider did not return the claim named by OPENID_CLAIM for this user."""
 
 
-class NoAuthTime(NotConfirmed):
-    """It does not say when it asked."""
+class MissingAuthTime(IdentityNotConfirmed):
+    """The ID token has no `auth_time`."""
 
 
-class SignedInBefore(NotConfirmed):
-    """It did not ask anew."""
+class StaleAuthentication(IdentityNotConfirmed):
+    """The provider reused an earlier session instead of authenticating the user afresh."""
 
 
 @require_http_methods(["GET", "POST"])
 def begin(request: HttpRequest) -> HttpResponse:
-    """Send the voter to the provider; from a link elsewhere, to the page with the button."""
+    """On POST, start an OpenID sign-in and send the voter to the provider; on GET, redirect to the sign-in page."""
     if not settings.OPENID:
         raise Http404
     if request.method == "GET":
         return redirect("sign-in")
-    forget_last_voter(request)
-    back = request.build_absolute_uri(reverse("openid-back"))
+    sign_out_previous_user(request)
+    callback_url = request.build_absolute_uri(reverse("openid-back"))
     try:
-        asked = ask(_address, back)
-    except NotConfirmed:
-        return redirect(FAILED)
+        auth_request = call_provider(_authorization_request, callback_url)
+    except IdentityNotConfirmed:
+        return redirect(FAILED_URL)
     except TimeoutError:
-        return redirect(SILENT)
-    request.session[f"openid {asked['state']}"] = {**asked, "back": back, "time": time.time()}
-    return onward(request, asked["url"])
+        return redirect(TIMEOUT_URL)
+    request.session[f"openid {auth_request['state']}"] = {
+        **auth_request,
+        "back": callback_url,
+        "time": time.time(),
+    }
+    return redirect_off_site(request, auth_request["url"])
 
 
 @require_GET
-def back(request: HttpRequest) -> HttpResponse:
-    """Take the voter back."""
-    asked = request.session.pop(f"openid {request.GET.get('state')}", None)
-    if asked is None or "code" not in request.GET:
-        return redirect(FAILED)
+def callback(request: HttpRequest) -> HttpResponse:
+    """Handle the provider's redirect: verify the ID token, then ask for the voter's professional number."""
+    auth_request = request.session.pop(f"openid {request.GET.get('state')}", None)
+    if auth_request is None or "code" not in request.GET:
+        return redirect(FAILED_URL)
     try:
-        subject, leave = ask(_identity, request.GET["code"], asked)
-    except NotConfirmed:
-        return redirect(FAILED)
+        subject, logout_url = call_provider(_exchange_code, request.GET["code"], auth_request)
+    except IdentityNotConfirmed:
+        return redirect(FAILED_URL)
     except TimeoutError:
-        return redirect(SILENT)
-    request.session[LEAVE] = leave
+        return redirect(TIMEOUT_URL)
+    request.session[LOGOUT_URL_KEY] = logout_url
     rpps = re.fullmatch("8([0-9]{11})", subject) if settings.PRO_SANTE_CONNECT else None
     if rpps and not Account.objects.filter(openid_subject=subject).exists():
-        return proven(request, "rpps", rpps[1])  # so the table of accounts needs no column openid
-    return proven(request, "openid_subject", subject)
+        return accept_identity(request, "rpps", rpps[1])  # so the table of accounts needs no column openid
+    return accept_identity(request, "openid_subject", subject)
 
 
-def ask(call: Any, *given: object) -> Any:
-    """Ask the provider.
+def call_provider(function: Any, *args: object) -> Any:
+    """Run a function that contacts the OpenID provider, with a timeout.
 
     Raises:
-        TimeoutError: It cannot be reached, or was silent some seconds ago.
-        NotConfirmed: It answers something else than what was asked for.
+        TimeoutError: The provider is unreachable, or timed out recently.
+        IdentityNotConfirmed: Its response is invalid.
     """
-    if service.silent:
+    if service.is_unresponsive:
         raise TimeoutError
-    connection.close()  # others need it, and there are few
+    connection.close()  # return the database connection to the small pool while waiting
     try:
-        return service.ask(call, *given)
-    except Exception as error:  # noqa: BLE001 - whatever its answer leads to
+        return service.call(function, *args)
+    except Exception as error:  # noqa: BLE001 - a provider's response can cause any error
         log.error("The identity provider: %s", type(error).__name__)  # noqa: TRY400 - no traceback
-        away = isinstance(error, (TimeoutError, RequestException))
-        raise (TimeoutError if away else NotConfirmed) from None
+        unreachable = isinstance(error, (TimeoutError, RequestException))
+        raise (TimeoutError if unreachable else IdentityNotConfirmed) from None
 
 
-def _address(back: str) -> dict[str, Any]:
+def _authorization_request(callback_url: str) -> dict[str, Any]:
     level = {"acr_values": settings.OPENID_ACR} if settings.OPENID_ACR else {}
-    return oauth.provider.create_authorization_url(back, prompt="login", max_age="0", **level)
+    return oauth.provider.create_authorization_url(callback_url, prompt="login", max_age="0", **level)
 
 
 def _subject(claims: dict[str, Any], token: dict[str, Any]) -> str:
-    """Return the name by which accounts know an identity: from the ID token, else from what the provider adds."""
+    """Check the assurance level and return the claim that identifies the account, from the token or UserInfo."""
     if settings.OPENID_ACR and claims.get("acr") not in settings.OPENID_ACR.split():
-        raise OtherLevel
-    told = claims if settings.OPENID_CLAIM in claims else oauth.provider.userinfo(token=token)
-    if told["sub"] != claims["sub"] or not told.get(settings.OPENID_CLAIM):
-        raise NoSuchClaim
-    return str(told[settings.OPENID_CLAIM])
+        raise WrongAssuranceLevel
+    user_claims = claims if settings.OPENID_CLAIM in claims else oauth.provider.userinfo(token=token)
+    if user_claims["sub"] != claims["sub"] or not user_claims.get(settings.OPENID_CLAIM):
+        raise MissingClaim
+    return str(user_claims[settings.OPENID_CLAIM])
 
 
-def _identity(code: str, asked: dict[str, Any]) -> tuple[str, str]:
-    """Return whose identity a code stands for, and where the browser is signed out of it, if the provider tells."""
+def _exchange_code(code: str, auth_request: dict[str, Any]) -> tuple[str, str]:
+    """Exchange an authorization code; return the user's subject and the provider's sign-out URL, if it has one."""
     provider = oauth.provider
-    token = provider.fetch_access_token(asked["back"], code=code, code_verifier=asked["code_verifier"])
-    claims = provider.parse_id_token(token, nonce=asked["nonce"])
+    token = provider.fetch_access_token(
+        auth_request["back"], code=code, code_verifier=auth_request["code_verifier"]
+    )
+    claims = provider.parse_id_token(token, nonce=auth_request["nonce"])
     if not claims:
-        raise NotConfirmed
+        raise IdentityNotConfirmed
     audience = claims["aud"]
     if settings.OPENID_CLIENT not in ([audience] if isinstance(audience, str) else audience):
-        raise OfAnotherSite
+        raise WrongAudience
     if "auth_time" not in claims:
-        raise NoAuthTime
-    ago = claims["iat"] - claims["auth_time"]  # by the provider's clock; what it is compared with, by ours
-    if ago > time.time() - asked["time"] + ROUNDING:
-        raise SignedInBefore
+        raise MissingAuthTime
+    auth_age = claims["iat"] - claims["auth_time"]  # compare durations: the two clocks may differ
+    if auth_age > time.time() - auth_request["time"] + CLOCK_TOLERANCE_SECONDS:
+        raise StaleAuthentication
     end = provider.load_server_metadata().get("end_session_endpoint")
-    home = asked["back"].removesuffix(reverse("openid-back")) + "/"
+    home = auth_request["back"].removesuffix(reverse("openid-back")) + "/"
     hint = {"id_token_hint": token["id_token"], "post_logout_redirect_uri": home}
     return _subject(claims, token), f"{end}{'&' if '?' in end else '?'}{urlencode(hint)}" if end else ""

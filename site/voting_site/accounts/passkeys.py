@@ -27,11 +27,12 @@ from fido2.webauthn import (
 
 from voting_site.accounts.messaging import send_notice
 from voting_site.accounts.models import Account, Passkey
-from voting_site.accounts.views import forget_last_voter, proven
-from voting_site.configured_texts import assistance
+from voting_site.accounts.views import accept_identity, sign_out_previous_user
+from voting_site.configured_texts import support_contact
 
-MOST = 10
-LIFE = 300  # seconds of a challenge
+MAX_PASSKEYS = 10
+CHALLENGE_SECONDS = 300
+"""How long a WebAuthn challenge stays valid."""
 VERIFIED = UserVerificationRequirement.REQUIRED
 
 
@@ -46,17 +47,18 @@ def _server() -> Fido2Server:
     )
 
 
-def _challenged(request: HttpRequest, purpose: str, options: Any, state: Any) -> JsonResponse:
-    request.session[purpose] = {"state": state, "until": time.time() + LIFE}
+def _issue_challenge(request: HttpRequest, purpose: str, options: Any, state: Any) -> JsonResponse:
+    """Store a WebAuthn challenge's state in the session, and return its options for the browser."""
+    request.session[purpose] = {"state": state, "until": time.time() + CHALLENGE_SECONDS}
     return JsonResponse(dict(options)["publicKey"])
 
 
-def _challenge(request: HttpRequest, purpose: str) -> Any:
-    """Use up the browser's challenge; raise ValueError if it has none."""
-    asked = request.session.pop(purpose, None)
-    if asked is None or asked["until"] < time.time():
+def _pop_challenge(request: HttpRequest, purpose: str) -> Any:
+    """Remove and return the session's challenge state; raise ValueError if it is missing or expired."""
+    challenge = request.session.pop(purpose, None)
+    if challenge is None or challenge["until"] < time.time():
         raise ValueError(purpose)
-    return asked["state"]
+    return challenge["state"]
 
 
 def _own_account(request: HttpRequest) -> Account:
@@ -66,7 +68,7 @@ def _own_account(request: HttpRequest) -> Account:
 @require_POST
 @login_required
 def creation_options(request: HttpRequest) -> HttpResponse:
-    """Tell the browser what kind of passkey to make."""
+    """Return the WebAuthn options for registering a new passkey."""
     account = _own_account(request)
     name = account.user.get_full_name() or account.user.get_username()
     handle = salted_hmac("passkey", account.user.get_username(), algorithm="sha256").digest()
@@ -76,27 +78,27 @@ def creation_options(request: HttpRequest) -> HttpResponse:
         resident_key_requirement=ResidentKeyRequirement.REQUIRED,
         user_verification=VERIFIED,
     )
-    return _challenged(request, "new passkey", options, state)
+    return _issue_challenge(request, "new passkey", options, state)
 
 
 @require_POST
 @login_required
 def add(request: HttpRequest) -> HttpResponse:
-    """Keep a new passkey, and tell the voter: whoever did not add it themselves must know."""
+    """Verify and store a new passkey, and notify the voter in case an intruder added it."""
     account, server = _own_account(request), _server()
     try:
-        made = server.register_complete(
-            _challenge(request, "new passkey"), json.loads(request.POST["credential"])
+        registration = server.register_complete(
+            _pop_challenge(request, "new passkey"), json.loads(request.POST["credential"])
         )
     except Exception:  # noqa: BLE001 - whatever hostile bytes lead to
         return redirect("/profile/?passkey=failed")
-    data = made.credential_data
-    if data is None or account.passkeys.count() >= MOST:
+    data = registration.credential_data
+    if data is None or account.passkeys.count() >= MAX_PASSKEYS:
         return redirect("/profile/?passkey=failed")
     try:
         with transaction.atomic():
             account.passkeys.create(
-                name=Passkey.name_of(data.credential_id), data=bytes(data), uses=made.counter
+                name=Passkey.name_of(data.credential_id), data=bytes(data), uses=registration.counter
             )
     except IntegrityError:
         return redirect("/profile/?passkey=failed")
@@ -104,7 +106,7 @@ def add(request: HttpRequest) -> HttpResponse:
         account,
         _("A passkey was added to your account"),
         _("A passkey was added to your voting account. If this was not you, contact %(assistance)s now.")
-        % {"assistance": assistance()},
+        % {"assistance": support_contact()},
         phone_first=True,  # an intruder may have come in through the mailbox
     )
     return redirect("/profile/?passkey=added")
@@ -113,15 +115,15 @@ def add(request: HttpRequest) -> HttpResponse:
 @require_POST
 @login_required
 def remove(request: HttpRequest) -> HttpResponse:
-    """Forget all of a voter's passkeys."""
+    """Delete all of the signed-in voter's passkeys."""
     _own_account(request).passkeys.all().delete()
     return redirect("/profile/?passkey=removed")
 
 
 @require_POST
 def request_options(request: HttpRequest) -> HttpResponse:
-    """Challenge the browser. No account is named, so the answer is the same for everybody."""
-    return _challenged(request, "passkey", *_server().authenticate_begin(user_verification=VERIFIED))
+    """Return a WebAuthn challenge for signing in. It names no account, so it reveals none."""
+    return _issue_challenge(request, "passkey", *_server().authenticate_begin(user_verification=VERIFIED))
 
 
 @require_POST
@@ -129,20 +131,20 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     """Verify a passkey's signature, then ask for the professional number."""
     server = _server()
     try:
-        state = _challenge(request, "passkey")
-        answer = AuthenticationResponse.from_dict(json.loads(request.POST["credential"]))
-        name, uses = Passkey.name_of(answer.raw_id), answer.response.authenticator_data.counter
+        state = _pop_challenge(request, "passkey")
+        assertion = AuthenticationResponse.from_dict(json.loads(request.POST["credential"]))
+        name, uses = Passkey.name_of(assertion.raw_id), assertion.response.authenticator_data.counter
     except Exception:  # noqa: BLE001 - whatever hostile bytes lead to
         return redirect("/sign-in/?failed=passkey")
     known = Passkey.objects.filter(name=name)
     passkey = known.first()
     try:
         server.authenticate_complete(
-            state, [AttestedCredentialData(bytes(passkey.data))] if passkey else [], answer
+            state, [AttestedCredentialData(bytes(passkey.data))] if passkey else [], assertion
         )
     except Exception:  # noqa: BLE001 - likewise
         return redirect("/sign-in/?failed=passkey")
     if not (known.filter(uses__lt=uses) if uses else known.filter(uses=0)).update(uses=uses):
-        return redirect("/sign-in/?failed=passkey")  # a count that went back betrays a copy of the key
-    forget_last_voter(request)
-    return proven(request, "passkeys__name", name)
+        return redirect("/sign-in/?failed=passkey")  # a counter that did not grow means a cloned key
+    sign_out_previous_user(request)
+    return accept_identity(request, "passkeys__name", name)

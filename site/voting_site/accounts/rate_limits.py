@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Limits on how often somebody may try, over all processes.
+"""Hourly rate limits, shared by all processes through the database.
 
-A limit must not keep a voter from voting. So a person's counts only who names them rightly, none of an address stands
-before a voter who signs in (a whole hospital can vote from one), and what could not be sent is forgiven.
+A limit must never stop a voter from voting. So a voter's limit counts only requests with their correct details,
+sign-in has no limit per IP address (a whole hospital may share one), and unsent messages are refunded.
 """
 
 from __future__ import annotations
@@ -14,39 +14,41 @@ from django.db import transaction
 from django.db.models import F
 from django.utils.crypto import salted_hmac
 
-from voting_site.accounts.models import Trial
+from voting_site.accounts.models import RateLimitCounter
 
-CODES = 20  # more are long, and good in every browser: see codes.py
-IDENTITIES = 10
-RECOVERIES = 3
-RECOVERIES_FROM_AN_ADDRESS = 200
-PROOFS_OF_ATTENDANCE = 20
-LOOKS = 30  # at the attendance list, by one officer: too few to copy it
+MAX_CODES = 20
+"""Short sign-in codes per voter and hour; beyond that a long one is sent (see `sign_in_codes`)."""
+MAX_NUMBER_ATTEMPTS = 10
+MAX_RECOVERIES = 3
+MAX_RECOVERIES_PER_ADDRESS = 200
+MAX_ATTENDANCE_PROOFS = 20
+MAX_ATTENDANCE_LOOKUPS = 30
+"""Lookups per officer and hour: too few to copy the attendance list."""
 
 
-def within_limit(whom: str, most: int, *, count: int = 1) -> bool:
-    """Count a trial of somebody, or none; tell whether there were no more than this within the hour.
+def within_limit(key: str, limit: int, *, count: int = 1) -> bool:
+    """Add `count` attempts to a key's counter, and tell whether it is still at most `limit` this hour.
 
-    Who it is is not stored: only a keyed digest, for as long as the hour lasts.
+    Only an HMAC of the key is stored, and only until the hour ends.
     """
-    key = _key(whom)
-    trials = Trial.objects.filter(**key)
+    lookup = _counter_lookup(key)
+    counters = RateLimitCounter.objects.filter(**lookup)
     if count:
         with transaction.atomic():
-            Trial.objects.get_or_create(**key)
-            trials.update(count=F("count") + count)
-    return not trials.filter(count__gt=most).exists()
+            RateLimitCounter.objects.get_or_create(**lookup)
+            counters.update(count=F("count") + count)
+    return not counters.filter(count__gt=limit).exists()
 
 
-def forgive(whom: str) -> None:
-    """Take back the last trial of somebody."""
-    Trial.objects.filter(**_key(whom), count__gt=0).update(count=F("count") - 1)
+def refund_attempt(key: str) -> None:
+    """Decrement this key's rate-limit counter."""
+    RateLimitCounter.objects.filter(**_counter_lookup(key), count__gt=0).update(count=F("count") - 1)
 
 
-def _key(whom: str) -> dict[str, Any]:
-    return {"what": salted_hmac("trials", whom, algorithm="sha256").hexdigest(), "hour": this_hour()}
+def _counter_lookup(key: str) -> dict[str, Any]:
+    return {"what": salted_hmac("trials", key, algorithm="sha256").hexdigest(), "hour": this_hour()}
 
 
 def this_hour() -> int:
-    """Return the number of the hour."""
+    """Return the number of whole hours since the Unix epoch."""
     return int(time.time()) // 3600

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sessions in the database, and the end of everything that tells when a voter was here."""
+"""The database session store, and periodic deletion of expired rows that would show when a voter visited."""
 
 from __future__ import annotations
 
@@ -12,44 +12,44 @@ from django.contrib.sessions.backends.db import SessionStore as DatabaseSessions
 from django.db import connection
 from django.utils import timezone
 
-from voting_site.accounts.models import Code, Trial
+from voting_site.accounts.models import RateLimitCounter, SignInCode
 from voting_site.accounts.rate_limits import this_hour
-from voting_site.accounts.sign_in_codes import LIFE
+from voting_site.accounts.sign_in_codes import CODE_LIFETIME
 
-EVERY = 60
+CLEANUP_SECONDS = 60
 log = logging.getLogger("voting_site")
 
 
 class SessionStore(DatabaseSessions):
-    """Django's own; `clearsessions` deletes codes and counted trials with them."""
+    """Django's database session store, whose clean-up also deletes old sign-in codes and rate-limit counters."""
 
     @classmethod
     def clear_expired(cls) -> None:
-        """Delete what is over, from the files of SQLite too."""
+        """Delete expired sessions, codes and counters, and truncate SQLite's write-ahead log."""
         super().clear_expired()
-        Code.objects.filter(made__lt=timezone.now() - LIFE).delete()
-        Trial.objects.filter(hour__lt=this_hour()).delete()
+        SignInCode.objects.filter(made__lt=timezone.now() - CODE_LIFETIME).delete()
+        RateLimitCounter.objects.filter(hour__lt=this_hour()).delete()
         if connection.vendor == "sqlite":
             with connection.cursor() as cursor:
-                cursor.execute("PRAGMA busy_timeout = 0")  # if somebody reads, the next time will do
+                cursor.execute("PRAGMA busy_timeout = 0")  # skip if busy; the next run retries
                 cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
 
 
 @asynccontextmanager
-async def forgetting() -> AsyncIterator[None]:
-    """Delete what is over as long as the site runs."""
-    task = asyncio.create_task(_forget())
+async def periodic_cleanup() -> AsyncIterator[None]:
+    """Run a background task that deletes expired sessions, codes and counters while the context is open."""
+    task = asyncio.create_task(_cleanup_loop())
     yield
     task.cancel()
 
 
-async def _forget() -> None:
+async def _cleanup_loop() -> None:
     while True:
-        await asyncio.to_thread(_clear)
-        await asyncio.sleep(EVERY)
+        await asyncio.to_thread(_clear_expired)
+        await asyncio.sleep(CLEANUP_SECONDS)
 
 
-def _clear() -> None:
+def _clear_expired() -> None:
     try:
         SessionStore.clear_expired()
     except Exception as error:  # noqa: BLE001 - the database may be away for a while

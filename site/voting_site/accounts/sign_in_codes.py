@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One-time codes. All that a browser asked for within 15 minutes are good in it, whichever came last.
+"""One-time sign-in codes. Every code that a browser requested in the last 15 minutes is valid in that browser.
 
-Who asks for many codes in a voter's name keeps nobody out: beyond a limit one long code is sent, which is good in every
-browser that asks, and hopeless to guess.
+Requesting many codes in a voter's name cannot lock them out: beyond the rate limit, one long code is sent, which is
+valid in every browser that asks and is infeasible to guess.
 """
 
 from __future__ import annotations
@@ -17,20 +17,24 @@ from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.crypto import salted_hmac
 
-from voting_site.accounts.models import Account, Code
+from voting_site.accounts.models import Account, SignInCode
 
-LIFE = timedelta(minutes=15)
-AGAIN = timedelta(minutes=1)
-TRIALS = 5
-SHORT, LONG = 8, 16
+CODE_LIFETIME = timedelta(minutes=15)
+REPLAY_WINDOW = timedelta(minutes=1)
+MAX_ATTEMPTS = 5
+SHORT_DIGITS, LONG_DIGITS = 8, 16
 
 
-def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tuple[Code, str]:
-    """Make a one-time code for a browser; return it with what is to be sent: nothing if a long one is good already."""
-    code = Code(account=account, browser=_browser(request), long=long)
-    sent = Code.objects.filter(account=account, long=True, made__gt=code.made - LIFE * 2 / 3)
-    last = sent.exclude(news=Code.News.NOT_SENT).order_by("made").last() if long and account else None
-    digits = LONG if long else SHORT
+def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tuple[SignInCode, str]:
+    """Create a code for this browser; return it with the digits to send, which are empty if a long code is reused."""
+    code = SignInCode(account=account, browser=_browser_id(request), long=long)
+    sent = SignInCode.objects.filter(account=account, long=True, made__gt=code.made - CODE_LIFETIME * 2 / 3)
+    last = (
+        sent.exclude(news=SignInCode.DeliveryStatus.NOT_SENT).order_by("made").last()
+        if long and account
+        else None
+    )
+    digits = LONG_DIGITS if long else SHORT_DIGITS
     typed = "" if last else f"{secrets.randbelow(10**digits):0{digits}}"
     code.digest = last.digest if last else _digest(typed)
     code.made = last.made if last else code.made
@@ -38,31 +42,31 @@ def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tu
     return code, " ".join(re.findall("....", typed)) if long else typed
 
 
-def codes_of(request: HttpRequest) -> QuerySet[Code]:
-    """Return the codes that this browser asked for and may use, the newest last."""
-    alive = Code.objects.filter(made__gt=timezone.now() - LIFE, trials__lte=TRIALS)
-    return alive.filter(browser=_browser(request)).order_by("pk")
+def valid_codes(request: HttpRequest) -> QuerySet[SignInCode]:
+    """Return the unexpired codes that this browser requested and may still try, the newest last."""
+    alive = SignInCode.objects.filter(made__gt=timezone.now() - CODE_LIFETIME, trials__lte=MAX_ATTEMPTS)
+    return alive.filter(browser=_browser_id(request)).order_by("pk")
 
 
-def use_code(request: HttpRequest, typed: str) -> Code | None:
-    """Return the code that is typed, and use it up; every wrong one counts, also of those that come at once.
+def use_code(request: HttpRequest, typed: str) -> SignInCode | None:
+    """Consume and return the code that matches `typed`, or None. Every attempt counts, concurrent ones too.
 
-    For a minute the browser may send it again, as it does if the answer is lost or somebody clicks twice. One that has
-    the answer has another token, and cannot.
+    The same browser may submit it again for a minute, after a lost response or a double click. Once it has received
+    the response its CSRF token has changed, so it cannot.
     """
-    codes_of(request).update(trials=F("trials") + 1)
-    mine = codes_of(request).select_related("account__user")
+    valid_codes(request).update(trials=F("trials") + 1)
+    mine = valid_codes(request).select_related("account__user")
     found = mine.filter(digest=_digest(typed), account__isnull=False).first()
     if found is None:
         return None
-    same = Code.objects.filter(account=found.account, digest=found.digest)
+    same = SignInCode.objects.filter(account=found.account, digest=found.digest)
     same.exclude(pk=found.pk).delete()
-    same.update(made=min(found.made, timezone.now() - LIFE + AGAIN))
+    same.update(made=min(found.made, timezone.now() - CODE_LIFETIME + REPLAY_WINDOW))
     return found
 
 
-def _browser(request: HttpRequest) -> str:
-    """Tell browsers apart by the token that guards their forms."""
+def _browser_id(request: HttpRequest) -> str:
+    """Identify the browser by its CSRF token."""
     return _digest(request.COOKIES.get(settings.CSRF_COOKIE_NAME, ""))
 
 

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""URL patterns for signing in and out, identifier recovery and the voter's profile."""
+
 from __future__ import annotations
 
 from django.urls import path
@@ -7,10 +9,10 @@ from voting_site.accounts import openid, passkeys, views
 
 urlpatterns = [
     path("sign-in/", views.sign_in, name="sign-in"),
-    path("sign-in/code/", views.code, name="code"),
+    path("sign-in/code/", views.enter_code, name="code"),
     path("sign-in/openid/", openid.begin, name="openid"),
-    path("sign-in/openid/back/", openid.back, name="openid-back"),
-    path("sign-in/openid/number/", views.number, name="openid-number"),
+    path("sign-in/openid/back/", openid.callback, name="openid-back"),
+    path("sign-in/openid/number/", views.enter_number, name="openid-number"),
     path("recover/", views.recover, name="recover"),
     path("sign-out/", views.sign_out, name="sign-out"),
     path("signed-out/", views.signed_out, name="signed-out"),

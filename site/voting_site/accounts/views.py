@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signing in with identifier, professional number and one-time code; getting the identifier back.
+"""Views for signing in (identifier, professional number, one-time code), signing out and identifier recovery.
 
-Every answer is the same whether somebody exists or not, and takes as long: pages tell strangers nothing (A54). Only who
-typed both rightly is told if no code could be sent, or if the help desk stopped the account.
+Responses and their timing do not reveal whether an account exists (A54). Only someone who typed both values correctly
+learns that no code could be sent, or that the help desk blocked the account.
 """
 
 from __future__ import annotations
@@ -21,24 +21,26 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 
 from voting_site.accounts.forms import CodeForm, NumberForm, SignInForm
 from voting_site.accounts.messaging import send_code, send_identifier, send_notice
-from voting_site.accounts.models import Account, Code, accounts_with, sign_out_everywhere
+from voting_site.accounts.models import Account, SignInCode, accounts_with, sign_out_everywhere
 from voting_site.accounts.rate_limits import (
-    CODES,
-    IDENTITIES,
-    RECOVERIES,
-    RECOVERIES_FROM_AN_ADDRESS,
-    forgive,
+    MAX_CODES,
+    MAX_NUMBER_ATTEMPTS,
+    MAX_RECOVERIES,
+    MAX_RECOVERIES_PER_ADDRESS,
+    refund_attempt,
     within_limit,
 )
-from voting_site.accounts.sign_in_codes import codes_of, new_code, use_code
-from voting_site.configured_texts import assistance
-from voting_site.pages.signing_out import naming_ballots
+from voting_site.accounts.sign_in_codes import new_code, use_code, valid_codes
+from voting_site.configured_texts import support_contact
+from voting_site.pages.signing_out import with_ballot_summary
 
-LEAVE = "leave"  # in a session: where a browser is signed out of the identity provider
-PROVEN = (
+LOGOUT_URL_KEY = "leave"
+"""Session key of the URL that signs the browser out of the OpenID provider."""
+PROVEN_IDENTITY_KEY = (
     "proven"  # in a session: the field of accounts, and its value, that a provider or a passkey vouched for
 )
-SIGNED_OUT = {
+"""Session key of the account field and value that an OpenID provider or a passkey has vouched for."""
+SIGNED_OUT_URLS = {
     "signed-out": "/signed-out/",
     "idle": "/signed-out/?idle",
     "everywhere": "/signed-out/?everywhere",
@@ -51,30 +53,32 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     """Ask for identifier and professional number; send a code if both are one voter's."""
     form = SignInForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
-        forget_last_voter(request)
+        sign_out_previous_user(request)
         identifier, number = form.cleaned_data["identifier"], form.cleaned_data["number"]
         account = accounts_with(number).filter(identifier=identifier).first()
         if account and not account.user.is_active:
-            return render(request, "accounts/stopped.html")
-        counted = f"codes {identifier} {number}"
-        code, typed = new_code(request, account, long=not within_limit(counted, CODES))
+            return render(request, "accounts/blocked.html")
+        limit_key = f"codes {identifier} {number}"
+        code, typed = new_code(request, account, long=not within_limit(limit_key, MAX_CODES))
         if account and typed:
-            send_code(account, code, typed, counted)
+            send_code(account, code, typed, limit_key)
         return redirect("code")
     return render(request, "accounts/sign-in.html", {"form": form})
 
 
 @require_http_methods(["GET", "POST"])
-def code(request: HttpRequest) -> HttpResponse:
-    """Ask for the one-time code, and say what became of the last one."""
-    last = codes_of(request).last()
+def enter_code(request: HttpRequest) -> HttpResponse:
+    """Ask for the one-time code and sign the voter in; the page says if the last code could not be sent."""
+    last = valid_codes(request).last()
     form = CodeForm(request.POST or None, long=bool(last and last.long))
     if request.method == "GET" and last is None:
         return redirect("sign-in")
     if request.method == "POST" and form.is_valid():
         used = use_code(request, form.cleaned_data["code"])
         if used and used.account:
-            return enter(request, used.account, mailed=used.news == Code.News.MAILED)
+            return complete_sign_in(
+                request, used.account, mailed=used.news == SignInCode.DeliveryStatus.MAILED
+            )
         form.add_error(
             "code",
             _(
@@ -85,106 +89,106 @@ def code(request: HttpRequest) -> HttpResponse:
     return render(request, "accounts/code.html", {"form": form, "last": last})
 
 
-def proven(request: HttpRequest, field: str, value: str) -> HttpResponse:
-    """Remember whose identity a browser has proven, and ask for the professional number."""
+def accept_identity(request: HttpRequest, field: str, value: str) -> HttpResponse:
+    """Store in the session the identity that OpenID or a passkey proved, then ask for the professional number."""
     request.session.cycle_key()
-    request.session[PROVEN] = [field, value]
+    request.session[PROVEN_IDENTITY_KEY] = [field, value]
     return redirect("openid-number")
 
 
 @require_http_methods(["GET", "POST"])
-def number(request: HttpRequest) -> HttpResponse:
-    """Ask for the professional number that belongs to a proven identity."""
-    field, value = request.session.get(PROVEN, ("", ""))
-    if not value:  # an empty one would be everybody's who has no identity
+def enter_number(request: HttpRequest) -> HttpResponse:
+    """Ask for the professional number that completes an OpenID or passkey sign-in."""
+    field, value = request.session.get(PROVEN_IDENTITY_KEY, ("", ""))
+    if not value:  # an empty value would match every account without an OpenID subject
         return redirect("sign-in")
     form = NumberForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
-        counted = f"identity {value}"
-        few = within_limit(counted, IDENTITIES)
+        limit_key = f"identity {value}"
+        allowed = within_limit(limit_key, MAX_NUMBER_ATTEMPTS)
         account = accounts_with(form.cleaned_data["number"]).filter(**{field: value}).first()
-        if few and account:
-            forgive(counted)
-            return enter(request, account)
-        wrong = _("This number does not match the identity that you signed in with.")
-        form.add_error("number", wrong if few else _("Too many attempts. Try again in an hour."))
+        if allowed and account:
+            refund_attempt(limit_key)
+            return complete_sign_in(request, account)
+        mismatch = _("This number does not match the identity that you signed in with.")
+        form.add_error("number", mismatch if allowed else _("Too many attempts. Try again in an hour."))
     return render(request, "accounts/number.html", {"form": form})
 
 
-def enter(request: HttpRequest, account: Account, *, mailed: bool = False) -> HttpResponse:
-    """Sign a voter in, and tell them: whoever did not do it themselves must know.
+def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = False) -> HttpResponse:
+    """Sign a voter in with a fresh session, and notify them in case it was somebody else.
 
-    Who was mailed the code is told on the phone, as somebody else may read the mail.
+    If the code went by email, the notice goes to the phone first, since an intruder may be reading the mailbox.
     """
     if not account.user.is_active:
-        return render(request, "accounts/stopped.html")
-    forget_last_voter(request)
-    leave = request.session.get(LEAVE)
-    request.session = type(request.session)()  # nothing else of before is good for the voter's session
+        return render(request, "accounts/blocked.html")
+    sign_out_previous_user(request)
+    logout_url = request.session.get(LOGOUT_URL_KEY)
+    request.session = type(request.session)()  # carry nothing else over from the anonymous session
     login(request, account.user, backend="django.contrib.auth.backends.ModelBackend")
-    if leave:
-        request.session[LEAVE] = leave
+    if logout_url:
+        request.session[LOGOUT_URL_KEY] = logout_url
     send_notice(
         account,
         _("You signed in to vote"),
         _(
             "Your voting account has just been used to sign in. If this was not you, contact %(assistance)s now."
         )
-        % {"assistance": assistance()},
+        % {"assistance": support_contact()},
         phone_first=mailed,
     )
     return redirect("dashboard")
 
 
-def forget_last_voter(request: HttpRequest) -> None:
-    """Sign out whoever is signed in here, as somebody signs in anew."""
-    leave = request.session.get(LEAVE)
+def sign_out_previous_user(request: HttpRequest) -> None:
+    """Sign out the browser's current user before a new sign-in, keeping the provider's sign-out URL."""
+    logout_url = request.session.get(LOGOUT_URL_KEY)
     if request.user.is_authenticated:
         logout(request)
-        if leave:
-            request.session[LEAVE] = leave
+        if logout_url:
+            request.session[LOGOUT_URL_KEY] = logout_url
 
 
 @require_http_methods(["GET", "POST"])
 def recover(request: HttpRequest) -> HttpResponse:
-    """Mail the identifier to the address that is known, and tell the phone that is known."""
+    """Ask for a professional number and resend the identifier to that voter's known address."""
     form = NumberForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
         address = f"recoveries from {request.META.get('REMOTE_ADDR')}"
-        if not within_limit(address, RECOVERIES_FROM_AN_ADDRESS):  # who asks for many identifiers lost none
+        if not within_limit(address, MAX_RECOVERIES_PER_ADDRESS):  # bulk requests are abuse
             return render(request, "accounts/recover.html", {"form": form, "limit": True}, status=429)
         wanted = form.cleaned_data["number"]
-        counted = f"recoveries {wanted}"
-        for account in accounts_with(wanted) if within_limit(counted, RECOVERIES) else ():
-            send_identifier(account, counted)
+        limit_key = f"recoveries {wanted}"
+        for account in accounts_with(wanted) if within_limit(limit_key, MAX_RECOVERIES) else ():
+            send_identifier(account, limit_key)
         return render(request, "accounts/recovered.html")
     return render(request, "accounts/recover.html", {"form": form})
 
 
 @csrf_exempt
 @require_POST
-@naming_ballots
+@with_ballot_summary
 def sign_out(request: HttpRequest) -> HttpResponse:
-    """Sign out. A page of this site always can, even if somebody else signed in meanwhile in another window."""
-    ours = request.headers.get("Origin") == f"{request.scheme}://{request.get_host()}"
-    return (_sign_out if ours else csrf_protect(_sign_out))(request)
+    """Sign out. A same-origin request needs no CSRF token, which a sign-in in another window may have changed."""
+    same_origin = request.headers.get("Origin") == f"{request.scheme}://{request.get_host()}"
+    return (_sign_out if same_origin else csrf_protect(_sign_out))(request)
 
 
 def _sign_out(request: HttpRequest) -> HttpResponse:
-    """Leave nothing in this browser, nor at the identity provider.
+    """End the session here and at the OpenID provider, and have the browser clear the site's data.
 
-    A page that signs out by itself leaves the sealed ballots whose acknowledgement the voter has yet to get.
+    An automatic sign-out after inactivity keeps the stored encrypted ballots that are not acknowledged yet.
     """
-    leave = request.session.get(LEAVE)
-    how = next((one for one in SIGNED_OUT if one in request.POST), "signed-out")
-    if how == "everywhere":
+    logout_url = request.session.get(LOGOUT_URL_KEY)
+    reason = next((one for one in SIGNED_OUT_URLS if one in request.POST), "signed-out")
+    if reason == "everywhere":
         if not isinstance(request.user, User) or request.user.is_staff:
-            how = "here"  # this session had ended, so it can end no others
+            reason = "here"  # this session had ended, so it can end no others
         else:
             sign_out_everywhere(request.user)
     logout(request)
-    after = "home" if settings.KIOSK else SIGNED_OUT[how]
-    response = onward(request, f"{leave}&state={how}") if leave else redirect(after)
+    after = "home" if settings.KIOSK else SIGNED_OUT_URLS[reason]
+    response = redirect_off_site(request, f"{logout_url}&state={reason}") if logout_url else redirect(after)
     erased = '"cache"' if "idle" in request.POST else '"cache", "storage"'
     response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else erased
     return response
@@ -192,19 +196,19 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
 
 @require_GET
 def signed_out(request: HttpRequest) -> HttpResponse:
-    """Say which ballots are recorded, and what to do next."""
+    """Show the page after signing out: which ballots are recorded, and what to do next."""
     return redirect("home") if request.user.is_authenticated else render(request, "accounts/signed-out.html")
 
 
-def onward(request: HttpRequest, address: str) -> HttpResponse:
-    """Send a browser to another site, which the answer to a form may not do by itself."""
-    return render(request, "accounts/onward.html", {"onward": address})
+def redirect_off_site(request: HttpRequest, address: str) -> HttpResponse:
+    """Redirect to another site through a page, since the `form-action` policy forbids an HTTP redirect there."""
+    return render(request, "accounts/off-site-redirect.html", {"onward": address})
 
 
 @require_GET
 @login_required
 def profile(request: HttpRequest) -> HttpResponse:
-    """What the site knows of the voter."""
+    """Show the voter's account details and passkeys."""
     account = Account.objects.filter(user_id=request.user.pk).first()
     if account is None:
         return redirect("office")

@@ -22,13 +22,13 @@ existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
 @contextmanager
-def site_in(folder: Path) -> Iterator[None]:
-    """Start Django on a site's folder, with its tables up to date."""
+def django_for(folder: Path) -> Iterator[None]:
+    """Set up Django for a site's folder and apply pending migrations."""
     import django
     from django.core.management import call_command
 
     os.environ |= {FOLDER: str(folder.absolute()), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
-    with in_one_sentence():
+    with as_click_errors():
         django.setup()
         _reach_postgresql()
         call_command("migrate", verbosity=0, skip_checks=True)
@@ -36,8 +36,8 @@ def site_in(folder: Path) -> Iterator[None]:
 
 
 @contextmanager
-def in_one_sentence() -> Iterator[None]:
-    """Turn what goes wrong into one sentence."""
+def as_click_errors() -> Iterator[None]:
+    """Convert database, command and file errors into one-sentence `ClickException`s."""
     from django.core.management import CommandError
     from django.db import DatabaseError
 
@@ -64,23 +64,23 @@ def _reach_postgresql() -> None:
             psycopg.connect(**connection.get_connection_params()).close()
 
 
-def manage(folder: Path, command: str, *given: object, **options: object) -> None:
+def manage(folder: Path, command: str, *args: object, **options: object) -> None:
     """Run one of the site's Django commands."""
     from django.core.management import call_command
 
-    with site_in(folder):
-        call_command(command, *map(str, given), **options)
+    with django_for(folder):
+        call_command(command, *map(str, args), **options)
 
 
-def show_version(context: click.Context, _: click.Parameter, asked: bool) -> None:
+def show_version(context: click.Context, _: click.Parameter, requested: bool) -> None:
     """Print the digests that the page «Check the software» shows."""
-    if asked:
+    if requested:
         from evote.software import software
-        from voting_site.asset_digests import in_groups, site_digest
+        from voting_site.asset_digests import grouped_hex, site_digest
 
         library = software()
-        click.echo(f"evote {library.release}\n  {in_groups(library.digest)}")
-        click.echo(f"evote-site {library.release}\n  {in_groups(site_digest())}")
+        click.echo(f"evote {library.release}\n  {grouped_hex(library.digest)}")
+        click.echo(f"evote-site {library.release}\n  {grouped_hex(site_digest())}")
         context.exit()
 
 
@@ -128,7 +128,7 @@ def desk(folder: Path | None, no_browser: bool, sticks: Path | None) -> None:
     """
     from voting_site.desk.laptop import start
 
-    with in_one_sentence():
+    with as_click_errors():
         start.run((folder or Path.home() / "Elections").resolve(), sticks, browse=not no_browser)
 
 
@@ -150,21 +150,21 @@ def desk(folder: Path | None, no_browser: bool, sticks: Path | None) -> None:
 @click.option("--accounts", type=existing_file, help="The voters' accounts, as CSV or .xlsx.")
 @click.option("--postgresql", default="", metavar="SERVICE", help="Keep accounts there, and not in SQLite.")
 @click.option("--without-tls", is_flag=True, help="For a trial with --host localhost:8000.")
-def setup(folder: Path, accounts: Path | None, **given: Any) -> None:
+def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
     """Set up a real site in a new FOLDER.
 
     Writes its settings, its secret, the pages that you fill in, and files for nginx and systemd.
     """
     from django.core.management import call_command
 
-    from voting_site.command.folder import Order, new_site
+    from voting_site.command.folder import SetupOptions, new_site
 
-    if not (given["elections"] or given["desk"]):
+    if not (options["elections"] or options["desk"]):
         raise click.UsageError("Name a sealed election with --election, or add --desk.")
-    with new_site(folder, Order(**given)), site_in(folder):
+    with new_site(folder, SetupOptions(**options)), django_for(folder):
         if accounts:
             call_command("load_accounts", str(accounts))
-    with in_one_sentence():  # the site stays, whatever becomes of this report
+    with as_click_errors():  # the site stays, whatever becomes of this report
         from voting_site.command.readiness import report
 
         start = shlex.join(["evote-site", "serve", str(folder)])
@@ -182,7 +182,7 @@ def serve(folder: Path) -> None:
     from voting_site import serve
     from voting_site.command.folder import verify_sealed
 
-    with site_in(folder):
+    with django_for(folder):
         for election in settings.ELECTIONS:
             verify_sealed(election)
         connection.close()
@@ -197,7 +197,7 @@ def serve(folder: Path) -> None:
 @click.option("--phone", default="", metavar="NUMBER", help="Also send a test text message.")
 def check(folder: Path, email: str, phone: str) -> None:
     """List what is missing before a real election; exit with 1 if anything is."""
-    with site_in(folder):
+    with django_for(folder):
         from voting_site.command.readiness import report
 
         ready = report(email, phone)

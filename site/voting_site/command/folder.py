@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writing the folder of a new site."""
+"""Creates the folder of a new site: settings, secret, pages, and files for nginx and systemd."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ PACKAGE = Path(__file__).parents[1]
 
 
 @dataclass(frozen=True)
-class Order:
+class SetupOptions:
     """The options of `evote-site setup`."""
 
     elections: tuple[Path, ...]
@@ -53,10 +53,10 @@ def verify_sealed(election: Path) -> None:
 
 
 @contextmanager
-def new_site(folder: Path, order: Order) -> Iterator[None]:
-    """Write a site's folder, and empty it again if what follows fails, so that the command can simply be repeated."""
+def new_site(folder: Path, options: SetupOptions) -> Iterator[None]:
+    """Write a new site's folder; empty it again if the `with` block fails, so that the command can be repeated."""
     try:
-        files = _files(folder.absolute(), order)
+        files = _site_files(folder.absolute(), options)
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         if any(folder.iterdir()):
             raise click.ClickException(
@@ -67,48 +67,50 @@ def new_site(folder: Path, order: Order) -> Iterator[None]:
     try:
         for name, data in files.items():
             write_durably(folder / name, data, mode=0o600 if name in (FILE, SECRET_FILE) else 0o644)
-        if order.desk:
+        if options.desk:
             (folder / "elections").mkdir(mode=0o700)
         yield
     except BaseException:
-        for made in folder.iterdir():
-            shutil.rmtree(made) if made.is_dir() else made.unlink()
+        for entry in folder.iterdir():
+            shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
         raise
 
 
-def _files(folder: Path, order: Order) -> dict[str, bytes]:
-    host = re.sub("^https?://|/$", "", order.host.strip().lower())
+def _site_files(folder: Path, options: SetupOptions) -> dict[str, bytes]:
+    host = re.sub("^https?://|/$", "", options.host.strip().lower())
     verify_host(host)
-    for election in order.elections:
+    for election in options.elections:
         verify_sealed(election)
-    emblem = f"emblem{order.emblem.suffix.lower()}" if order.emblem else ""
+    emblem = f"emblem{options.emblem.suffix.lower()}" if options.emblem else ""
     name, _, port = host.partition(":")
-    settings = vars(order) | {
-        "elections": [str(one.absolute()) for one in order.elections],
-        "desk": "elections" if order.desk else "",
+    settings = vars(options) | {
+        "elections": [str(one.absolute()) for one in options.elections],
+        "desk": "elections" if options.desk else "",
         "host": host,
         "emblem": emblem,
-        "port": int(port) if port and order.without_tls else "",  # a trial has no proxy
+        "port": int(port) if port and options.without_tls else "",  # a trial has no proxy
     }
     texts = {
-        FILE: _filled(FILE, {key: json.dumps(value, ensure_ascii=False) for key, value in settings.items()}),
+        FILE: _fill_template(
+            FILE, {key: json.dumps(value, ensure_ascii=False) for key, value in settings.items()}
+        ),
         SECRET_FILE: secrets.token_hex(32),
-        "evote-site.service": _filled(
+        "evote-site.service": _fill_template(
             "evote-site.service",
             {
-                "user": _user(),
-                "python": _for_systemd(sys.executable),
-                "folder": _for_systemd(str(folder).replace("$", "$$")),  # only arguments have variables
+                "user": _owner_name(),
+                "python": _quote_for_systemd(sys.executable),
+                "folder": _quote_for_systemd(str(folder).replace("$", "$$")),  # only arguments have variables
             },
         ),
-        "nginx.conf": _model("nginx.conf").replace("vote.example.org", name),
+        "nginx.conf": _read_template("nginx.conf").replace("vote.example.org", name),
     }
     files = {file: text.encode() for file, text in texts.items()}
     files |= {f"pages/{page.name}": page.read_bytes() for page in (PACKAGE / "texts").glob("*.md")}
-    return files | ({emblem: order.emblem.read_bytes()} if order.emblem else {})
+    return files | ({emblem: options.emblem.read_bytes()} if options.emblem else {})
 
 
-def _user() -> str:
+def _owner_name() -> str:
     """Return who owns the new files. `su` can leave another name in the environment, and a container none at all."""
     try:
         return pwd.getpwuid(os.geteuid()).pw_name
@@ -116,13 +118,13 @@ def _user() -> str:
         return str(os.geteuid())
 
 
-def _for_systemd(path: str) -> str:
+def _quote_for_systemd(path: str) -> str:
     return json.dumps(path.replace("%", "%%"), ensure_ascii=False)
 
 
-def _model(name: str) -> str:
+def _read_template(name: str) -> str:
     return (PACKAGE / "deployment" / name).read_text(encoding="utf-8")
 
 
-def _filled(name: str, values: dict[str, str]) -> str:
-    return Template(_model(name)).substitute(values)
+def _fill_template(name: str, values: dict[str, str]) -> str:
+    return Template(_read_template(name)).substitute(values)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a site still lacks before a real election. Import it once Django is set up."""
+"""The checks of `evote-site check`: what a site still lacks for a real election. Import it after Django is set up."""
 
 from __future__ import annotations
 
@@ -15,16 +15,21 @@ from evote.board.record_folder import RecordFolder
 from evote.office.setup.folder import voter_ids
 from evote.software import software
 from voting_site.accounts.models import Account
-from voting_site.pages.custom_pages import TITLES, text_of
+from voting_site.pages.custom_pages import TITLES, page_text
 
-HEAVY_EMBLEM = 15_000  # bytes; with more, a first visit weighs over 80 kB
-LONG_NAME = 60
-TRIAL = "This is a test message from your voting site."
+MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
+MAX_ORGANISER_LENGTH = 60
+TEST_MESSAGE = "This is a test message from your voting site."
 
 
 def report(email: str = "", phone: str = "") -> bool:
-    """Print what is missing, having tried the ways that are named; tell whether nothing is."""
-    missing = [*_elections(), *_people(), *_look(), *_messages(email, phone)]
+    """Print what the site lacks, sending a test message to `email` and `phone` if given. Return True if it is ready."""
+    missing = [
+        *_election_problems(),
+        *_account_problems(),
+        *_appearance_problems(),
+        *_messaging_problems(email, phone),
+    ]
     click.echo("Before a real election:" if missing else "Nothing is missing.")
     for sentence in missing:
         click.echo(f"- {sentence}")
@@ -35,18 +40,18 @@ def report(email: str = "", phone: str = "") -> bool:
     return not missing
 
 
-def _elections() -> Iterator[str]:
+def _election_problems() -> Iterator[str]:
     for folder in settings.ELECTIONS:
         election = RecordFolder(folder / "record").election()
         if election.manifest.mode == "TEST":
             yield f"{folder} is a test election, and every page says so."
         if election.software != software():
             yield f"{folder} was sealed with another version of evote than this one."
-    if settings.TRIAL:
+    if settings.WITHOUT_TLS:
         yield "WITHOUT_TLS is on. Browsers encrypt ballots only over TLS, or on localhost."
 
 
-def _people() -> Iterator[str]:
+def _account_problems() -> Iterator[str]:
     accounts = Account.objects.exclude(identifier=None)
     roll = {voter for folder in settings.ELECTIONS for voter in voter_ids(folder)}
     if without := len(roll - set(accounts.values_list("user__username", flat=True))):
@@ -61,35 +66,37 @@ def _people() -> Iterator[str]:
         yield "ALERTS_TO is empty, so nobody is emailed when a check finds something."
 
 
-def _look() -> Iterator[str]:
+def _appearance_problems() -> Iterator[str]:
     for name in ("ORGANISER", "SUPPORT_PHONE"):
         if not getattr(settings, name):
             yield f"{name} is empty."
     if settings.OPENID and not settings.OPENID_NAME:
         yield "OPENID_NAME is empty, so the sign-in page calls the provider by its host name."
-    if len(settings.ORGANISER) > LONG_NAME:
-        yield f"ORGANISER is cut short on phones. Keep it within {LONG_NAME} characters."
-    if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > HEAVY_EMBLEM:
+    if len(settings.ORGANISER) > MAX_ORGANISER_LENGTH:
+        yield f"ORGANISER is cut short on phones. Keep it within {MAX_ORGANISER_LENGTH} characters."
+    if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > MAX_EMBLEM_BYTES:
         yield f"The emblem weighs {size // 1000} kB, which slows every first visit. Aim for 15 kB."
     for page in TITLES:
         unfinished = {
-            text.file.name for code, _ in settings.LANGUAGES if (text := text_of(page, code)).has_gaps
+            text.file.name
+            for code, _ in settings.LANGUAGES
+            if (text := page_text(page, code)).has_placeholders
         }
         if unfinished:
             yield f"Replace the text in square brackets in {' and '.join(sorted(unfinished))}, in the folder pages."
 
 
-def _messages(email: str, phone: str) -> Iterator[str]:
+def _messaging_problems(email: str, phone: str) -> Iterator[str]:
     try:
         send = import_string(settings.SEND_TEXT) if settings.SEND_TEXT else None
         if send and phone:
-            send(phone, TRIAL)
+            send(phone, TEST_MESSAGE)
             click.echo(f"A text message was sent to {phone}.")
     except Exception as error:  # noqa: BLE001 - the organiser's own code
         yield f"Text messages cannot be sent: {error}"
     try:
         if email:
-            send_mail("Test", TRIAL, None, [email])
+            send_mail("Test", TEST_MESSAGE, None, [email])
             click.echo(f"An email was sent to {email}.")
     except (OSError, ValueError) as error:
         yield f"Email cannot be sent through {settings.EMAIL_HOST}:{settings.EMAIL_PORT}: {error}"

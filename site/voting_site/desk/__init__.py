@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The organiser's desk: an election from the idea to the minutes, in a browser."""
+"""The organiser's desk: a web interface to prepare, run and count an election."""

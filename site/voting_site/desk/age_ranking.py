@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ranking the candidates on the page of ballots by age. Dates of birth go no further."""
+"""Converts candidates' dates of birth into age ranks for tie-breaking. The dates themselves are not stored."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from evote.office.setup.age_ranks import Ages
 from evote.tables import whole_number
 from evote.tables.dates import parse_birth_date
 from voting_site.desk.ballot_form import OLDEST
-from voting_site.desk.form_errors import EveryFault, Wrong, said
+from voting_site.desk.form_errors import FaultsByLine, FormError, translated
 
 
-class Aged(NamedTuple):
-    """A candidate as typed into the field `place`; `age` is a date of birth or a rank."""
+class CandidateAge(NamedTuple):
+    """A candidate as typed into the form field `field_id`; `age` is a date of birth or a rank."""
 
-    place: str
+    field_id: str
     name: str
     age: str
 
@@ -31,8 +31,8 @@ def is_age(text: str) -> bool:
     return bool(whole_number(text) or parse_birth_date(text) or parse_birth_date(text, month_first=True))
 
 
-def age_ranks(old: Question, everybody: Sequence[Aged]) -> list[int]:
-    """Return the ranks of those who have an age, from 1 for the oldest; the caller refuses the others."""
+def age_ranks(old: Question, everybody: Sequence[CandidateAge]) -> list[int]:
+    """Rank the candidates who have a valid age, from 1 for the oldest; the caller reports the others."""
     people = dict(enumerate((one for one in everybody if is_age(one.age)), 1))
     saved = {one.name: one.age_rank for each in old.options for one in each.candidates}
     ranks = {line: whole_number(one.age) or 0 for line, one in people.items()}
@@ -50,31 +50,33 @@ def age_ranks(old: Question, everybody: Sequence[Aged]) -> list[int]:
     return _ranked_afresh(old, people, len(everybody) - len(people))
 
 
-def _date_among_ranks(new: Aged, saved: Mapping[str, int]) -> Wrong:
+def _date_among_ranks(new: CandidateAge, saved: Mapping[str, int]) -> FormError:
+    """Return the error for a date of birth typed among saved ranks, with which it cannot be compared."""
     words = _(
         "The other dates of birth were not kept, only the order of age: 1 is the oldest. Replace the date of "
         "%(name)s by the number of the next younger candidate, or by %(last)s if nobody is younger; the others are "
         "renumbered for you. Or enter everybody’s date again."
     )
-    return Wrong(words % {"name": new.name, "last": max(saved.values()) + 1}, new.place)
+    return FormError(words % {"name": new.name, "last": max(saved.values()) + 1}, new.field_id)
 
 
-def _ranked_afresh(old: Question, people: Mapping[int, Aged], others: int) -> list[int]:
-    faults = EveryFault("{reason}", "", "")
+def _ranked_afresh(old: Question, people: Mapping[int, CandidateAge], others: int) -> list[int]:
+    """Rank candidates from their typed ages alone; raise a FormError for each age that cannot be ranked."""
+    faults = FaultsByLine("{reason}", "", "")
     by_age = old.replace(result=old.result.replace(tie_rule=[OLDEST]))
     with suppress(ParameterError):  # they are named below
         ages = Ages({line: one.age for line, one in people.items()}, faults)
         ranks = ages.ranks(old.title, by_age, list(people), others)
         return [ranks[line] for line in people]
-    wrongs = []
+    form_errors = []
     for line, fault in sorted(faults.lines.items()):
-        place, name, _age = people[line]
+        field_id, name, _age = people[line]
         if isinstance(other := fault.phrase.values.get("line"), int):  # the page has no line numbers
             words = _(
                 "%(name)s: this age cannot be ranked beside that of %(other)s. Write all dates like 31/05/1964; if two "
                 "are the same, give everybody a rank instead, from 1 for the oldest."
             ) % {"name": name, "other": people[other].name}
         else:
-            words = _("%(name)s: %(fault)s.") % {"name": name, "fault": said(fault.phrase)}
-        wrongs.append(Wrong(words, place))
-    raise Wrong.of(wrongs)
+            words = _("%(name)s: %(fault)s.") % {"name": name, "fault": translated(fault.phrase)}
+        form_errors.append(FormError(words, field_id))
+    raise FormError.combine(form_errors)

@@ -13,28 +13,28 @@ from evote.board.record_folder import ElectionFolder
 from evote.manifest import Profession
 from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
 from evote.storage.files import is_file, read_bounded, write_durably
-from voting_site.desk.form_errors import Wrong
+from voting_site.desk.form_errors import FormError
 
 
-def keep_statement(folder: Path, data: bytes, place: str) -> str:
-    """Put a file into the election's folder, and return its name there."""
+def save_pdf(folder: Path, data: bytes, field_id: str) -> str:
+    """Check that an upload is a PDF, store it in the election's folder under its digest, and return its name."""
     if b"%PDF-" not in data[:1024]:
-        raise Wrong(_("This file is not a PDF. Export it as a PDF, then add it again."), place)
+        raise FormError(_("This file is not a PDF. Export it as a PDF, then add it again."), field_id)
     name = f"{hashlib.sha256(data).hexdigest()[:16]}.pdf"
     write_durably(ElectionFolder(folder).professions / name, data)
     return name
 
 
-def is_kept(folder: Path, name: str) -> bool:
-    """Tell whether the folder has the file that a page names."""
+def is_stored(folder: Path, name: str) -> bool:
+    """Tell whether the election's folder holds an attachment of this name."""
     return is_file(ElectionFolder(folder).professions / Path(name).name)
 
 
-def sealed_file(folder: Path, name: str, old: Iterable[Profession | None]) -> Profession | None:
-    """Return what the draft says of a file that a page names; an `old` one keeps its digest."""
+def attachment_entry(folder: Path, name: str, old: Iterable[Profession | None]) -> Profession | None:
+    """Return the manifest entry (name and digest) of a stored attachment, or None. One in `old` is reused as it is."""
     if known := next((one for one in old if one and one.file == name), None):
         return known
-    if not name or not is_kept(folder, name):
+    if not name or not is_stored(folder, name):
         return None
     path = ElectionFolder(folder).professions / Path(name).name
     digest = hashlib.sha256(read_bounded(path, MAX_PROFESSION_BYTES)).digest()

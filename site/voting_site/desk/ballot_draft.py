@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the page of ballots to the draft. What the page does not show stays as the manifest has it."""
+"""Applies the submitted ballot form to an election draft. Settings that the form does not show are kept."""
 
 from __future__ import annotations
 
@@ -19,23 +19,32 @@ from evote.manifest.contests import AnyContest
 from evote.manifest.motions import abstentions
 from evote.office.setup.candidate_lists import in_drawn_order
 from voting_site.desk import thresholds
-from voting_site.desk.attachments import sealed_file
-from voting_site.desk.ballot_form import FULL, SUBSTITUTES, Asked, Ballot, kind_of, shown
-from voting_site.desk.elections import slug, unique
-from voting_site.desk.form_errors import Wrong, every, number_of, text_of, tidy
-from voting_site.desk.option_parsing import Names, make_options
+from voting_site.desk.attachments import attachment_entry
+from voting_site.desk.ballot_form import (
+    FULL,
+    SUBSTITUTES,
+    BallotForm,
+    QuestionForm,
+    from_question,
+    question_kind,
+)
+from voting_site.desk.elections import claim_unique_name, slug
+from voting_site.desk.form_errors import FormError, clean_line, collect_errors, parse_number, parse_text
+from voting_site.desk.option_parsing import SpecialNames, make_options
 
-_MOST_SEATS: Final = 1000
-_MOST_PARAGRAPHS, _LONGEST_PARAGRAPH = 100, 1000
+_MAX_SEATS: Final = 1000
+_MAX_PARAGRAPHS, _MAX_PARAGRAPH_LENGTH = 100, 1000
 
 
-def with_ballots(folder: Path, draft: Draft, ballots: Sequence[Ballot], names: Names | None = None) -> Draft:
-    """Return the draft with the contests of a page; raise `Wrong` for all fields that cannot stay."""
+def with_ballots(
+    folder: Path, draft: Draft, ballots: Sequence[BallotForm], names: SpecialNames | None = None
+) -> Draft:
+    """Return the draft with the contests of the ballot form; raise a FormError that lists every invalid field."""
     known = {one.id: one for one in draft.contests}
     if any(one.like not in known or not one.parts for one in ballots):
         raise _changed_elsewhere()
-    reader = _Reader(folder, names or Names())
-    read = every(*(partial(reader.contest, known[one.like], one) for one in ballots))
+    reader = _ContestParser(folder, names or SpecialNames())
+    read = collect_errors(*(partial(reader.contest, known[one.like], one) for one in ballots))
     taken = {one.was for one in ballots} | {one.id for one in draft.counting.units if one.id != one.contest}
     contests, units = [], list[object]()
     for ballot, contest in zip(ballots, read, strict=True):
@@ -43,26 +52,28 @@ def with_ballots(folder: Path, draft: Draft, ballots: Sequence[Ballot], names: N
             contests.append(contest)
             units += draft.units_of(contest.id)
         else:
-            name = unique(slug(contest.title).removeprefix("sign-") or "ballot", taken)
-            contests.append(_renamed(contest, name))
+            name = claim_unique_name(slug(contest.title).removeprefix("sign-") or "ballot", taken)
+            contests.append(_as_new_contest(contest, name))
             units += Draft.usual({"contests": contests[-1:]})["counting"]["units"]
-    paired = _paired(draft, ballots, contests)
+    paired = _link_substitutes(draft, ballots, contests)
     return draft.replace(contests=paired, counting=draft.counting.replace(units=units))
 
 
-def _changed_elsewhere() -> Wrong:
-    return Wrong(_("The draft was changed elsewhere. Open this page again."))
+def _changed_elsewhere() -> FormError:
+    return FormError(_("The draft was changed elsewhere. Open this page again."))
 
 
-def _renamed(contest: AnyContest, name: str) -> AnyContest:
-    """Make a contest of its own from another's settings."""
+def _as_new_contest(contest: AnyContest, name: str) -> AnyContest:
+    """Return a copy of a contest under a new id, without its drawn order, sections or pairing."""
     for question in contest.questions:
         contest = contest.with_question(question.replace(drawing=()))
     return contest.replace(id=name, sections=[{"id": "all", "name": contest.college}], substitutes_of=None)
 
 
-def _paired(old: Draft, ballots: Sequence[Ballot], contests: Sequence[AnyContest]) -> list[AnyContest]:
-    """Return the contests, each of substitutes tied to the full members of its college."""
+def _link_substitutes(
+    old: Draft, ballots: Sequence[BallotForm], contests: Sequence[AnyContest]
+) -> list[AnyContest]:
+    """Return the contests, with each contest for substitutes linked to the full members' contest of its college."""
     rows, ids = list(zip(ballots, contests, strict=True)), {one.id for one in contests}
     free = {one.id: plain_words(one.college) for ballot, one in rows if ballot.role == FULL}
     found = []
@@ -76,42 +87,57 @@ def _paired(old: Draft, ballots: Sequence[Ballot], contests: Sequence[AnyContest
                 words = _(
                     "Several ballots elect full members for this college. Give each college its own name."
                 )
-                raise Wrong(words, f"{ballot.key}-college")
+                raise FormError(words, f"{ballot.key}-college")
             full = next(iter(same), None)
             free.pop(full or "", None)
         found.append(contest.replace(substitutes_of=full))
     return found
 
 
-def _first_of(asked: Asked) -> Question:
-    """Return the rules of a question that was added on the page."""
-    rule = {"names": MostVotesRule.make(seats=1), "grades": CountsRule.make(grades=True)}.get(asked.kind)
+def _default_question(question_form: QuestionForm) -> Question:
+    """Return a placeholder question with the default rules, for a question that was added in the form."""
+    rule = {"names": MostVotesRule.make(seats=1), "grades": CountsRule.make(grades=True)}.get(
+        question_form.kind
+    )
     options = [Option.make(id="new", name="?")]
     return Question.make(id="new", title="?", options=options, result=rule or AnswerRule.make())
 
 
 @dataclass(frozen=True)
-class _Reader:
-    folder: Path
-    names: Names
+class _ContestParser:
+    """Builds validated contests from the ballot form."""
 
-    def contest(self, old: AnyContest, ballot: Ballot) -> AnyContest:
+    folder: Path
+    names: SpecialNames
+
+    def contest(self, old: AnyContest, ballot: BallotForm) -> AnyContest:
+        """Return the contest `old` updated from its part of the form."""
         before = {one.id: one for one in old.questions}
-        olds = [before.get(one.was) or _first_of(one) for one in ballot.parts]
+        olds = [before.get(one.was) or _default_question(one) for one in ballot.parts]
         pairs = list(zip(olds, ballot.parts, strict=True))
-        title, college, *read = every(
-            partial(text_of, ballot.title, f"{ballot.key}-title", missing=_("Give this ballot a title.")),
+        title, college, *read = collect_errors(
+            partial(parse_text, ballot.title, f"{ballot.key}-title", missing=_("Give this ballot a title.")),
             partial(
-                text_of, ballot.college, f"{ballot.key}-college", missing=_("Say who votes on this ballot.")
+                parse_text,
+                ballot.college,
+                f"{ballot.key}-college",
+                missing=_("Say who votes on this ballot."),
             ),
-            *(partial(self._titled, old, ballot, was, asked) for was, asked in pairs),
+            *(
+                partial(self._title_and_question, old, ballot, was, question_form)
+                for was, question_form in pairs
+            ),
         )
         named = {"title": title, "college": college, "body": title if old.body == old.title else old.body}
         taken = {one.was for one in ballot.parts if ballot.was}
         questions = []
-        for (heading, question), asked in zip(read, ballot.parts, strict=True):
-            is_known = ballot.was and asked.was
-            name = question.id if is_known else unique(slug(heading or title, 30) or "question", taken)
+        for (heading, question), question_form in zip(read, ballot.parts, strict=True):
+            is_known = ballot.was and question_form.was
+            name = (
+                question.id
+                if is_known
+                else claim_unique_name(slug(heading or title, 30) or "question", taken)
+            )
             questions.append(question.replace(id=name, title=heading or title))
         if not isinstance(old, Contest):
             return old.replace(**named, questions=questions)
@@ -119,34 +145,40 @@ class _Reader:
         contest = old.replace(**named, **rules)
         return contest.with_question(questions[0]) if questions[0].options else without_candidates(contest)
 
-    def _titled(self, contest: AnyContest, ballot: Ballot, old: Question, asked: Asked) -> list[object]:
-        """Return a question's title, which is empty if it takes the ballot's, and the question."""
-        if asked.nobody and len(ballot.parts) > 1:
+    def _title_and_question(
+        self, contest: AnyContest, ballot: BallotForm, old: Question, question_form: QuestionForm
+    ) -> list[object]:
+        """Parse a question's form; return its title (empty if it takes the ballot's) and the question."""
+        if question_form.nobody and len(ballot.parts) > 1:
             words = _(
                 "Seats without candidates need a ballot of their own. Remove the other questions from this one."
             )
-            raise Wrong(words, f"{asked.key}-nobody")
-        has_own_title = ballot.was and old.title != contest.title and asked.title.strip()
-        missing = _("Say what is elected.") if asked.has_people else _("Write the question.")
-        heading = partial(text_of, asked.title, f"{asked.key}-title", missing=missing)
-        is_alone = len(ballot.parts) == 1 and asked.has_people
-        return every(str if is_alone and not has_own_title else heading, partial(self._question, old, asked))
+            raise FormError(words, f"{question_form.key}-nobody")
+        has_own_title = ballot.was and old.title != contest.title and question_form.title.strip()
+        missing = _("Say what is elected.") if question_form.has_people else _("Write the question.")
+        heading = partial(parse_text, question_form.title, f"{question_form.key}-title", missing=missing)
+        is_alone = len(ballot.parts) == 1 and question_form.has_people
+        return collect_errors(
+            str if is_alone and not has_own_title else heading, partial(self._question, old, question_form)
+        )
 
-    def _question(self, old: Question, asked: Asked) -> Question:
-        if asked.kind != kind_of(old):
+    def _question(self, old: Question, question_form: QuestionForm) -> Question:
+        if question_form.kind != question_kind(old):
             raise _changed_elsewhere()
-        details, seats, options, most, rules = every(
-            partial(_paragraphs, asked),
-            partial(_seats, old, asked),
-            partial(make_options, self.folder, old, asked, self.names),
-            partial(_most, asked),
-            partial(_rules, old, asked),
+        details, seats, options, most, rules = collect_errors(
+            partial(_paragraphs, question_form),
+            partial(_seat_rules, old, question_form),
+            partial(make_options, self.folder, old, question_form, self.names),
+            partial(_max_ticks, question_form),
+            partial(_counting_rules, old, question_form),
         )
         question = old.replace(options=options, drawing=(), result=old.result.replace(**seats, **rules))
-        if not asked.has_people:
-            attachment = sealed_file(self.folder, asked.statement, [old.attachment])
-            question = _with_abstention(question.replace(details=details, attachment=attachment), asked)
-        if asked.kind == "names":
+        if not question_form.has_people:
+            attachment = attachment_entry(self.folder, question_form.statement, [old.attachment])
+            question = _with_abstention(
+                question.replace(details=details, attachment=attachment), question_form
+            )
+        if question_form.kind == "names":
             most = most or min(question.seats, len(options) or 1)
             question = question.replace(most=most, least=min(old.least, most))
         if question.empty_ballots_raise_majority or question.least >= len(options):
@@ -157,58 +189,66 @@ class _Reader:
         return question
 
 
-def _paragraphs(asked: Asked) -> list[str] | None:
-    found = list(filter(None, map(tidy, asked.details.splitlines())))
-    if len(found) > _MOST_PARAGRAPHS or any(
-        len(one) > _LONGEST_PARAGRAPH or not is_visible(one) for one in found
+def _paragraphs(question_form: QuestionForm) -> list[str] | None:
+    found = list(filter(None, map(clean_line, question_form.details.splitlines())))
+    if len(found) > _MAX_PARAGRAPHS or any(
+        len(one) > _MAX_PARAGRAPH_LENGTH or not is_visible(one) for one in found
     ):
         words = _(
             "At most 100 paragraphs of 1,000 characters, none invisible. Attach a longer text as a PDF."
         )
-        raise Wrong(words, f"{asked.key}-details")
+        raise FormError(words, f"{question_form.key}-details")
     return found or None
 
 
-def _seats(old: Question, asked: Asked) -> dict[str, object]:
+def _seat_rules(old: Question, question_form: QuestionForm) -> dict[str, object]:
     if not old.seats:
         return {}
     found: dict[str, object] = {
-        "seats": number_of(asked.seats, f"{asked.key}-seats", _MOST_SEATS, _("Seats to fill"))
+        "seats": parse_number(
+            question_form.seats, f"{question_form.key}-seats", _MAX_SEATS, _("Seats to fill")
+        )
     }
-    if asked.tie != shown(old).tie:
-        found["tie_rule"] = (*shown(old).tie_first.split(), asked.tie)
+    if question_form.tie != from_question(old).tie:
+        found["tie_rule"] = (*from_question(old).tie_first.split(), question_form.tie)
     return found
 
 
-def _most(asked: Asked) -> int:
+def _max_ticks(question_form: QuestionForm) -> int:
     """Return how many names may be ticked, or 0 for as many as there are seats."""
-    names = len(list(filter(str.strip, asked.lines.splitlines())))
-    return number_of(asked.most, f"{asked.key}-most", names) if asked.most.strip() and names else 0
+    names = len(list(filter(str.strip, question_form.lines.splitlines())))
+    return (
+        parse_number(question_form.most, f"{question_form.key}-most", names)
+        if question_form.most.strip() and names
+        else 0
+    )
 
 
-def _rules(old: Question, asked: Asked) -> dict[str, object]:
+def _counting_rules(old: Question, question_form: QuestionForm) -> dict[str, object]:
     names = [one for one in ("majority", "quorum") if hasattr(old.result, one)]
-    fractions = every(
+    fractions = collect_errors(
         *(
             partial(
-                thresholds.read,
-                getattr(asked, one),
-                getattr(asked, f"other_{one}"),
-                f"{asked.key}-other_{one}",
+                thresholds.parse,
+                getattr(question_form, one),
+                getattr(question_form, f"other_{one}"),
+                f"{question_form.key}-other_{one}",
             )
             for one in names
         )
     )
-    chosen = {one: getattr(asked, one) for one in ("method", "struck", "of") if hasattr(old.result, one)}
+    chosen = {
+        one: getattr(question_form, one) for one in ("method", "struck", "of") if hasattr(old.result, one)
+    }
     return chosen | dict(zip(names, fractions, strict=True))
 
 
-def _with_abstention(question: Question, asked: Asked) -> Question:
-    """Declare the answers that are abstentions: the one added by the box, and those named or known as such."""
+def _with_abstention(question: Question, question_form: QuestionForm) -> Question:
+    """Return the question with its abstention answers declared: the checkbox's, and those recognised by name."""
     rule = question.result
     if not isinstance(rule, AnswerRule):
         return question
-    found = {*abstentions(question), *(question.ids[-1:] if asked.abstention else ())}
+    found = {*abstentions(question), *(question.ids[-1:] if question_form.abstention else ())}
     return question.replace(
         result=rule.replace(abstentions=[one for one in question.ids if one in found] or None)
     )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of ballots as it is filled in: plain text, which need not make a valid draft yet."""
+"""The form for ballots and candidates as unvalidated text, and its conversion from a draft or a POST request."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from evote.manifest.contests import AnyContest
 from evote.manifest.motions import abstentions
 from evote.manifest.substitute_pairs import is_named_substitutes
 from voting_site.desk import thresholds
-from voting_site.desk.election_templates import Example
-from voting_site.desk.form_errors import tidy
+from voting_site.desk.election_templates import ElectionTemplate
+from voting_site.desk.form_errors import clean_line
 from voting_site.desk.tie_rule_text import ties_in_words
 
 Kind = Literal["lists", "names", "answers", "grades"]
@@ -28,10 +28,13 @@ _FINAL_DATE: Final = re.compile(r"(.*?\S)[ ,]+([0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-
 
 
 @dataclass
-class Entry:
-    """A list, or someone who stands alone. `was` is its id in the draft, and `statement` a file of the election.
+class OptionForm:
+    """The form fields of a list or a lone candidate.
 
-    `unions` is the split of a joint list, one union to a line.
+    Attributes:
+        was: The option's id in the draft; empty if it is new.
+        unions: The split of a joint list's votes, one union per line.
+        statement: The name of its attached PDF.
     """
 
     key: str = ""
@@ -44,8 +47,8 @@ class Entry:
 
 
 @dataclass
-class Asked:
-    """A question. `was` is its id in the draft; `lines` holds names or answers, one to a line.
+class QuestionForm:
+    """The form fields of a question. `was` is its id in the draft; `lines` holds names or answers, one per line.
 
     Attributes:
         tie: The last step of the tie rule; `tie_first` names the steps before it, which the page only shows.
@@ -75,22 +78,22 @@ class Asked:
     abstention: str = ""
     details: str = ""
     statement: str = ""
-    parts: list[Entry] = field(default_factory=list)
+    parts: list[OptionForm] = field(default_factory=list)
 
     @property
     def has_people(self) -> bool:
-        """Whether it elects people."""
+        """Whether the question elects people."""
         return self.kind in ("lists", "names")
 
     @property
     def first_in_a_tie(self) -> str:
-        """What settles a tie before `tie` does, in words."""
+        """The tie-breaking steps that apply before `tie`, in words."""
         return ties_in_words(self.tie_first.split())
 
 
 @dataclass
-class Ballot:
-    """A contest. `was` is its id in the draft, and `like` the id of the contest whose other settings it has.
+class BallotForm:
+    """The form fields of a contest. `was` is its id in the draft; it inherits other settings from the contest `like`.
 
     `role` is `FULL` or `SUBSTITUTES` in a works council, and otherwise empty.
     """
@@ -101,76 +104,78 @@ class Ballot:
     title: str = ""
     college: str = ""
     role: str = ""
-    parts: list[Asked] = field(default_factory=list)
+    parts: list[QuestionForm] = field(default_factory=list)
 
 
-def numbered(ballots: list[Ballot]) -> list[Ballot]:
-    """Give every part the key with which the names of its fields begin."""
+def assign_keys(ballots: list[BallotForm]) -> list[BallotForm]:
+    """Give every ballot, question and option the key that prefixes its field names, such as `b0-1-2`."""
     for b, ballot in enumerate(ballots):
         ballot.key = f"b{b}"
-        for q, asked in enumerate(ballot.parts):
-            asked.key = f"b{b}-{q}"
-            for e, entry in enumerate(asked.parts):
+        for q, question_form in enumerate(ballot.parts):
+            question_form.key = f"b{b}-{q}"
+            for e, entry in enumerate(question_form.parts):
                 entry.key = f"b{b}-{q}-{e}"
     return ballots
 
 
-def with_files(ballots: list[Ballot]) -> list[Asked | Entry]:
-    """Return the parts to which a file can be attached."""
-    questions = [asked for one in ballots for asked in one.parts]
-    return [*questions, *(entry for asked in questions for entry in asked.parts)]
+def attachable_parts(ballots: list[BallotForm]) -> list[QuestionForm | OptionForm]:
+    """Return the questions and options of the form, to each of which a file can be attached."""
+    questions = [question_form for one in ballots for question_form in one.parts]
+    return [*questions, *(entry for question_form in questions for entry in question_form.parts)]
 
 
-def kind_of(question: Question) -> Kind:
-    """Return which fields a question has on the page."""
+def question_kind(question: Question) -> Kind:
+    """Return the kind of a question, which decides its form fields: lists, names, answers or grades."""
     rule = question.result
     if isinstance(rule, SeatsRule | MostVotesRule):
         return "lists" if isinstance(rule, SeatsRule) else "names"
     return "answers" if isinstance(rule, AnswerRule) else "grades"
 
 
-def _written(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[str]:
+def _candidate_lines(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[str]:
     return (f"{one.name} ; {one.age_rank}" if ages else one.name for one in people)
 
 
 def final_abstention(question: Question) -> Option | None:
-    """Return a question's last answer if it is the one that the page's box adds; other abstentions stay lines."""
+    """Return a question's last answer if it is the one that the abstention checkbox adds, otherwise None."""
     last = (one for one in question.options[-1:] if one.id in abstentions(question))
     return next((one for one in last if one.name == "Abstention"), None)  # in both languages
 
 
-def _entry(option: Option, *, is_list: bool, ages: bool) -> Entry:
-    entry = Entry(was=option.id, name=option.name, statement="".join(one.file for one in option.professions))
+def _option_form(option: Option, *, is_list: bool, ages: bool) -> OptionForm:
+    entry = OptionForm(
+        was=option.id, name=option.name, statement="".join(one.file for one in option.professions)
+    )
     if is_list:
-        entry.people = "\n".join(_written(option.candidates, ages=ages))
+        entry.people = "\n".join(_candidate_lines(option.candidates, ages=ages))
         entry.affiliation = "" if option.affiliation == option.name else option.affiliation
         entry.unions = "\n".join(f"{one.name} ; {one.parts}" for one in option.unions)
     return entry
 
 
-def shown(question: Question) -> Asked:
-    """Return a question of the draft as the page shows it."""
-    rule, kind, ages = question.result, kind_of(question), OLDEST in question.tie_rule
+def from_question(question: Question) -> QuestionForm:
+    """Return the form fields for a question of the draft."""
+    rule, kind, ages = question.result, question_kind(question), OLDEST in question.tie_rule
     abstention = final_abstention(question)
     options = [one for one in question.options if one.id != PLACEHOLDER and one != abstention]
-    entries = [_entry(one, is_list=kind == "lists", ages=ages) for one in options]
-    lines = (" + ".join(_written(one.candidates, ages=ages)) or one.name for one in options)
-    majority, other_majority = thresholds.shown(getattr(rule, "majority", None))
-    quorum, other_quorum = thresholds.shown(getattr(rule, "quorum", None))
+    entries = [_option_form(one, is_list=kind == "lists", ages=ages) for one in options]
+    lines = (" + ".join(_candidate_lines(one.candidates, ages=ages)) or one.name for one in options)
+    majority, other_majority = thresholds.to_fields(getattr(rule, "majority", None))
+    quorum, other_quorum = thresholds.to_fields(getattr(rule, "quorum", None))
     is_usual = question.most == min(question.seats, len(question.options) or 1)
-    return Asked(
+    return QuestionForm(
         was=question.id,
         kind=kind,
         title=question.title,
         seats=str(question.seats or ""),
         most="" if kind != "names" or is_usual else str(question.most),
-        method=getattr(rule, "method", Asked.method),
+        method=getattr(rule, "method", QuestionForm.method),
         struck=getattr(rule, "struck", ""),
         tie=OLDEST if ages else "lot",
         tie_first=" ".join(one for one in question.tie_rule if one not in ("lot", OLDEST)),
         majority=majority,
         other_majority=other_majority,
-        of=getattr(rule, "of", Asked.of),
+        of=getattr(rule, "of", QuestionForm.of),
         quorum=quorum,
         other_quorum=other_quorum,
         lines="" if kind == "lists" else "\n".join(lines),
@@ -178,17 +183,17 @@ def shown(question: Question) -> Asked:
         abstention="on" if abstention else "",
         details="\n".join(question.details or ()),
         statement=question.attachment.file if question.attachment else "",
-        parts={"lists": entries or [Entry()], "names": entries}.get(kind, []),
+        parts={"lists": entries or [OptionForm()], "names": entries}.get(kind, []),
     )
 
 
-def from_draft(draft: Draft) -> list[Ballot]:
-    """Return the page for a draft."""
-    return [_ballot(draft, one, list(map(shown, one.questions))) for one in draft.contests]
+def from_draft(draft: Draft) -> list[BallotForm]:
+    """Return the ballot form filled in from a draft."""
+    return [_ballot_form(draft, one, list(map(from_question, one.questions))) for one in draft.contests]
 
 
-def _ballot(draft: Draft, contest: AnyContest, questions: list[Asked]) -> Ballot:
-    ballot = Ballot(
+def _ballot_form(draft: Draft, contest: AnyContest, questions: list[QuestionForm]) -> BallotForm:
+    ballot = BallotForm(
         was=contest.id, like=contest.id, title=contest.title, college=contest.college, parts=questions
     )
     if len(questions) == 1 and questions[0].struck:
@@ -196,21 +201,25 @@ def _ballot(draft: Draft, contest: AnyContest, questions: list[Asked]) -> Ballot
     return ballot
 
 
-def emptied(asked: Asked) -> Asked:
-    """Return a question with the same rules, and nothing to choose from yet but the usual answers."""
-    lines = {"answers": _("Yes\nNo"), "grades": _("Very good\nGood\nFair\nPoor")}.get(asked.kind, "")
-    lists = [Entry(), Entry()] if asked.kind == "lists" else []
-    tie = asked.tie if asked.struck else "lot"  # the law gives a works council's seat to the oldest
+def emptied(question_form: QuestionForm) -> QuestionForm:
+    """Return a question's form with the same rules but no title or candidates, only the default answers."""
+    lines = {"answers": _("Yes\nNo"), "grades": _("Very good\nGood\nFair\nPoor")}.get(question_form.kind, "")
+    lists = [OptionForm(), OptionForm()] if question_form.kind == "lists" else []
+    tie = (
+        question_form.tie if question_form.struck else "lot"
+    )  # the law gives a works council's seat to the oldest
     texts = dict.fromkeys(("title", "seats", "most", "nobody", "details", "statement"), "")
-    return replace(asked, tie=tie, lines=lines, parts=lists, **texts)
+    return replace(question_form, tie=tie, lines=lines, parts=lists, **texts)
 
 
-def from_example(draft: Draft, example: Example) -> list[Ballot]:
-    """Return the page for a new election: the example's rules without its made-up names."""
-    titles = example.contests or (draft.event,)
+def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:
+    """Return the ballot form for a new election: the template's rules without its sample names."""
+    titles = template.contests or (draft.event,)
     return [
         replace(
-            _ballot(draft, one, [emptied(shown(one.questions[at])) for at in example.questions]),
+            _ballot_form(
+                draft, one, [emptied(from_question(one.questions[index])) for index in template.questions]
+            ),
             was="",
             title=str(title),
             college=_("All voters"),
@@ -219,8 +228,8 @@ def from_example(draft: Draft, example: Example) -> list[Ballot]:
     ]
 
 
-def from_form(form: Mapping[str, Any]) -> list[Ballot]:
-    """Read the page back."""
+def from_form(form: Mapping[str, Any]) -> list[BallotForm]:
+    """Parse the ballot form from submitted POST data."""
 
     def read(kinds: tuple[Any, ...], prefix: str) -> list[Any]:
         kind, *inner = kinds
@@ -229,46 +238,48 @@ def from_form(form: Mapping[str, Any]) -> list[Ballot]:
         for key in (f"{prefix}{number}" for number in count()):
             if f"{key}-was" not in form:
                 break
-            given = {name: form[f"{key}-{name}"] for name in texts if f"{key}-{name}" in form}
-            given = {name: text.replace("\r\n", "\n") for name, text in given.items()}
-            found.append(kind(key, **given, **({"parts": read(tuple(inner), f"{key}-")} if inner else {})))
+            values = {name: form[f"{key}-{name}"] for name in texts if f"{key}-{name}" in form}
+            values = {name: text.replace("\r\n", "\n") for name, text in values.items()}
+            found.append(kind(key, **values, **({"parts": read(tuple(inner), f"{key}-")} if inner else {})))
         return found
 
-    return read((Ballot, Asked, Entry), "b")
+    return read((BallotForm, QuestionForm, OptionForm), "b")
 
 
-def rearrange(ballots: list[Ballot], order: str) -> str:
-    """Do what a button says, such as «add b0-1» or «remove b0-1-2»; return the key of the part to look at."""
-    deed, _space, key = order.partition(" ")
+def rearrange(ballots: list[BallotForm], command: str) -> str:
+    """Apply an editing button such as «add b0-1» or «remove b0-1-2»; return the key of the part to focus."""
+    action, _space, key = command.partition(" ")
     for ballot in ballots:
-        if deed == "copy" and key == ballot.key:
+        if action == "copy" and key == ballot.key:
             copies = _copies(ballot)
-            numbered([*ballots, *copies])
+            assign_keys([*ballots, *copies])
             ballots += copies
             return copies[0].key
-        if deed in ("answers", "names", "grades") and key == ballot.key:
-            ballot.parts.append(emptied(Asked(kind=deed, majority="1/2" if deed == "answers" else "0/1")))
-            numbered(ballots)
+        if action in ("answers", "names", "grades") and key == ballot.key:
+            ballot.parts.append(
+                emptied(QuestionForm(kind=action, majority="1/2" if action == "answers" else "0/1"))
+            )
+            assign_keys(ballots)
             return ballot.parts[-1].key
-        for asked in ballot.parts:
-            if deed == "add" and key == asked.key:
-                asked.parts.append(Entry())
-                numbered(ballots)
-                return asked.parts[-1].key
-    for part in with_files(ballots):
-        if deed == "detach" and key == part.key:
+        for question_form in ballot.parts:
+            if action == "add" and key == question_form.key:
+                question_form.parts.append(OptionForm())
+                assign_keys(ballots)
+                return question_form.parts[-1].key
+    for part in attachable_parts(ballots):
+        if action == "detach" and key == part.key:
             part.statement = ""
             return key
-    if deed == "remove":
+    if action == "remove":
         groups: list[list[Any]] = [ballots, *(one.parts for one in ballots)]
-        for parts in (*groups, *(asked.parts for one in ballots for asked in one.parts)):
+        for parts in (*groups, *(question_form.parts for one in ballots for question_form in one.parts)):
             if len(parts) > 1:
                 parts[:] = [one for one in parts if one.key != key]
         return key.rpartition("-")[0]
     return ""
 
 
-def _copies(ballot: Ballot) -> list[Ballot]:
+def _copies(ballot: BallotForm) -> list[BallotForm]:
     """Return an empty ballot with the same rules; for a works council, the two of another college."""
     kinds = ((FULL, _("Full members")), (SUBSTITUTES, _("Substitutes"))) if ballot.role else (("", ""),)
     college = "" if ballot.role else ballot.college
@@ -281,10 +292,10 @@ def _copies(ballot: Ballot) -> list[Ballot]:
 
 
 def candidates_in(line: str) -> list[tuple[str, str]]:
-    """Return the name and age of everybody on a line. Cells pasted from a spreadsheet may split a name."""
+    """Parse a typed line into pairs of name and age. Cells pasted from a spreadsheet may split a name."""
     found = []
     for person in line.split(" + "):
-        cells = [tidy(cell) for cell in re.split("[;\t]", person) if cell.strip()]
+        cells = [clean_line(cell) for cell in re.split("[;\t]", person) if cell.strip()]
         age = cells.pop() if len(cells) > 1 and cells[-1][0].isdigit() else ""
         if cells and not age and (dated := _FINAL_DATE.fullmatch(cells[-1])):
             cells[-1], age = dated.groups()

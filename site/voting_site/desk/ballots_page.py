@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of ballots and candidates."""
+"""The desk's page for editing ballots and candidates."""
 
 from __future__ import annotations
 
@@ -18,75 +18,77 @@ from evote.manifest.contests import AnyContest
 from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
 from evote.office.setup.list_import import MAX_LISTS_BYTES
 from voting_site.desk import ballot_form, thresholds, voter_import
-from voting_site.desk.attachments import is_kept, keep_statement
+from voting_site.desk.attachments import is_stored, save_pdf
 from voting_site.desk.ballot_draft import with_ballots
-from voting_site.desk.candidates_table import fill_from_table, model_names
-from voting_site.desk.election_templates import EXAMPLES, titles_of
-from voting_site.desk.elections import Dossier
-from voting_site.desk.form_errors import Wrong, bytes_of, every
+from voting_site.desk.candidates_table import fill_from_table, sample_names
+from voting_site.desk.election_templates import TEMPLATES, titles_of
+from voting_site.desk.elections import DeskElection
+from voting_site.desk.form_errors import FormError, collect_errors, read_upload
 from voting_site.desk.optimistic_locking import digest_of, verify_current
-from voting_site.desk.option_parsing import Names, people_of_list
-from voting_site.desk.setup_steps import step
-from voting_site.desk.status import Standing
+from voting_site.desk.option_parsing import SpecialNames, people_of_list
+from voting_site.desk.setup_steps import setup_step
+from voting_site.desk.status import ElectionStatus
 
 
-def _is_example(standing: Standing) -> bool:
-    return "ballots" in standing.notes.to_do and standing.notes.example in EXAMPLES
+def _has_template_ballots(status: ElectionStatus) -> bool:
+    return "ballots" in status.notes.to_do and status.notes.example in TEMPLATES
 
 
-def saved_page(standing: Standing) -> list[ballot_form.Ballot]:
-    """Return the page before anything is typed."""
-    draft = standing.dossier.office.draft
-    if _is_example(standing):
-        return ballot_form.from_example(draft, EXAMPLES[standing.notes.example])
+def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
+    """Return the ballot form before any edit: from the template for a new election, otherwise from the draft."""
+    draft = status.desk_election.office.draft
+    if _has_template_ballots(status):
+        return ballot_form.from_template(draft, TEMPLATES[status.notes.example])
     return ballot_form.from_draft(draft)
 
 
-@step
-def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
-    """What is voted on."""
-    dossier, draft, form = standing.dossier, standing.dossier.office.draft, request.POST
-    ballots = ballot_form.numbered(ballot_form.from_form(form) if form else saved_page(standing))
+@setup_step
+def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Edit the ballots: handle uploads, editing buttons and saving. Return whether the draft was saved."""
+    desk_election, draft, form = status.desk_election, status.desk_election.office.draft, request.POST
+    ballots = ballot_form.assign_keys(ballot_form.from_form(form) if form else initial_form(status))
     people = [each for one in draft.options for each in one.candidates]
-    invented = set() if _is_example(standing) else {one.name for one in people if is_invented(one)}
-    names = Names(
-        invented | model_names() if draft.mode == "REAL" else (),
-        {one.name for one in people} if dossier.is_second_round else (),
+    invented = set() if _has_template_ballots(status) else {one.name for one in people if is_invented(one)}
+    names = SpecialNames(
+        invented | sample_names() if draft.mode == "REAL" else (),
+        {one.name for one in people} if desk_election.is_second_round else (),
     )
     try:
-        every(*(partial(_attach, request, dossier, one) for one in ballot_form.with_files(ballots)))
+        collect_errors(
+            *(partial(_attach, request, desk_election, one) for one in ballot_form.attachable_parts(ballots))
+        )
         if "table" in request.FILES or form.get("do") == "read":
-            table = bytes_of(request.FILES.get("table"), MAX_LISTS_BYTES, "table")
-            shown["filled"] = filled = fill_from_table(ballots, table, invented)
-            shown["fonts"] = missing_fonts(filled.names)
-            _verify_read(ballot_form.numbered(ballots), names)
+            table = read_upload(request.FILES.get("table"), MAX_LISTS_BYTES, "table")
+            context["filled"] = filled = fill_from_table(ballots, table, invented)
+            context["fonts"] = missing_fonts(filled.names)
+            _verify_imported_lists(ballot_form.assign_keys(ballots), names)
         elif form.get("do"):
-            shown["focus"] = ballot_form.rearrange(ballots, form["do"])
+            context["focus"] = ballot_form.rearrange(ballots, form["do"])
         elif form:
-            *_files, changed = every(
-                *(partial(_verify_file, dossier, one) for one in ballot_form.with_files(ballots)),
-                partial(with_ballots, dossier.folder, draft, ballots, names),
+            *_files, changed = collect_errors(
+                *(partial(_verify_file, desk_election, one) for one in ballot_form.attachable_parts(ballots)),
+                partial(with_ballots, desk_election.folder, draft, ballots, names),
             )
             if changed != draft:
-                verify_current(request, dossier, "ballots")
-            leaving = [] if _is_example(standing) else _leaving(draft, changed)
-            if leaving and form.get("agreed") != digest_of(leaving):
-                shown |= {"leaving": leaving, "agreed": digest_of(leaving), "focus": "leaving"}
+                verify_current(request, desk_election, "ballots")
+            removed = [] if _has_template_ballots(status) else _removed_candidates(draft, changed)
+            if removed and form.get("agreed") != digest_of(removed):
+                context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
-            _save(dossier, draft, changed)
+            _save(desk_election, draft, changed)
             return True
         return False
     finally:
-        shown |= _context(standing, draft, ballot_form.numbered(ballots))
+        context |= _context(status, draft, ballot_form.assign_keys(ballots))
 
 
-def _context(standing: Standing, draft: Draft, ballots: list[ballot_form.Ballot]) -> dict[str, Any]:
-    questions = [asked for one in ballots for asked in one.parts]
-    files = {one.statement for one in ballot_form.with_files(ballots) if one.statement}
+def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.BallotForm]) -> dict[str, Any]:
+    questions = [question_form for one in ballots for question_form in one.parts]
+    files = {one.statement for one in ballot_form.attachable_parts(ballots) if one.statement}
     alone = (
         one
         for each in draft.questions.values()
-        if ballot_form.kind_of(each) == "names"
+        if ballot_form.question_kind(each) == "names"
         for one in each.options
     )
     return {
@@ -94,50 +96,60 @@ def _context(standing: Standing, draft: Draft, ballots: list[ballot_form.Ballot]
         "has_people": any(one.has_people for one in questions),
         "has_motions": not all(one.has_people for one in questions),
         "of_lists": {one.id for one in draft.contests if one.ballot == "list"},
-        "pairs": standing.notes.example == "order" or any(len(one.candidates) > 1 for one in alone),
-        "lost": {one for one in files if not is_kept(standing.dossier.folder, one)},
-        "fractions": thresholds.USUAL,
+        "pairs": status.notes.example == "order" or any(len(one.candidates) > 1 for one in alone),
+        "lost": {one for one in files if not is_stored(status.desk_election.folder, one)},
+        "fractions": thresholds.COMMON_FRACTIONS,
         "bases": thresholds.BASES,
-        "second_round": standing.dossier.is_second_round,
+        "second_round": status.desk_election.is_second_round,
     }
 
 
-def _attach(request: HttpRequest, dossier: Dossier, part: ballot_form.Asked | ballot_form.Entry) -> None:
-    """Keep a file at once: a browser empties the fields for files."""
-    if file := request.FILES.get(place := f"{part.key}-file"):
-        part.statement = keep_statement(dossier.folder, bytes_of(file, MAX_PROFESSION_BYTES, place), place)
+def _attach(
+    request: HttpRequest, desk_election: DeskElection, part: ballot_form.QuestionForm | ballot_form.OptionForm
+) -> None:
+    """Store a part's uploaded PDF at once, because browsers clear file inputs when the form is shown again."""
+    if file := request.FILES.get(field_id := f"{part.key}-file"):
+        part.statement = save_pdf(
+            desk_election.folder, read_upload(file, MAX_PROFESSION_BYTES, field_id), field_id
+        )
 
 
-def _verify_file(dossier: Dossier, part: ballot_form.Asked | ballot_form.Entry) -> None:
-    if part.statement and not is_kept(dossier.folder, part.statement):
-        raise Wrong(_("This file is not here. Add it again, or remove it."), f"{part.key}-file")
+def _verify_file(
+    desk_election: DeskElection, part: ballot_form.QuestionForm | ballot_form.OptionForm
+) -> None:
+    if part.statement and not is_stored(desk_election.folder, part.statement):
+        raise FormError(_("This file is not here. Add it again, or remove it."), f"{part.key}-file")
 
 
-def _verify_read(ballots: list[ballot_form.Ballot], names: Names) -> None:
-    """Mark at once the lists that could not be saved as they were read."""
+def _verify_imported_lists(ballots: list[ballot_form.BallotForm], names: SpecialNames) -> None:
+    """Raise a FormError for imported lists that could not be saved as they are."""
     lists = [
-        (asked, one) for ballot in ballots for asked in ballot.parts for one in asked.parts if one.people
+        (question_form, one)
+        for ballot in ballots
+        for question_form in ballot.parts
+        for one in question_form.parts
+        if one.people
     ]
-    every(*(partial(people_of_list, asked, one, names) for asked, one in lists))
+    collect_errors(*(partial(people_of_list, question_form, one, names) for question_form, one in lists))
 
 
-def _standing_in(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
-    """Yield every candidate, and their list if they have one. Someone who stands alone may be a bare option."""
+def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
+    """Yield each candidate of a contest with the name of their list, if any. A lone candidate may be a bare option."""
     for question in (one for one in contest.questions if one.seats):
         for option in (one for one in question.options if one.id != PLACEHOLDER):
-            party = option.name if ballot_form.kind_of(question) == "lists" else ""
+            party = option.name if ballot_form.question_kind(question) == "lists" else ""
             yield from ((one, party) for one in option.candidates or (option,))
 
 
-def _leaving(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
-    """Return each ballot's title with the real people who would no longer be on it."""
+def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
+    """Return each ballot's title with the real candidates whom the new draft would remove from it."""
     staying = Counter(
-        (one.id, person(each.name)) for one in new.contests for each, _list in _standing_in(one)
+        (one.id, person(each.name)) for one in new.contests for each, _list in _candidates_of(one)
     )
     found: dict[str, list[str]] = {}
     titles = titles_of(old)
     for contest in old.contests:
-        for one, party in _standing_in(contest):
+        for one, party in _candidates_of(contest):
             staying[key := (contest.id, person(one.name))] -= 1
             if staying[key] < 0 and not (isinstance(one, Candidate) and is_invented(one)):
                 found.setdefault(titles[contest.id], []).append(
@@ -146,15 +158,17 @@ def _leaving(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
     return list(found.items())
 
 
-def _save(dossier: Dossier, old: Draft, new: Draft) -> None:
-    """The roll names contests, so it is read again when they change."""
+def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
+    """Save the new draft, and import the voters again if the contests that the roll names have changed."""
     others = [(one.id, one.title, one.college) for one in old.contests] != [
         (one.id, one.title, one.college) for one in new.contests
     ]
-    table = others and (voter_import.waiting(dossier) or voter_import.imported(dossier))
+    table = others and (
+        voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
+    )
     verify_election(new)
     if table:
-        dossier.mark("electors", done=False)
-    dossier.office.revise(new)
+        desk_election.mark_step("electors", done=False)
+    desk_election.office.revise(new)
     if table:
-        voter_import.take(dossier, table)
+        voter_import.import_table(desk_election, table)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The library's sentences give contests and lists by the ids that commands take. The desk shows their names."""
+"""Replaces the ids of contests and lists in the library's messages with their titles, for display on the desk."""
 
 from __future__ import annotations
 
@@ -9,12 +9,14 @@ from evote.manifest import Election
 from evote.phrases import Phrase
 from voting_site.desk.election_templates import titles_of
 
-_OF_CONTESTS: Final = frozenset({"contest", "contests", "unit", "units", "name", "source", "full", "where"})
-_OF_LISTS: Final = frozenset({"order", "lists", "items"})
+_CONTEST_PLACEHOLDERS: Final = frozenset(
+    {"contest", "contests", "unit", "units", "name", "source", "full", "where"}
+)
+_LIST_PLACEHOLDERS: Final = frozenset({"order", "lists", "items"})
 
 
 def with_names(content: Any, election: Election) -> Any:
-    """Return a sentence of the library, or several, with names for ids; anything else stays as it is."""
+    """Replace contest and list ids with titles in one or more library messages; return other values unchanged."""
     if isinstance(content, list | tuple):
         return [with_names(one, election) for one in content]
     phrase = getattr(content, "phrase", content)
@@ -29,7 +31,7 @@ def with_names(content: Any, election: Election) -> Any:
         lists[one.id] = one.name if lists.get(one.id, one.name) == one.name else one.id
 
     def named(key: str, text: str) -> str:
-        names = contests if key in _OF_CONTESTS else lists if key in _OF_LISTS else {}
+        names = contests if key in _CONTEST_PLACEHOLDERS else lists if key in _LIST_PLACEHOLDERS else {}
         ids = text.removesuffix(": ").split(", ")
         if not all(one in names for one in ids):
             return text

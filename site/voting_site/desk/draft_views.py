@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pages that prepare an election. What they save is its `manifest.json`."""
+"""The desk's views for creating an election and editing its draft: name, hours, voters and bureau."""
 
 from __future__ import annotations
 
@@ -25,248 +25,274 @@ from evote.record.quorum import role_name
 from evote.storage.files import read_bounded
 from evote.wizard.bureau_summary import describe_quorum
 from voting_site.desk import candidates_table, second_round, timetable, trustees_page, voter_import
-from voting_site.desk.ballots_page import saved_page
-from voting_site.desk.election_templates import EXAMPLES, as_real, first_draft, titles_of
-from voting_site.desk.elections import STEPS, Dossier, create, dossiers
-from voting_site.desk.form_errors import Wrong, bytes_of, every, text_of, tidy
-from voting_site.desk.optimistic_locking import Stale, revision, verify_current
-from voting_site.desk.setup_steps import TITLES, get_or_post, step, verify_no_session
-from voting_site.desk.spreadsheet_headings import OF_ELECTORS
-from voting_site.desk.status import Standing
+from voting_site.desk.ballots_page import initial_form
+from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft, titles_of
+from voting_site.desk.elections import STEPS, DeskElection, create, list_elections
+from voting_site.desk.form_errors import FormError, clean_line, collect_errors, parse_text, read_upload
+from voting_site.desk.optimistic_locking import StaleFormError, revision, verify_current
+from voting_site.desk.setup_steps import TITLES, get_or_post, setup_step, verify_no_session
+from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
+from voting_site.desk.status import ElectionStatus
 from voting_site.desk.transfer_file import discard
-from voting_site.desk.view_support import TROUBLES, as_wrong, download, of_election, page
+from voting_site.desk.view_support import (
+    DISPLAYED_ERRORS,
+    as_form_error,
+    download,
+    election_view,
+    render_page,
+)
 from voting_site.result_files import is_published
 
-_MENDED_AT_ONCE, _LISTED = 30, 300
+_MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
 
 
 @get_or_post
 def new(request: HttpRequest) -> HttpResponse:
-    """Begin an election from an example, or from a manifest."""
-    wrong = None
+    """Create an election from a template or from an uploaded manifest."""
+    form_error = None
     if request.method == "POST":
         try:
-            return redirect(_begin(request).page(STEPS[0]))
-        except TROUBLES as error:
-            wrong = as_wrong(error)
-    return page(request, "new", examples=EXAMPLES, typed=request.POST, wrong=wrong, titles=TITLES.values())
+            return redirect(_create_from_form(request).page(STEPS[0]))
+        except DISPLAYED_ERRORS as error:
+            form_error = as_form_error(error)
+    return render_page(
+        request, "new", examples=TEMPLATES, typed=request.POST, form_error=form_error, titles=TITLES.values()
+    )
 
 
-def _begin(request: HttpRequest) -> Dossier:
+def _create_from_form(request: HttpRequest) -> DeskElection:
     form = request.POST
     zone = "" if settings.DESK_IS_LOCAL else settings.TIME_ZONE
     if "open" in form:
-        data = bytes_of(request.FILES.get("manifest"), Draft.max_bytes, "manifest")
+        data = read_upload(request.FILES.get("manifest"), Draft.max_bytes, "manifest")
         draft = Draft.from_edited_text(decoded(data, DRAFT_FILE, "ENC-5").encode())
         verify_election(draft)
         return create(draft, to_do=["electors", "review"], zone=zone)
-    (title, organiser), kind = every(partial(_names, form), partial(_kind, form))
-    example = EXAMPLES[kind]
-    draft = first_draft(example, title, real="trial" not in form).replace(title=organiser or title)
-    for one in map(Standing, dossiers()):  # left behind by the browser's Back button
-        if not one.trouble and one.notes.to_do == list(STEPS) and one.election.event == title:
-            discard(one.dossier.folder)
-    names = {"organiser": organiser, "number_name": example.number_name}
+    (title, organiser), kind = collect_errors(partial(_names, form), partial(_chosen_template, form))
+    template = TEMPLATES[kind]
+    draft = first_draft(template, title, real="trial" not in form).replace(title=organiser or title)
+    for one in map(ElectionStatus, list_elections()):  # left behind by the browser's Back button
+        if not one.load_error and one.notes.to_do == list(STEPS) and one.election.event == title:
+            discard(one.desk_election.folder)
+    names = {"organiser": organiser, "number_name": template.number_name}
     return create(draft, example=kind, to_do=list(STEPS), zone=zone, **names)
 
 
 def _organiser(form: Mapping[str, Any]) -> str:
     """Return the organisation's name, which the minutes print beside the election's."""
     typed = form.get("organiser", "") if settings.DESK_IS_LOCAL else settings.ORGANISER
-    return text_of(typed, "organiser", missing="") if tidy(typed) else ""
+    return parse_text(typed, "organiser", missing="") if clean_line(typed) else ""
 
 
 def _names(form: Mapping[str, Any]) -> list[str]:
     """Return the election's name and the organisation's."""
-    title = partial(text_of, form.get("title", ""), "title", missing=_("Give the election a name."))
-    return every(title, partial(_organiser, form))
+    title = partial(parse_text, form.get("title", ""), "title", missing=_("Give the election a name."))
+    return collect_errors(title, partial(_organiser, form))
 
 
-def _kind(form: Mapping[str, Any]) -> str:
-    if form.get("example", "") not in EXAMPLES:
-        raise Wrong(_("Choose a kind of vote."), "example")
+def _chosen_template(form: Mapping[str, Any]) -> str:
+    if form.get("example", "") not in TEMPLATES:
+        raise FormError(_("Choose a kind of vote."), "example")
     return str(form["example"])
 
 
 @require_POST
-@of_election
-def begin_second_round(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """Make the second round of a counted election, once."""
-    first = standing.dossier
+@election_view
+def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Create the second round of a counted election, or redirect to it if it exists."""
+    first = status.desk_election
     if first.is_copy or not is_published(first.folder) or not second_round.vacant_seats(first):
         return redirect(first.url)
-    if made := second_round.second_round_of(first):
-        return redirect(made.url)
+    if existing := second_round.second_round_of(first):
+        return redirect(existing.url)
     return redirect(second_round.create(first).page("ballots"))
 
 
-@step
-def hours_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
-    """When people vote."""
-    dossier, draft = standing.dossier, standing.dossier.office.draft
-    typed = timetable.shown(draft)
-    if "hours" in standing.notes.to_do and standing.notes.example:
+@setup_step
+def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Edit the opening and closing times and the time zone. Return whether they were saved."""
+    desk_election, draft = status.desk_election, status.desk_election.office.draft
+    typed = timetable.to_fields(draft)
+    if "hours" in status.notes.to_do and status.notes.example:
         typed = {"zone": typed["zone"], "opens_hour": "09:00", "closes_hour": "17:00"}
     grace = (draft.timetable.grace_ends - draft.timetable.closes) // 60
     count = timetable.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
-    shown |= {"typed": request.POST or typed, "zones": timetable.zones(), "grace": grace, "count": count}
+    context |= {"typed": request.POST or typed, "zones": timetable.zones(), "grace": grace, "count": count}
     if request.POST:
         changed = timetable.with_hours(draft, request.POST)
         if changed != draft:
-            verify_current(request, dossier, "hours")
+            verify_current(request, desk_election, "hours")
         with in_zone(request.POST["zone"]):
-            dossier.office.revise(changed)
-        dossier.note(zone=request.POST["zone"])
+            desk_election.office.revise(changed)
+        desk_election.update_notes(zone=request.POST["zone"])
     return bool(request.POST)
 
 
-@step
-def electors_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
-    """Who may vote."""
-    dossier, draft = standing.dossier, standing.dossier.office.draft
-    table = voter_import.waiting(dossier)
+@setup_step
+def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Upload and correct the spreadsheet of voters. Return whether this step is finished."""
+    desk_election, draft = status.desk_election, status.desk_election.office.draft
+    table = voter_import.pending_table(desk_election)
     try:
         if request.POST and not request.FILES:
-            verify_current(request, dossier, "electors")
+            verify_current(request, desk_election, "electors")
         if table and "keep" in request.POST:
-            voter_import.abandon(dossier)
+            voter_import.discard_pending(desk_election)
             table = None
         elif file := request.FILES.get("table"):
-            table = voter_import.read_table(file.name or "", bytes_of(file, voter_import.MOST_BYTES, "table"))
+            table = voter_import.read_table(
+                file.name or "", read_upload(file, voter_import.MAX_TABLE_BYTES, "table")
+            )
         elif table and request.POST:
-            voter_import.mend(table, request.POST)
+            voter_import.apply_corrections(table, request.POST)
         elif request.POST:
-            if not count_roll(dossier.folder) or "read" in request.POST:
-                raise Wrong(_("First choose a file."), "table")
+            if not count_roll(desk_election.folder) or "read" in request.POST:
+                raise FormError(_("First choose a file."), "table")
             return True
-        if table and request.POST and voter_import.take(dossier, table, agreed="agreed" in request.POST):
+        if (
+            table
+            and request.POST
+            and voter_import.import_table(desk_election, table, agreed="agreed" in request.POST)
+        ):
             table = None
         return False
     finally:
-        shown["colleges"] = list(dict.fromkeys(one.college for one in draft.contests))
-        shown |= _to_mend(dossier, table, draft) if table else _on_the_roll(dossier)
+        context["colleges"] = list(dict.fromkeys(one.college for one in draft.contests))
+        context |= (
+            _pending_table_context(desk_election, table, draft) if table else _roll_context(desk_election)
+        )
 
 
-def _to_mend(dossier: Dossier, table: voter_import.Electors, draft: Draft) -> dict[str, Any]:
-    faults = list(voter_import.faults_of(table, draft, second_round=dossier.is_second_round))
-    if not faults and (leaving := voter_import.leaving(dossier, table)):
-        return {"table": table, "leaving": leaving[:_LISTED], "count": len(leaving)}
+def _pending_table_context(
+    desk_election: DeskElection, table: voter_import.VoterTable, draft: Draft
+) -> dict[str, Any]:
+    faults = list(voter_import.row_errors(table, draft, second_round=desk_election.is_second_round))
+    if not faults and (leaving := voter_import.removed_voters(desk_election, table)):
+        return {"table": table, "leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
     cells = [
         (
             one,
             [
                 (name, title, "".join(each for each in one.row.get(name, "") if is_visible(f"a{each}a")))
-                for name, title in OF_ELECTORS.items()
+                for name, title in VOTER_HEADINGS.items()
                 if name in (*one.row, one.column)
             ],
         )
-        for one in faults[:_MENDED_AT_ONCE]
+        for one in faults[:_MAX_ERRORS_SHOWN]
     ]
     return {"table": table, "faults": cells, "count": len(faults), "right": len(table.rows) - len(faults)}
 
 
-def _on_the_roll(dossier: Dossier) -> dict[str, Any]:
-    table = voter_import.imported(dossier)
+def _roll_context(desk_election: DeskElection) -> dict[str, Any]:
+    table = voter_import.imported_table(desk_election)
     return {
-        "voters": count_roll(dossier.folder),
-        "by_ballot": voter_import.by_ballot(table, dossier.election) if table else [],
+        "voters": count_roll(desk_election.folder),
+        "by_ballot": voter_import.voters_per_contest(table, desk_election.election) if table else [],
         "table": table,
-        "first": list(table.rows.values())[:_LISTED] if table else [],
-        "no_account": voter_import.sign_in_warning(dossier),
-        "remarks": list(voter_import.remarks_on(table)) if table else [],
+        "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],
+        "no_account": voter_import.sign_in_warning(desk_election),
+        "remarks": list(voter_import.table_warnings(table)) if table else [],
     }
 
 
-@step
-def bureau_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
-    """Who holds the key."""
-    office = standing.dossier.office
+@setup_step
+def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Edit who holds the key shares and how many are needed. Return whether the policy was saved."""
+    office = status.desk_election.office
     policy = office.draft.policy
     if request.POST:
         bureau = trustees_page.from_form(request.POST)
     else:
         bureau = (
-            trustees_page.usual(standing.notes.example)
-            if "bureau" in standing.notes.to_do
-            else trustees_page.shown(policy)
+            trustees_page.empty_form(status.notes.example)
+            if "bureau" in status.notes.to_do
+            else trustees_page.from_policy(policy)
         )
     roles = dict.fromkeys((*trustees_page.ROLES, *(one.role for _group, one in policy.members)))
-    shown |= {
+    context |= {
         "bureau": bureau,
         "roles": [(one, role_name(one)) for one in roles],
         "own_rule": not trustees_page.is_expressible(policy) and describe_quorum(policy),
     }
     if "more" in request.POST:
-        bureau.people.append(("", trustees_page.usual(standing.notes.example).people[-1][1]))
-        shown["focus"] = f"name-{len(bureau.people) - 1}"
+        bureau.people.append(("", trustees_page.empty_form(status.notes.example).people[-1][1]))
+        context["focus"] = f"name-{len(bureau.people) - 1}"
     elif request.POST:
-        if (changed := trustees_page.policy_of(bureau, policy)) != policy:
-            verify_current(request, standing.dossier, "bureau")
+        if (changed := trustees_page.to_policy(bureau, policy)) != policy:
+            verify_current(request, status.desk_election, "bureau")
         office.revise(office.draft.replace(policy=changed))
         return True
     return False
 
 
 @get_or_post
-@of_election
-def rename(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """The election's name and organiser, and whether it counts."""
-    dossier, draft, form, wrong = standing.dossier, standing.dossier.office.draft, request.POST, None
-    if not standing.may_change:
-        return redirect(dossier.url)
-    verify_no_session(dossier)
+@election_view
+def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Edit the election's name, its organiser, and whether it is a test."""
+    desk_election, draft, form, form_error = (
+        status.desk_election,
+        status.desk_election.office.draft,
+        request.POST,
+        None,
+    )
+    if not status.may_change:
+        return redirect(desk_election.url)
+    verify_no_session(desk_election)
     if form:
         try:
-            (title, organiser), own = _names(form), draft.title not in (draft.event, standing.notes.organiser)
+            (title, organiser), own = _names(form), draft.title not in (draft.event, status.notes.organiser)
             changed = draft.replace(event=title, title=draft.title if own else organiser or title)
-            if ("trial" in form) != standing.is_trial:
-                if "key" in standing.agenda.done:
-                    raise Wrong(_("The key has been created, so this can no longer change."), "trial")
+            if ("trial" in form) != status.is_test:
+                if "key" in status.agenda.done:
+                    raise FormError(_("The key has been created, so this can no longer change."), "trial")
                 changed = changed.replace(mode="TEST") if "trial" in form else as_real(changed)
-            if (changed, organiser) != (draft, standing.notes.organiser):
-                verify_current(request, dossier, "rename")
+            if (changed, organiser) != (draft, status.notes.organiser):
+                verify_current(request, desk_election, "rename")
             if (draft.mode, changed.mode) == ("TEST", "REAL"):
-                dossier.mark("review", done=False)  # a trial is not asked about small counts
-            dossier.office.revise(changed)
-            dossier.note(organiser=organiser)
-            return redirect(dossier.page("review"))
-        except TROUBLES as error:
-            wrong = as_wrong(error)
-    typed = form or {"title": draft.event, "organiser": standing.notes.organiser, "trial": standing.is_trial}
-    shown = {"revision": revision(request, dossier, "rename", wrong), "stale": isinstance(wrong, Stale)}
-    return page(request, "rename", standing=standing, typed=typed, wrong=wrong, **shown)
+                desk_election.mark_step("review", done=False)  # a trial is not asked about small counts
+            desk_election.office.revise(changed)
+            desk_election.update_notes(organiser=organiser)
+            return redirect(desk_election.page("review"))
+        except DISPLAYED_ERRORS as error:
+            form_error = as_form_error(error)
+    typed = form or {"title": draft.event, "organiser": status.notes.organiser, "trial": status.is_test}
+    context = {
+        "revision": revision(request, desk_election, "rename", form_error),
+        "stale": isinstance(form_error, StaleFormError),
+    }
+    return render_page(request, "rename", status=status, typed=typed, form_error=form_error, **context)
 
 
 @require_GET
-@of_election
-def preview(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """The ballots as voters will see them, by the voting site's own templates."""
-    contests = standing.election.contests
+@election_view
+def preview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Preview a ballot as voters will see it, using the voting site's own templates."""
+    contests = status.election.contests
     contest = next((one for one in contests if one.id == request.GET.get("ballot")), contests[0])
-    return page(
+    return render_page(
         request,
         "preview",
-        standing=standing,
+        status=status,
         contest=contest,
         preview=True,
-        titles=titles_of(standing.election),
+        titles=titles_of(status.election),
     )
 
 
 @require_GET
-@of_election
-def statement(request: HttpRequest, standing: Standing, file: str) -> HttpResponse:
-    """A list's statement or a motion's text, from the preview."""
-    if not any(file == each.file for each in standing.election.attachments):
+@election_view
+def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpResponse:
+    """Download a candidate statement or a motion's text that the preview links to."""
+    if not any(file == each.file for each in status.election.attachments):
         raise Http404
-    path = ElectionFolder(standing.dossier.folder).professions / file
+    path = ElectionFolder(status.desk_election.folder).professions / file
     return download(read_bounded(path, MAX_PROFESSION_BYTES), file)
 
 
 @require_GET
-@of_election
-def model(request: HttpRequest, standing: Standing, table: str) -> HttpResponse:
-    """A spreadsheet to fill in."""
+@election_view
+def spreadsheet_template(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
+    """Download the CSV template for voters or for candidates."""
     if table == "electors":
-        return download(voter_import.model_table(standing.election), "electors.csv", "text/csv")
-    return download(candidates_table.model_table(saved_page(standing)), "candidates.csv", "text/csv")
+        return download(voter_import.template_csv(status.election), "electors.csv", "text/csv")
+    return download(candidates_table.template_csv(initial_form(status)), "candidates.csv", "text/csv")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The kinds of election to start from."""
+"""The templates from which the desk creates a new election."""
 
 from __future__ import annotations
 
@@ -30,12 +30,13 @@ VOTERS: Final = "Numéro d’électeur | Voter number"
 
 
 @dataclass(frozen=True)
-class Example:
-    """A template, as the first page offers it.
+class ElectionTemplate:
+    """A kind of election that the desk offers as a starting point.
 
     Attributes:
-        picture: Which drawing shows its ballot.
-        questions: How many of each contest's questions a new election starts with.
+        picture: The name of the drawing of its ballot.
+        template: Builds the draft, given the current time.
+        questions: The indexes of each contest's questions that a new election starts with.
         contests: The titles of its contests, if it has several.
     """
 
@@ -48,8 +49,8 @@ class Example:
     contests: tuple[Words, ...] = ()
 
 
-EXAMPLES: Final = {
-    "works-council": Example(
+TEMPLATES: Final = {
+    "works-council": ElectionTemplate(
         _("A works council"),
         _("Voters choose a list, and may strike out names. Full members and substitutes have a ballot each."),
         "struck",
@@ -57,31 +58,31 @@ EXAMPLES: Final = {
         STAFF,
         contests=(_("Full members"), _("Substitutes")),
     ),
-    "lists": Example(
+    "lists": ElectionTemplate(
         _("Whole lists"), _("Voters choose one list. For example: a faculty council."), "lists", small, VOTERS
     ),
-    "board": Example(
+    "board": ElectionTemplate(
         _("People"),
         _("Voters tick one or more names. For example: a board."),
         "names",
         question_templates.board,
         MEMBERS,
     ),
-    "order": Example(
+    "order": ElectionTemplate(
         _("Pairs of people"),
         _("Voters tick pairs of candidates. For example: the council of a professional order."),
         "names",
         question_templates.order,
         VOTERS,
     ),
-    "referendum": Example(
+    "referendum": ElectionTemplate(
         _("A referendum"),
         _("Voters answer yes or no. For example: a company agreement."),
         "answers",
         question_templates.referendum,
         STAFF,
     ),
-    "association": Example(
+    "association": ElectionTemplate(
         _("A general meeting"),
         _("Motions and the committee on one ballot. For example: a sports club."),
         "meeting",
@@ -92,19 +93,19 @@ EXAMPLES: Final = {
 }
 
 
-def trial_parameters() -> str:
-    """Return the size of keys that do not count: PARAMETERS makes them smaller, as in the demonstration."""
+def parameters_for_tests() -> str:
+    """Return the parameter set for test elections and rehearsals; the variable PARAMETERS can choose a smaller one."""
     return os.environ.get("PARAMETERS", DEFAULT_PARAMETERS)
 
 
 def new_origin(title: str) -> str:
-    """Return a name for the public log that no other election has."""
+    """Return a unique origin (name) for a new election's public log."""
     host = "evote.local" if settings.DESK_IS_LOCAL else settings.HOST.partition(":")[0]
     return f"{host}/{slug(title) or 'election'}-{secrets.token_hex(3)}"
 
 
-def first_draft(example: Example, title: str, *, real: bool) -> Draft:
-    """Return a valid draft under a title; the pages of the preparation replace its made-up contents."""
+def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:
+    """Return a valid draft from a template; the setup steps then replace its sample contents."""
     template = example.template(int(time.time()))
     return template.replace(
         languages=sorted(template.languages, key=lambda one: one != language()),  # first that of the titles
@@ -112,7 +113,7 @@ def first_draft(example: Example, title: str, *, real: bool) -> Draft:
         title=title,
         origin=new_origin(title),
         mode="REAL" if real else "TEST",
-        parameters=DEFAULT_PARAMETERS if real else trial_parameters(),
+        parameters=DEFAULT_PARAMETERS if real else parameters_for_tests(),
     )
 
 
@@ -123,5 +124,5 @@ def titles_of(election: Election) -> dict[str, str]:
 
 
 def as_real(draft: Draft) -> Draft:
-    """Return a draft whose result counts."""
+    """Return the draft in mode REAL, replacing toy parameters with the default ones."""
     return draft.replace(mode="REAL", parameters=DEFAULT_PARAMETERS if draft.sizes.toy else draft.parameters)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The elections in the desk's folder, and what the desk notes about each."""
+"""Finds and creates the election folders of the desk, and stores the desk's own metadata about each."""
 
 from __future__ import annotations
 
@@ -31,25 +31,26 @@ from evote.phrases import printable
 from evote.record import layout
 from evote.storage.files import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
 from evote.storage.key_files import load_key
-from voting_site.configuration import ONLINE
-from voting_site.desk.usb_drives import sticks
+from voting_site.configuration import ONLINE_FILE
+from voting_site.desk.usb_drives import mounted_drives
 
 STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")
-"""The pages of the preparation, in order."""
-_MOST_BYTES: Final = 256 << 20
+"""The setup steps of an election, in order."""
+_MAX_JSON_BYTES: Final = 256 << 20
 
 
 @dataclass(frozen=True)
-class Notes:
-    """What the desk knows of an election besides its manifest.
+class DeskNotes:
+    """The desk's metadata about an election, stored beside its manifest in `notes.json`.
 
     Attributes:
-        id: Tells the election from others while it travels between desks.
-        to_do: Pages of the preparation that still hold the example's values.
-        number_name: What voters call their number, as the site's setting has it.
-        journey: How often it was handed over.
-        away: Whether another desk has it now.
-        rehearsal: Whether the program plays its bureau.
+        id: Identifies the election across transfers between desks.
+        example: The key of the template that it was created from.
+        to_do: The setup steps that still hold the template's values.
+        number_name: The label of the voters' number, as in the site's setting NUMBER_NAME.
+        journey: How many times it has been transferred.
+        away: Whether it has been transferred to another desk.
+        rehearsal: Whether it is a rehearsal, in which the program acts as the bureau.
     """
 
     id: str = ""
@@ -64,49 +65,49 @@ class Notes:
 
 
 def read_json(path: Path) -> Any:
-    """Return what a file of the desk holds, or None if there is no such file."""
+    """Parse one of the desk's JSON files; return None if it does not exist."""
     try:
-        return json.loads(read_bounded(path, _MOST_BYTES)) if is_file(path) else None
+        return json.loads(read_bounded(path, _MAX_JSON_BYTES)) if is_file(path) else None
     except (ValueError, RecursionError):
         raise WrongFile("{path} is damaged; remove it.", path=printable(path)) from None
 
 
 def write_json(path: Path, content: object) -> None:
-    """Write a file of the desk, whole or not at all."""
+    """Write one of the desk's JSON files atomically, readable only by its owner."""
     make_folder(path.parent, mode=0o700)
     write_durably(path, json.dumps(content).encode(), mode=0o600)
 
 
 @dataclass(frozen=True)
-class Dossier:
-    """An election folder, or a trustee's copy of one."""
+class DeskElection:
+    """An election folder that the desk manages, or a trustee's copy of one."""
 
     folder: Path
 
     @property
     def name(self) -> str:
-        """Its part of addresses."""
+        """The election's name in the desk's URLs."""
         if self.folder.parent == settings.DESK and self.folder.name == slug(self.folder.name, 100):
             return self.folder.name
         return "_" + hashlib.sha256(bytes(self.folder)).hexdigest()[:12]
 
     @property
     def url(self) -> str:
-        """Its page."""
+        """The URL of the election's overview page."""
         return self.page("election")
 
     def page(self, name: str, *more: str) -> str:
-        """Return the address of one of its pages."""
+        """Return the URL of one of the election's pages, by the name of its route."""
         return reverse(f"desk:{name}", args=(self.name, *more))
 
     @property
     def is_copy(self) -> bool:
-        """Whether it holds only what the bureau gave to the trustees."""
+        """Whether the folder is a trustee's copy, without the office's private files."""
         return not ElectionFolder(self.folder).is_office
 
     @property
     def is_sealed(self) -> bool:
-        """Whether it has a seal."""
+        """Whether the election has been sealed."""
         return ElectionFolder(self.folder).is_sealed
 
     @property
@@ -116,7 +117,7 @@ class Dossier:
 
     @property
     def is_second_round(self) -> bool:
-        """Whether it was made from a first round."""
+        """Whether the election is the second round of another."""
         return follows_first_round(self.folder, self.election)
 
     @property
@@ -134,31 +135,31 @@ class Dossier:
 
     @property
     def office(self) -> Office:
-        """Its office, whose acts the bureau signs, as in the terminal's sessions."""
+        """The election's `Office`. The bureau must sign its acts, except in a rehearsal."""
         return Office(self.folder, signed=not self.notes.rehearsal, workers=None)
 
-    def own(self, name: str) -> Path:
-        """Return where the desk keeps a file of this election."""
+    def desk_path(self, name: str) -> Path:
+        """Return the path of one of the desk's private files inside this election's folder."""
         return ElectionFolder(self.folder).private / "desk" / name
 
     @property
-    def notes(self) -> Notes:
-        """The desk's notes; an election made in a terminal has the defaults."""
-        found, usual = read_json(self.own("notes.json")), Notes()
+    def notes(self) -> DeskNotes:
+        """The desk's metadata about the election; the defaults if it was created on the command line."""
+        found, defaults = read_json(self.desk_path("notes.json")), DeskNotes()
         found = found if isinstance(found, dict) else {}
-        names = (one.name for one in fields(Notes))
-        return Notes(
-            **{one: found[one] for one in names if type(found.get(one)) is type(getattr(usual, one))}
+        names = (one.name for one in fields(DeskNotes))
+        return DeskNotes(
+            **{one: found[one] for one in names if type(found.get(one)) is type(getattr(defaults, one))}
         )
 
-    def note(self, **changes: Any) -> None:
-        """Change the notes."""
-        write_json(self.own("notes.json"), asdict(replace(self.notes, **changes)))
+    def update_notes(self, **changes: Any) -> None:
+        """Change some fields of the desk's metadata about the election."""
+        write_json(self.desk_path("notes.json"), asdict(replace(self.notes, **changes)))
 
-    def mark(self, step: str, *, done: bool) -> None:
-        """Note whether a page of the preparation is filled in."""
+    def mark_step(self, step: str, *, done: bool) -> None:
+        """Record whether a setup step is finished."""
         left = {*self.notes.to_do, step} - ({step} if done else set())
-        self.note(to_do=[one for one in STEPS if one in left])
+        self.update_notes(to_do=[one for one in STEPS if one in left])
 
     def secret(self, purpose: str) -> bytes:
         """Derive 32 secret bytes from the service's key, so that nothing more need be stored."""
@@ -166,14 +167,14 @@ class Dossier:
         return hashlib.sha256(key.sign(f"evote-site/desk/{purpose}".encode())).digest()
 
     @property
-    def rehearsal(self) -> Dossier:
-        """Where its rehearsal is, if there is one."""
-        return Dossier(self.folder.with_name(f"{self.folder.name}-rehearsal"))
+    def rehearsal(self) -> DeskElection:
+        """The election's rehearsal, whose folder may not exist."""
+        return DeskElection(self.folder.with_name(f"{self.folder.name}-rehearsal"))
 
     @property
-    def rehearsed(self) -> Dossier:
+    def rehearsed(self) -> DeskElection:
         """The election of which this is the rehearsal."""
-        return Dossier(self.folder.with_name(self.folder.name.removesuffix("-rehearsal")))
+        return DeskElection(self.folder.with_name(self.folder.name.removesuffix("-rehearsal")))
 
     @property
     def exists(self) -> bool:
@@ -182,12 +183,12 @@ class Dossier:
 
 
 def slug(text: str, most: int = 40) -> str:
-    """Turn a title into an id or the name of a folder; it may be empty."""
+    """Turn a title into an ASCII id or folder name; the result may be empty."""
     return "-".join(filter(str.isascii, plain_words(text)))[:most].rstrip("-")
 
 
-def unique(name: str, taken: set[str]) -> str:
-    """Return a name that is not taken yet, and take it."""
+def claim_unique_name(name: str, taken: set[str]) -> str:
+    """Return `name`, with a number appended if it is in `taken`, and add the result to `taken`."""
     found = next(
         one for number in count(1) if (one := f"{name}-{number}" if number > 1 else name) not in taken
     )
@@ -196,55 +197,57 @@ def unique(name: str, taken: set[str]) -> str:
 
 
 def desk_file(name: str) -> Path:
-    """Return where the desk keeps a file that belongs to no election."""
+    """Return the path of one of the desk's own files that belongs to no election."""
     folder: Path = settings.DESK / ".desk"
     return folder / name
 
 
 def online() -> dict[str, str]:
     """Return the `folder`, `number_name` and `zone` of the election that this server's site shows, if any."""
-    return read_json(settings.DESK / ONLINE) or {}
+    return read_json(settings.DESK / ONLINE_FILE) or {}
 
 
-def _within(folder: Path) -> Iterator[Dossier]:
-    found = (Dossier(one) for one in (folder, *paths_in(folder, "[!.]*")) if is_folder(one))
+def _elections_in(folder: Path) -> Iterator[DeskElection]:
+    found = (DeskElection(one) for one in (folder, *paths_in(folder, "[!.]*")) if is_folder(one))
     return (one for one in found if _is_readable_election(one))
 
 
-def _is_readable_election(dossier: Dossier) -> bool:
+def _is_readable_election(desk_election: DeskElection) -> bool:
     try:
-        return dossier.exists
+        return desk_election.exists
     except OSError:  # such as lost+found
         return False
 
 
-def dossiers() -> list[Dossier]:
-    """Return the elections in the desk's folder, then the copies on sticks."""
-    if (whole := Dossier(settings.DESK)).exists:
+def list_elections() -> list[DeskElection]:
+    """Return the elections in the desk's folder, then the trustees' copies on USB drives."""
+    if (whole := DeskElection(settings.DESK)).exists:
         return [whole]
-    carried = (one for stick in sticks() for one in _within(stick.folder) if one.is_copy)
-    return [*_within(settings.DESK), *carried]
+    copies = (one for drive in mounted_drives() for one in _elections_in(drive.folder) if one.is_copy)
+    return [*_elections_in(settings.DESK), *copies]
 
 
-def dossier_named(name: str) -> Dossier:
-    """Return the election of an address."""
-    for one in dossiers():
+def find_election(name: str) -> DeskElection:
+    """Return the desk's election with this URL name, or raise Http404."""
+    for one in list_elections():
         if one.name == name:
             return one
     raise Http404
 
 
 def free_folder(title: str) -> Path:
-    """Return a folder for another election."""
+    """Return an unused folder path for a new election with this title."""
     taken = {one.name for one in paths_in(settings.DESK)}
-    folder: Path = settings.DESK / unique(slug(title).removesuffix("-rehearsal") or "election", taken)
+    folder: Path = settings.DESK / claim_unique_name(
+        slug(title).removesuffix("-rehearsal") or "election", taken
+    )
     return folder
 
 
-def create(draft: Draft, **notes: Any) -> Dossier:
-    """Make the folder of a new election. The notes come first, so that an example never passes for a finished draft."""
-    dossier = Dossier(free_folder(draft.event))
-    make_folder(ElectionFolder(dossier.folder).private, mode=0o700)
-    dossier.note(id=secrets.token_hex(16), **notes)
-    create_election_folder(dossier.folder, draft)
-    return dossier
+def create(draft: Draft, **notes: Any) -> DeskElection:
+    """Create a new election's folder. The notes come first, so that a template never looks like a finished draft."""
+    desk_election = DeskElection(free_folder(draft.event))
+    make_folder(ElectionFolder(desk_election.folder).private, mode=0o700)
+    desk_election.update_notes(id=secrets.token_hex(16), **notes)
+    create_election_folder(desk_election.folder, draft)
+    return desk_election

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is typed into a page, and what is wrong with it."""
+"""`FormError`, and functions that parse and validate the desk's form fields."""
 
 from __future__ import annotations
 
@@ -17,91 +17,94 @@ from evote.phrases import Phrase
 from evote.tables import BadLine, Faults
 from voting_site.time_formatting import language
 
-_LONGEST: Final = 200
+_MAX_TEXT_LENGTH: Final = 200
 
 
-class Wrong(Exception):
-    """One sentence about a form, in the reader's language, and the id of the field that it concerns.
+class FormError(Exception):
+    """A validation error with a translated one-sentence message.
 
     Attributes:
-        subject: Tells apart the faults of one field; of those with the same subject, only the first is shown.
-        all: This one, and the form's other faults.
+        field_id: The HTML id of the field that it concerns, if any.
+        subject: Distinguishes errors of one field; only the first with each subject is shown.
+        all: This error and the form's other errors.
     """
 
-    def __init__(self, sentence: str, place: str = "", subject: str = "") -> None:
+    def __init__(self, sentence: str, field_id: str = "", subject: str = "") -> None:
         super().__init__(sentence)
-        self.place, self.subject, self.all = place, subject, [self]
+        self.field_id, self.subject, self.all = field_id, subject, [self]
 
     @staticmethod
-    def of(wrongs: Sequence[Wrong]) -> Wrong:
-        """Return the first of several, which then carries them all: one for each field and subject."""
-        by_place: dict[tuple[str, str], Wrong] = {}
-        for one in (each for wrong in wrongs for each in wrong.all):
-            by_place.setdefault((one.place or str(one), one.subject), one)
-        wrongs[0].all = list(by_place.values())
-        return wrongs[0]
+    def combine(form_errors: Sequence[FormError]) -> FormError:
+        """Merge several errors into the first, whose `all` then lists one for each field and subject."""
+        by_field: dict[tuple[str, str], FormError] = {}
+        for one in (each for form_error in form_errors for each in form_error.all):
+            by_field.setdefault((one.field_id or str(one), one.subject), one)
+        form_errors[0].all = list(by_field.values())
+        return form_errors[0]
 
 
-def every(*readings: Callable[[], Any]) -> list[Any]:
-    """Read every field, so that one refusal names all that are wrong; return the values."""
-    values, wrongs = [], []
-    for read in readings:
+def collect_errors(*parsers: Callable[[], Any]) -> list[Any]:
+    """Call every parser and return their values, or raise one FormError that combines all their errors."""
+    values, form_errors = [], []
+    for parse in parsers:
         try:
-            values.append(read())
-        except Wrong as wrong:
-            wrongs.append(wrong)
-    if wrongs:
-        raise Wrong.of(wrongs)
+            values.append(parse())
+        except FormError as form_error:
+            form_errors.append(form_error)
+    if form_errors:
+        raise FormError.combine(form_errors)
     return values
 
 
-def said(text: object) -> str:
-    """Return a text of the library, an error or a text of the site in the reader's language."""
+def translated(text: object) -> str:
+    """Return a library phrase, an exception or a site text as a string in the reader's language."""
     return say_in(language(), text) if isinstance(text, Phrase | Exception) else str(text)
 
 
-def sentence(text: object) -> str:
-    """Make a sentence of part of one."""
-    words = said(text)
+def as_sentence(text: object) -> str:
+    """Translate a text, capitalise it and end it with a full stop."""
+    words = translated(text)
     return words[:1].upper() + words[1:] + "." * (not words.endswith((".", "?")))
 
 
-def tidy(typed: str) -> str:
-    """Return a line without the marks and spaces that pasting adds."""
+def clean_line(typed: str) -> str:
+    """Remove from a typed line the invisible marks and extra spaces that pasting adds."""
     return " ".join(filter(None, without_marks(typed).replace("\t", " ").strip().split(" ")))
 
 
-def text_of(typed: str, place: str, *, missing: str) -> str:
-    """Return a name or title that can be published."""
-    if not (text := tidy(typed)):
-        raise Wrong(missing, place)
-    if len(text) > _LONGEST or not is_visible(text):
-        raise Wrong(_("This is longer than 200 characters, or contains an invisible one."), place)
+def parse_text(typed: str, field_id: str, *, missing: str) -> str:
+    """Clean and validate a typed name or title; raise a FormError, with the message `missing` if it is empty."""
+    if not (text := clean_line(typed)):
+        raise FormError(missing, field_id)
+    if len(text) > _MAX_TEXT_LENGTH or not is_visible(text):
+        raise FormError(_("This is longer than 200 characters, or contains an invisible one."), field_id)
     return text
 
 
-def number_of(typed: str, place: str, most: int, label: str = "") -> int:
-    """Return a whole number from 1."""
+def parse_number(typed: str, field_id: str, most: int, label: str = "") -> int:
+    """Parse an integer from 1 to `most`, or raise a FormError."""
     text = typed.strip()
     if not (text.isascii() and text.isdecimal() and len(text) < 6 and 1 <= int(text) <= most):
-        raise Wrong(
-            f"{label} – " * bool(label) + _("Enter a number from 1 to %(most)s.") % {"most": most}, place
+        raise FormError(
+            f"{label} – " * bool(label) + _("Enter a number from 1 to %(most)s.") % {"most": most}, field_id
         )
     return int(text)
 
 
-def bytes_of(file: UploadedFile[bytes] | None, most: int, place: str = "") -> bytes:
-    """Return an uploaded file."""
+def read_upload(file: UploadedFile[bytes] | None, most: int, field_id: str = "") -> bytes:
+    """Return the bytes of an uploaded file; raise a FormError if it is missing or longer than `most`."""
     if file is None:
-        raise Wrong(_("First choose a file."), place)
+        raise FormError(_("First choose a file."), field_id)
     if len(data := file.read(most + 1)) > most:
-        raise Wrong(_("This file is too large: the limit is %(size)s MB.") % {"size": most >> 20}, place)
+        raise FormError(
+            _("This file is too large: the limit is %(size)s MB.") % {"size": most >> 20}, field_id
+        )
     return bytes(data)
 
 
 @dataclass(slots=True)
-class EveryFault(Faults):
-    """Keeps the first fault of every line, where the library names ten."""
+class FaultsByLine(Faults):
+    """Collects the first fault of every line of a table, where the library's `Faults` reports only ten."""
 
     lines: dict[int, BadLine] = field(default_factory=dict)
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting site on the desk's own machine, for an election that does not count.
+"""Runs the voting site on the desk's own machine, for a test election or a rehearsal.
 
-It runs in a process of its own, which ends with the desk. It sends nothing: its messages to voters appear on the desk.
+The site is a subprocess that ends with the desk. It sends nothing: its messages to voters appear on the desk.
 """
 
 from __future__ import annotations
@@ -28,21 +28,21 @@ from evote.languages import own_zone
 from evote.storage.files import make_folder, remove_tree
 from voting_site.configuration import FOLDER, NAMES
 from voting_site.desk import voter_import
-from voting_site.desk.elections import Dossier, desk_file
+from voting_site.desk.elections import DeskElection, desk_file
 
 _READY: Final = "ready\n"
 _MODULE: Final = "voting_site.desk.local_test_site"
 
 
-class TrialSite:
-    """A running site.
+class LocalSite:
+    """A voting site that runs in a subprocess of the desk.
 
     Attributes:
-        messages: Recipient and text of what it would have sent, the latest first; secret.
+        messages: Recipient and text of the messages that it would have sent, the latest first; secret.
     """
 
-    def __init__(self, dossier: Dossier) -> None:
-        self.dossier, self.messages = dossier, deque[list[str]](maxlen=10)
+    def __init__(self, desk_election: DeskElection) -> None:
+        self.desk_election, self.messages = desk_election, deque[list[str]](maxlen=10)
         folder = desk_file("site")
         if folder.exists():
             remove_tree(folder)
@@ -52,67 +52,67 @@ class TrialSite:
             self.url = f"http://{host}/"
             self._process = subprocess.Popen(
                 [sys.executable, "-m", _MODULE, str(listening.fileno())],
-                env=_environment(dossier, host, folder),
+                env=_environment(desk_election, host, folder),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 pass_fds=[listening.fileno()],
                 text=True,
             )
-        said = self._process.stdout or ()
-        if _READY not in said:
+        output = self._process.stdout or ()
+        if _READY not in output:
             self.stop()
             raise CouldNotCheck("{text}", text=_("The voting site did not start."))
-        threading.Thread(target=lambda: self._listen(said), daemon=True).start()
+        threading.Thread(target=lambda: self._collect_messages(output), daemon=True).start()
 
-    def _listen(self, said: Iterable[str]) -> None:
-        for line in said:
+    def _collect_messages(self, output: Iterable[str]) -> None:
+        for line in output:
             with suppress(ValueError):
                 self.messages.appendleft(json.loads(line))
 
     @property
     def is_running(self) -> bool:
-        """Whether its process is still there."""
+        """Whether the site's process is still running."""
         return self._process.poll() is None
 
     def stop(self) -> None:
-        """End it. A cast under way is completed or undone when the box is next used."""
+        """Kill the site's process. A cast under way is completed or undone when the ballot box is next used."""
         self._process.kill()
         self._process.wait()
 
 
-_sites: dict[Dossier, TrialSite] = {}
+_sites: dict[DeskElection, LocalSite] = {}
 
 
-def site_of(dossier: Dossier) -> TrialSite | None:
-    """Return the site that serves an election, if one does."""
-    found = _sites.get(dossier)
+def site_of(desk_election: DeskElection) -> LocalSite | None:
+    """Return the running local site of an election, or None."""
+    found = _sites.get(desk_election)
     return found if found and found.is_running else None
 
 
-def start(dossier: Dossier) -> None:
-    """Serve an election instead of any other."""
+def start(desk_election: DeskElection) -> None:
+    """Start a local site for an election, stopping any other first."""
     stop()
-    _sites[dossier] = TrialSite(dossier)
+    _sites[desk_election] = LocalSite(desk_election)
 
 
-def stop(dossier: Dossier | None = None) -> None:
-    """End the site, or only if it serves this election."""
-    for served in [one for one in _sites if dossier in (None, one)]:
+def stop(desk_election: DeskElection | None = None) -> None:
+    """Stop the local site; if an election is given, only if the site serves that one."""
+    for served in [one for one in _sites if desk_election in (None, one)]:
         _sites.pop(served).stop()
 
 
-def _environment(dossier: Dossier, host: str, folder: Path) -> dict[str, str]:
+def _environment(desk_election: DeskElection, host: str, folder: Path) -> dict[str, str]:
     return {name: value for name, value in os.environ.items() if name not in (*NAMES, FOLDER)} | {
         "DJANGO_SETTINGS_MODULE": "voting_site.settings",
-        "ELECTIONS": str(dossier.folder),
+        "ELECTIONS": str(desk_election.folder),
         "HOST": host,
         "SECRET": secrets.token_hex(32),
         "SITE_DATABASE": str(folder / "site.db"),
         "WITHOUT_TLS": "1",
         "CHECK_MINUTES": "0",
         "PROOFS_AT_ONCE": "1",
-        "ORGANISER": dossier.notes.organiser,
-        "NUMBER_NAME": voter_import.number_name(dossier),
+        "ORGANISER": desk_election.notes.organiser,
+        "NUMBER_NAME": voter_import.number_name(desk_election),
         "TIME_ZONE": own_zone().key,
         "SEND_TEXT": f"{_MODULE}.to_desk",
         "EMAIL_BACKEND": f"{_MODULE}.MailToDesk",
@@ -120,16 +120,16 @@ def _environment(dossier: Dossier, host: str, folder: Path) -> dict[str, str]:
 
 
 def to_desk(recipient: str, text: str) -> None:
-    """Show a message on the desk instead of sending it."""
+    """The local site's `SEND_TEXT` function: pass a message to the desk on standard output."""
     sys.stdout.write(json.dumps([recipient, text]) + "\n")
     sys.stdout.flush()
 
 
 class MailToDesk(BaseEmailBackend):
-    """Shows emails on the desk, without their signature."""
+    """An email backend that shows emails on the desk, without their signature, instead of sending them."""
 
     def send_messages(self, email_messages: Sequence[EmailMessage]) -> int:
-        """Pass them on."""
+        """Pass each email's recipients and text to the desk."""
         for mail in email_messages:
             to_desk(", ".join(mail.to), str(mail.body).partition("\n\n-- ")[0])
         return len(email_messages)
@@ -144,10 +144,10 @@ def _serve(descriptor: int) -> None:
     threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0)), daemon=True).start()
     django.setup()
     call_command("migrate", verbosity=0, skip_checks=True)
-    from voting_site.accounts.account_import import hold
+    from voting_site.accounts.account_import import sync_accounts
     from voting_site.asgi import application
 
-    hold(voter_import.accounts_of(Dossier(settings.ELECTIONS[0])), partial=False, complete=True)
+    sync_accounts(voter_import.accounts_of(DeskElection(settings.ELECTIONS[0])), partial=False, complete=True)
     print(end=_READY, flush=True)
     config = uvicorn.Config(application, ws="none", access_log=False, log_level="error")
     uvicorn.Server(config).run([socket.socket(fileno=descriptor)])

@@ -11,23 +11,24 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
 from voting_site.desk import voter_import
-from voting_site.desk.elections import Dossier
-from voting_site.desk.form_errors import Wrong
+from voting_site.desk.elections import DeskElection
+from voting_site.desk.form_errors import FormError
 
-_SHOWN: Final[dict[str, Callable[[Dossier], object]]] = {
+_PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "rename": lambda one: (one.election.event, one.election.mode, one.notes.organiser),
     "ballots": lambda one: [
         each.replace(accept_small=True).model_dump_json() for each in one.election.contests
     ],
     "hours": lambda one: (one.election.timetable, one.notes.zone),
-    "electors": lambda one: voter_import.waiting(one) or voter_import.imported(one),
+    "electors": lambda one: voter_import.pending_table(one) or voter_import.imported_table(one),
     "bureau": lambda one: one.election.policy,
-    "review": lambda one: (one.election.to_bytes(), voter_import.imported(one)),
+    "review": lambda one: (one.election.to_bytes(), voter_import.imported_table(one)),
 }
+"""For each editing page, a function that returns the stored state that the page shows."""
 
 
-class Stale(Wrong):
-    """A form from before a newer save. The page that says so carries the new revision."""
+class StaleFormError(FormError):
+    """The form was opened before a newer save. The page that reports this carries the new revision."""
 
     def __init__(self, page: str) -> None:
         super().__init__(
@@ -43,17 +44,19 @@ class Stale(Wrong):
 
 
 def digest_of(value: object) -> str:
-    """Return a short digest of something that a page shows."""
+    """Return a short digest of a value's `repr`."""
     return hashlib.sha256(repr(value).encode()).hexdigest()[:16]
 
 
-def revision(request: HttpRequest, dossier: Dossier, page: str, wrong: Wrong | None = None) -> str:
-    """Return the revision for a page's form. A page that shows what was typed keeps the one from which it began."""
-    is_fresh = isinstance(wrong, Stale) or page in ("electors", "review")
-    return ("" if is_fresh else request.POST.get("revision")) or digest_of(_SHOWN[page](dossier))
+def revision(
+    request: HttpRequest, desk_election: DeskElection, page: str, form_error: FormError | None = None
+) -> str:
+    """Return the revision to put in a page's form. A form that shows submitted values keeps its original one."""
+    is_fresh = isinstance(form_error, StaleFormError) or page in ("electors", "review")
+    return ("" if is_fresh else request.POST.get("revision")) or digest_of(_PAGE_STATE[page](desk_election))
 
 
-def verify_current(request: HttpRequest, dossier: Dossier, page: str) -> None:
-    """Raise `Stale` if what the form showed has changed since."""
-    if request.POST.get("revision") not in (None, digest_of(_SHOWN[page](dossier))):
-        raise Stale(page)
+def verify_current(request: HttpRequest, desk_election: DeskElection, page: str) -> None:
+    """Raise StaleFormError if the state that the submitted form showed has changed since."""
+    if request.POST.get("revision") not in (None, digest_of(_PAGE_STATE[page](desk_election))):
+        raise StaleFormError(page)

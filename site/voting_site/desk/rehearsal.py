@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A rehearsal: a copy of the draft in which the program plays the bureau and most voters."""
+"""Rehearsals: test copies of a draft in which the program acts as the bureau and as most voters."""
 
 from __future__ import annotations
 
@@ -22,53 +22,55 @@ from evote.office.setup.folder import create_election_folder
 from evote.storage.files import make_folder, remove_tree
 from evote.verify.parallel.engine import Engine
 from voting_site.desk import voter_import
-from voting_site.desk.election_templates import new_origin, trial_parameters
-from voting_site.desk.elections import Dossier, desk_file
+from voting_site.desk.election_templates import new_origin, parameters_for_tests
+from voting_site.desk.elections import DeskElection, desk_file
 from voting_site.desk.transfer_file import discard
-from voting_site.desk.wizard_thread import Conversation
+from voting_site.desk.wizard_thread import WizardThread
 
-FOR_PEOPLE: Final = 3
+MANUAL_VOTERS: Final = 3
 """How many made-up voters are left for the organiser to try; they come first."""
-_CROWD: Final = 12
+_SYNTHETIC_VOTERS: Final = 12
 _WEEK: Final = 7 * 86_400
 
 
-def rehearse(talk: Conversation) -> Dossier:
+def rehearse(wizard: WizardThread) -> DeskElection:
     """Replace an election's rehearsal with a new one, whose vote is open."""
-    real, made = talk.dossier, Dossier(desk_file("rehearsing") / talk.dossier.name)
-    if made.folder.exists():
-        remove_tree(made.folder)
-    make_folder(made.folder.parent, mode=0o700)
-    draft, notes = _rehearsed(real.office.draft), real.notes
-    create_election_folder(made.folder, draft, profession_files(real.folder, draft))
+    real, rehearsal = wizard.desk_election, DeskElection(desk_file("rehearsing") / wizard.desk_election.name)
+    if rehearsal.folder.exists():
+        remove_tree(rehearsal.folder)
+    make_folder(rehearsal.folder.parent, mode=0o700)
+    draft, notes = _rehearsal_draft(real.office.draft), real.notes
+    create_election_folder(rehearsal.folder, draft, profession_files(real.folder, draft))
     number_name = voter_import.number_name(real) or notes.number_name  # made-up voters are no doctors
-    made.note(rehearsal=True, zone=notes.zone, organiser=notes.organiser, number_name=number_name)
-    table = _electors(draft)
-    voter_import.take(made, table)
-    with talk.working(_("Creating a key")):
-        hold_ceremony(made.folder)
-        made.office.seal()
-        made.office.open_vote()
-    crowd = [one["voter_id"] for one in table.rows.values()][FOR_PEOPLE:]
+    rehearsal.update_notes(
+        rehearsal=True, zone=notes.zone, organiser=notes.organiser, number_name=number_name
+    )
+    table = _sample_voters(draft)
+    voter_import.import_table(rehearsal, table)
+    with wizard.working(_("Creating a key")):
+        hold_ceremony(rehearsal.folder)
+        rehearsal.office.seal()
+        rehearsal.office.open_vote()
+    crowd = [one["voter_id"] for one in table.rows.values()][MANUAL_VOTERS:]
     contested = draft.replace(
         contests=[one for one in draft.contests if one.has_candidates] or draft.contests
     )
-    choices = plan_answers(contested, _CROWD, random.Random()).choices.values()  # noqa: S311 - a crowd
-    with talk.working(_("Made-up voters are voting")) as progress:
-        cast_all(made.folder, Plan(dict(zip(crowd, choices, strict=True))), Engine(), progress)
+    choices = plan_answers(contested, _SYNTHETIC_VOTERS, random.Random()).choices.values()  # noqa: S311 - a crowd
+    with wizard.working(_("Made-up voters are voting")) as progress:
+        cast_all(rehearsal.folder, Plan(dict(zip(crowd, choices, strict=True))), Engine(), progress)
     if real.rehearsal.exists and real.rehearsal.notes.rehearsal:
         discard(real.rehearsal.folder)
-    made.folder.rename(real.rehearsal.folder)
+    rehearsal.folder.rename(real.rehearsal.folder)
     return real.rehearsal
 
 
-def _rehearsed(draft: Draft) -> Draft:
-    """Return the same ballots and bureau, open for a week from now; however few vote, they are counted."""
+def _rehearsal_draft(draft: Draft) -> Draft:
+    """Return a test draft with the same contests and bureau, open for a week and counted however few vote."""
     for name, question in draft.questions.items():
         draft = draft.with_question(name, question.replace(drawing=()))
     now = int(time.time())
     return Draft.make(
-        parameters=trial_parameters(),
+        parameters=parameters_for_tests(),
         origin=new_origin(draft.event) + SECOND_ROUND * is_second_round(draft),
         event=draft.event,
         title=draft.title,
@@ -79,20 +81,20 @@ def _rehearsed(draft: Draft) -> Draft:
     )
 
 
-def _electors(draft: Draft) -> voter_import.Electors:
+def _sample_voters(draft: Draft) -> voter_import.VoterTable:
     contests = ";".join(one.id for one in draft.contests)
     rows = {}
-    for number, person in enumerate(made_up(101, FOR_PEOPLE + _CROWD), 101):
+    for number, person in enumerate(made_up(101, MANUAL_VOTERS + _SYNTHETIC_VOTERS), 101):
         first, last = person.name.split()
         row = {"voter_id": str(number), "first_name": first, "name": last, "contests": contests}
         rows[str(number)] = row | {"email": f"voter-{number}@example.org"}
-    return voter_import.Electors("", rows)
+    return voter_import.VoterTable("", rows)
 
 
-def count_rehearsal(talk: Conversation) -> None:
+def count_rehearsal(wizard: WizardThread) -> None:
     """Close a rehearsal and count it, drawing lots for any tie."""
-    office = talk.dossier.office
-    with talk.working(_("Closing the vote and counting")) as progress:
+    office = wizard.desk_election.office
+    with wizard.working(_("Closing the vote and counting")) as progress:
         if office.agenda().step in ("vote", "close_vote"):
             office.close_vote()
         while office.agenda().phase != Phase.TALLIED:

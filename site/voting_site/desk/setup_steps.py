@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the pages of the preparation share: their order, their frame, and where saving leads."""
+"""The decorator and titles shared by the pages of an election's setup steps."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from evote.notices import gathered
-from voting_site.desk.elections import STEPS, Dossier
-from voting_site.desk.form_errors import Wrong
-from voting_site.desk.optimistic_locking import Stale, revision
-from voting_site.desk.status import Standing
-from voting_site.desk.view_support import TROUBLES, View, as_wrong, of_election, page
-from voting_site.desk.wizard_thread import running
+from voting_site.desk.elections import STEPS, DeskElection
+from voting_site.desk.form_errors import FormError
+from voting_site.desk.optimistic_locking import StaleFormError, revision
+from voting_site.desk.status import ElectionStatus
+from voting_site.desk.view_support import DISPLAYED_ERRORS, View, as_form_error, election_view, render_page
+from voting_site.desk.wizard_thread import running_wizard
 
 TITLES: Final = {
     "ballots": gettext_lazy("Ballots and candidates"),
@@ -31,44 +31,50 @@ TITLES: Final = {
 get_or_post = require_http_methods(["GET", "POST"])
 
 
-def verify_no_session(dossier: Dossier) -> None:
-    """Raise `Wrong` while a session is working on the election."""
-    if running(dossier):
-        raise Wrong(_("A session is under way. Pause it before you change the election."))
+def verify_no_session(desk_election: DeskElection) -> None:
+    """Raise a FormError if a guided session is working on the election."""
+    if running_wizard(desk_election):
+        raise FormError(_("A session is under way. Pause it before you change the election."))
 
 
-def step(view: Callable[[HttpRequest, Standing, dict[str, Any]], bool]) -> View:
-    """Make a page of the preparation from a function that fills in what it shows, and tells whether it has saved."""
+def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], bool]) -> View:
+    """Turn a function that fills a context and returns whether it saved into the view of a setup step.
+
+    After a save the view redirects to the next unfinished step; otherwise it renders the page with any error.
+    """
     name = view.__name__.removesuffix("_page")
 
     @get_or_post
-    @of_election
+    @election_view
     @wraps(view)
-    def answer(request: HttpRequest, standing: Standing) -> HttpResponse:
-        dossier, shown = standing.dossier, dict[str, Any]()
-        if not standing.may_change:
-            return redirect(dossier.url)
-        verify_no_session(dossier)
+    def wrapper(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+        desk_election, context = status.desk_election, dict[str, Any]()
+        if not status.may_change:
+            return redirect(desk_election.url)
+        verify_no_session(desk_election)
         with gathered() as noticed:
             try:
-                if view(request, standing, shown):
-                    dossier.mark(name, done=True)
-                    left = dossier.notes.to_do
+                if view(request, status, context):
+                    desk_election.mark_step(name, done=True)
+                    unfinished = desk_election.notes.to_do
                     return redirect(
-                        dossier.url if name == "review" else dossier.page(left[0] if left else "review")
+                        desk_election.url
+                        if name == "review"
+                        else desk_election.page(unfinished[0] if unfinished else "review")
                     )
-            except TROUBLES as error:
-                shown["wrong"] = as_wrong(error)
-        left = dossier.notes.to_do
-        steps = [(one, title, one not in left) for one, title in TITLES.items()]
+            except DISPLAYED_ERRORS as error:
+                context["form_error"] = as_form_error(error)
+        unfinished = desk_election.notes.to_do
+        steps = [(one, title, one not in unfinished) for one, title in TITLES.items()]
         frame = {
             "steps": steps,
             "step": name,
             "number": STEPS.index(name) + 2,
-            "revision": revision(request, dossier, name, shown.get("wrong")),
-            "stale": isinstance(shown.get("wrong"), Stale) and name not in ("electors", "review"),
+            "revision": revision(request, desk_election, name, context.get("form_error")),
+            "stale": isinstance(context.get("form_error"), StaleFormError)
+            and name not in ("electors", "review"),
             "notices": noticed.sentences.values(),
         }
-        return page(request, name, standing=standing, **frame, **shown)
+        return render_page(request, name, status=status, **frame, **context)
 
-    return answer
+    return wrapper

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The headings of the desk's spreadsheets. Errors name a column as the model does, not as the commands do."""
+"""The column headings of the desk's spreadsheet templates, which error messages use instead of the library's names."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from evote.tables import BadLine, Faults
 
-OF_ELECTORS: Final = {
+VOTER_HEADINGS: Final = {
     "voter_id": _("Number"),
     "name": _("Last name"),
     "first_name": _("First name"),
@@ -21,7 +21,7 @@ OF_ELECTORS: Final = {
     "section": _("Section"),
     "weight": _("Weight"),
 }
-OF_CANDIDATES: Final = {
+CANDIDATE_HEADINGS: Final = {
     "contest": _("Contest"),
     "list": _("List"),
     "candidate": _("Last name"),
@@ -31,7 +31,7 @@ OF_CANDIDATES: Final = {
 
 
 def with_headings(fault: BadLine, headings: Mapping[str, object]) -> BadLine:
-    """Return a fault that calls its columns by these headings."""
+    """Return a bad-line error with its column names replaced by these headings."""
     if type(fault) is not BadLine:
         return fault
     phrase = fault.phrase
@@ -44,8 +44,8 @@ def with_headings(fault: BadLine, headings: Mapping[str, object]) -> BadLine:
 
 
 @dataclass(slots=True)
-class ModelFaults(Faults):
-    """The bad lines of a table, in the words of its model."""
+class FaultsWithHeadings(Faults):
+    """Collects the bad lines of a table, naming columns by the template's headings."""
 
     headings: Mapping[str, object] = field(default_factory=dict)
 

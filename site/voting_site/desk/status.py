@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where an election stands, and the one thing to do next. The agenda decides; this adds which desk does it."""
+"""An election's stage and next step, as the desk shows them: the library's agenda, plus which desk must act."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from evote.languages import in_zone, own_zone, zone_in_words
 from evote.manifest import Election, Timetable
 from evote.office.agenda import Agenda
 from evote.wizard.prompts import describe_error
-from voting_site.desk.elections import Dossier, Notes, online
-from voting_site.desk.form_errors import said
-from voting_site.desk.wizard_thread import running
+from voting_site.desk.elections import DeskElection, DeskNotes, online
+from voting_site.desk.form_errors import translated
+from voting_site.desk.wizard_thread import running_wizard
 from voting_site.result_files import is_published
-from voting_site.time_formatting import clock, day, moment, time_of_day
+from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
 
 STAGES: Final = (
     gettext_lazy("Preparation"),
@@ -36,85 +36,89 @@ STAGES: Final = (
 
 
 @dataclass(frozen=True)
-class Next:
-    """What comes next, and the button for it: a page to open, or a deed to post."""
+class NextStep:
+    """The next step's description and button, which either opens a `page` or posts an `action`."""
 
     text: str
     button: str = ""
     page: str = ""
-    deed: str = ""
+    action: str = ""
 
 
 @dataclass(frozen=True)
-class Standing:
-    """An election as the desk's pages show it."""
+class ElectionStatus:
+    """The view model of an election on the desk: its stage, permitted actions and next step."""
 
-    dossier: Dossier
+    desk_election: DeskElection
 
     @cached_property
-    def notes(self) -> Notes:
-        """The desk's notes."""
-        return self.dossier.notes
+    def notes(self) -> DeskNotes:
+        """The desk's metadata about the election."""
+        return self.desk_election.notes
 
     @cached_property
     def election(self) -> Election:
-        """Its draft or manifest."""
-        return self.dossier.election
+        """The election's draft, or its manifest once the vote has opened."""
+        return self.desk_election.election
 
     @cached_property
     def agenda(self) -> Agenda:
-        """The library's agenda."""
-        return self.dossier.office.agenda()
+        """The library's list of the election's finished and pending steps."""
+        return self.desk_election.office.agenda()
 
     @cached_property
-    def trouble(self) -> str:
-        """Why its folder cannot be read, if so; the other elections are listed all the same."""
+    def load_error(self) -> str:
+        """The reason why the election's folder cannot be read, or an empty string."""
         try:
-            return "" if self.election and self.notes and (self.dossier.is_copy or self.agenda) else "?"
+            return "" if self.election and self.notes and (self.desk_election.is_copy or self.agenda) else "?"
         except (EvoteError, OSError) as error:
-            return said(describe_error(error))
+            return translated(describe_error(error))
 
     @property
-    def is_trial(self) -> bool:
-        """Whether its result does not count."""
+    def is_test(self) -> bool:
+        """Whether the election is in mode TEST."""
         return self.election.mode == "TEST"
 
     @property
     def is_online(self) -> bool:
-        """Whether this server's site shows it."""
-        return online().get("folder") == self.dossier.folder.name
+        """Whether this server's voting site serves the election."""
+        return online().get("folder") == self.desk_election.folder.name
 
     @property
     def may_change(self) -> bool:
-        """Whether its draft may still be edited here."""
+        """Whether the election's draft may still be edited on this desk."""
         frozen = self.notes.away or self.notes.rehearsal or self.is_online
-        return not (self.dossier.is_copy or self.dossier.was_opened or frozen)
+        return not (self.desk_election.is_copy or self.desk_election.was_opened or frozen)
 
     @property
-    def may_come_back(self) -> bool:
-        """Whether a hand-over may be undone. Never once real votes may be elsewhere: the bureau would count none."""
-        return settings.DESK_IS_LOCAL and self.notes.away and (self.is_trial or not self.dossier.was_opened)
+    def may_undo_transfer(self) -> bool:
+        """Whether a transfer may be undone. Never once real votes may exist elsewhere, as they would go uncounted."""
+        return (
+            settings.DESK_IS_LOCAL and self.notes.away and (self.is_test or not self.desk_election.was_opened)
+        )
 
     @property
     def may_be_deleted(self) -> bool:
-        """Whether it is only a draft, for which nobody holds a key."""
+        """Whether the election may be deleted: it is only a draft, and no key has been created."""
         return (
             self.may_change
             and self.stage < 2
             and "key" not in self.agenda.done
-            and self.dossier.folder != settings.DESK
+            and self.desk_election.folder != settings.DESK
         )
 
     @property
-    def is_untried(self) -> bool:
-        """Whether it is ready for the bureau, and has never been rehearsed."""
+    def needs_rehearsal(self) -> bool:
+        """Whether the election is ready for the key ceremony but has never been rehearsed."""
         ready = self.stage == 1 and "key" not in self.agenda.done
-        return settings.DESK_IS_LOCAL and self.may_change and ready and not self.dossier.rehearsal.exists
+        return (
+            settings.DESK_IS_LOCAL and self.may_change and ready and not self.desk_election.rehearsal.exists
+        )
 
     @cached_property
     def stage(self) -> int:
-        """Its place among `STAGES`."""
-        if self.notes.to_do and not self.dossier.was_opened:
+        """The index of the election's current stage in `STAGES`."""
+        if self.notes.to_do and not self.desk_election.was_opened:
             return 0
         if self.agenda.phase == Phase.SEALED:
             return 1 + ("seal" in self.agenda.done)
@@ -122,14 +126,15 @@ class Standing:
 
     @property
     def stages(self) -> list[tuple[str, object]]:
-        """All stages, each marked `done`, `now` or not at all."""
+        """The names of all stages, each with its CSS class: "done", "now" or ""."""
         return [
-            ("done" if at < self.stage else "now" * (at == self.stage), one) for at, one in enumerate(STAGES)
+            ("done" if index < self.stage else "now" * (index == self.stage), one)
+            for index, one in enumerate(STAGES)
         ]
 
     @property
     def state(self) -> str:
-        """Its stage in two words."""
+        """A short label for the election's current stage."""
         words = (
             _("In preparation"),
             _("Ready for the bureau"),
@@ -142,66 +147,71 @@ class Standing:
 
     @cached_property
     def _timetable(self) -> Timetable:
-        return (self.dossier.office.election if self.dossier.was_opened else self.election).timetable
+        return (
+            self.desk_election.office.election if self.desk_election.was_opened else self.election
+        ).timetable
 
     @cached_property
     def is_in_grace(self) -> bool:
         """Whether a real vote cannot be closed yet, because voters may still finish (ACT-3)."""
-        if self.is_trial or self.agenda.phase != Phase.GRACE or time.time() >= self._timetable.grace_ends:
+        if self.is_test or self.agenda.phase != Phase.GRACE or time.time() >= self._timetable.grace_ends:
             return False
-        return self.dossier.has_votes_in_progress
+        return self.desk_election.has_votes_in_progress
 
     @cached_property
     def hours(self) -> dict[str, str]:
-        """Its hours in force, in its own zone."""
+        """The election's current timetable as formatted strings, in its own time zone."""
         hours = self._timetable
         with in_zone(self.notes.zone), override(own_zone()):
-            found = {name: clock(moment(getattr(hours, name))) for name in ("opens", "closes", "grace_ends")}
-            opens, closes = moment(hours.opens), moment(hours.closes)
+            found = {
+                name: day_and_time(from_timestamp(getattr(hours, name)))
+                for name in ("opens", "closes", "grace_ends")
+            }
+            opens, closes = from_timestamp(hours.opens), from_timestamp(hours.closes)
             if day(opens) == day(closes):
                 found |= {"day": day(opens), "first": time_of_day(opens), "last": time_of_day(closes)}
-            count = time_of_day(moment(hours.grace_ends + 59))  # never a minute that is too early
-            return found | {"count": count, "zone": said(zone_in_words(own_zone()))}
+            count = time_of_day(from_timestamp(hours.grace_ends + 59))  # never a minute that is too early
+            return found | {"count": count, "zone": translated(zone_in_words(own_zone()))}
 
     @property
     def is_due(self) -> bool:
         """Whether the vote may be opened now."""
-        return self.is_trial or time.time() >= self.election.timetable.opens
+        return self.is_test or time.time() >= self.election.timetable.opens
 
     @cached_property
-    def next(self) -> Next:
-        """What to do now."""
-        if running(self.dossier):
-            return Next(_("A session is under way."), _("Return to the session"), page="session")
-        if self.dossier.is_copy:
+    def next(self) -> NextStep:
+        """The next step for the organiser or the bureau."""
+        if running_wizard(self.desk_election):
+            return NextStep(_("A session is under way."), _("Return to the session"), page="session")
+        if self.desk_election.is_copy:
             text = _(
                 "These files come from the bureau. Have your share of the key and your activation code ready."
             )
-            return Next(text, _("See what is due from me"), deed="trustee")
+            return NextStep(text, _("See what is due from me"), action="trustee")
         if self.notes.away:
             where = (
                 _("The voting site has this election.")
                 if settings.DESK_IS_LOCAL
                 else _("The bureau has this election.")
             )
-            return Next(where, _("Receive it back"), page="receive")
+            return NextStep(where, _("Receive it back"), page="receive")
         if self.stage == 0:
-            return Next(
+            return NextStep(
                 _("Finish preparing the election."), _("Continue preparing"), page=self.notes.to_do[0]
             )
         if self.is_in_grace:
             text = _(
                 "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
             )
-            return Next(text % self.hours)
-        counted = self.stage == len(STAGES) - 1 and is_published(self.dossier.folder)
+            return NextStep(text % self.hours)
+        counted = self.stage == len(STAGES) - 1 and is_published(self.desk_election.folder)
         if counted and (settings.DESK_IS_LOCAL or self.is_online):
             if self.notes.rehearsal:
-                return Next(_("The rehearsal is over. Read its results and minutes, then leave it."))
-            return Next(_("Print the minutes, and have the bureau sign them by hand."))
-        return self._at_the_bureau() if settings.DESK_IS_LOCAL else self._on_the_server()
+                return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
+            return NextStep(_("Print the minutes, and have the bureau sign them by hand."))
+        return self._next_on_laptop() if settings.DESK_IS_LOCAL else self._next_on_server()
 
-    def _at_the_bureau(self) -> Next:
+    def _next_on_laptop(self) -> NextStep:
         hand_over = _("Hand over to the voting site")
         match self.stage:
             case 1:
@@ -210,60 +220,68 @@ class Standing:
                     "stick and an envelope for each person."
                 )
                 begun = "key" in self.agenda.done
-                return Next(
-                    text, _("Resume the session") if begun else _("Start the session"), deed="ceremony"
+                return NextStep(
+                    text, _("Resume the session") if begun else _("Start the session"), action="ceremony"
                 )
             case 2 if self.is_due:
-                return Next(_("The bureau can now open the vote."), _("Open the vote"), deed="ceremony")
+                return NextStep(_("The bureau can now open the vote."), _("Open the vote"), action="ceremony")
             case 2 if self.notes.journey < 2:
                 text = _(
                     "Before the day, hand the election over to the voting site, and send the voters their identifiers "
                     "from there. Bring it back in time for the bureau to open the vote on %(opens)s."
                 )
-                return Next(text % self.hours, hand_over, deed="hand-over")
+                return NextStep(text % self.hours, hand_over, action="hand-over")
             case 2:
-                return Next(
+                return NextStep(
                     _("Nothing to do yet. The bureau meets again to open the vote on %(opens)s.") % self.hours
                 )
             case 3 if self.notes.rehearsal:
                 text = _("The rehearsal is open, and made-up voters have voted. Vote yourself, then count.")
-                return Next(text, _("Close and count"), deed="count-rehearsal")
-            case 3 if self.is_trial:
-                return Next(
-                    _("The vote is open. Once people have voted, count."), _("Close and count"), deed="tally"
+                return NextStep(text, _("Close and count"), action="count-rehearsal")
+            case 3 if self.is_test:
+                return NextStep(
+                    _("The vote is open. Once people have voted, count."),
+                    _("Close and count"),
+                    action="tally",
                 )
             case 3:
-                return Next(
-                    _("The vote is open. Voters reach it once the site has it."), hand_over, deed="hand-over"
+                return NextStep(
+                    _("The vote is open. Voters reach it once the site has it."),
+                    hand_over,
+                    action="hand-over",
                 )
             case 4:
-                deed = "count-rehearsal" if self.notes.rehearsal else "tally"
-                return Next(
+                action = "count-rehearsal" if self.notes.rehearsal else "tally"
+                return NextStep(
                     _("Bring the bureau together to count, with their sticks and activation codes."),
                     _("Start the count"),
-                    deed=deed,
+                    action=action,
                 )
-        return Next(_("The count is finished."), _("Prepare the minutes"), deed="minutes")
+        return NextStep(_("The count is finished."), _("Prepare the minutes"), action="minutes")
 
-    def _on_the_server(self) -> Next:
+    def _next_on_server(self) -> NextStep:
         hand_back = _("Hand over to the bureau")
         if self.stage == 1:
-            return Next(
+            return NextStep(
                 _("The bureau creates the key and seals the election, on its own laptop."),
                 hand_back,
-                deed="hand-over",
+                action="hand-over",
             )
-        if self.stage == 5 and not is_published(self.dossier.folder):
-            return Next(_("The bureau has yet to prepare the minutes."), hand_back, deed="hand-over")
+        if self.stage == 5 and not is_published(self.desk_election.folder):
+            return NextStep(_("The bureau has yet to prepare the minutes."), hand_back, action="hand-over")
         if self.stage != 4 and not self.is_online:
-            return Next(_("Voters cannot see this election yet."), _("Put it online"), deed="put-online")
+            return NextStep(
+                _("Voters cannot see this election yet."), _("Put it online"), action="put-online"
+            )
         if self.stage == 2:
-            return Next(
+            return NextStep(
                 _("The bureau opens the vote on %(opens)s, on its own laptop.") % self.hours,
                 hand_back,
-                deed="hand-over",
+                action="hand-over",
             )
         if self.stage == 3:
             text = _("Nothing to do until the vote closes on %(closes)s. The count can start at %(count)s.")
-            return Next(text % self.hours)
-        return Next(_("Voting is over. The bureau counts on its own laptop."), hand_back, deed="hand-over")
+            return NextStep(text % self.hours)
+        return NextStep(
+            _("Voting is over. The bureau counts on its own laptop."), hand_back, action="hand-over"
+        )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Majorities and quorums on the page of ballots: the usual ones are offered, and any other can be typed."""
+"""The form fields for majorities and quorums: a choice of common fractions, or any typed fraction or percentage."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from evote.manifest.questions import Threshold
-from voting_site.desk.form_errors import Wrong
+from voting_site.desk.form_errors import FormError
 
-USUAL: Final = {
+COMMON_FRACTIONS: Final = {
     "0/1": gettext_lazy("none"),
     "1/4": gettext_lazy("one quarter"),
     "1/3": gettext_lazy("one third"),
@@ -29,27 +29,27 @@ BASES: Final = {
     "voters": gettext_lazy("all who voted (present or represented)"),
     "registered": gettext_lazy("the whole electorate (all staff, all members)"),
 }
-_LARGEST: Final = 1000
+_MAX_DENOMINATOR: Final = 1000
 
 
-def shown(threshold: Threshold | None) -> tuple[str, str]:
-    """Return what is chosen among the usual fractions, and what is typed instead."""
+def to_fields(threshold: Threshold | None) -> tuple[str, str]:
+    """Return a threshold's two form values: the selected common fraction, and the typed one if it is not common."""
     text = f"{threshold.numerator}/{threshold.denominator}" if threshold else "0/1"
-    return (text, "") if text in USUAL else ("0/1", text)
+    return (text, "") if text in COMMON_FRACTIONS else ("0/1", text)
 
 
-def read(chosen: str, typed: str, place: str) -> Threshold:
-    """Return the fraction or percentage that was typed, or else the one that was chosen."""
+def parse(chosen: str, typed: str, field_id: str) -> Threshold:
+    """Parse the typed fraction or percentage, or else the selected one; raise a FormError if it is invalid."""
     text, numerator, denominator = "".join(typed.split()) or chosen, 0, 0
     if found := re.fullmatch(r"([0-9]{1,4})/([0-9]{1,4})", text):
         numerator, denominator = int(found[1]), int(found[2])
     elif found := re.fullmatch(r"([0-9]{1,3}([.,][0-9])?)%", text):
         numerator, denominator = (Fraction(found[1].replace(",", ".")) / 100).as_integer_ratio()
-    if not 0 < denominator <= _LARGEST or numerator > denominator:
+    if not 0 < denominator <= _MAX_DENOMINATOR or numerator > denominator:
         # A bare number is not taken for a percentage: a quorum of 20 may mean 20 people.
         example = text if re.fullmatch(r"[1-9][0-9]?|100", text) else "70"
         words = _(
             "Enter a fraction of at most 1, such as 2/3, or a percentage with its sign, such as %(example)s."
         )
-        raise Wrong(words % {"example": f"{example}\u202f%"}, place)
+        raise FormError(words % {"example": f"{example}\u202f%"}, field_id)
     return Threshold.make(numerator=numerator, denominator=denominator)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A tie rule in words, for the page of ballots and the review (SEA-5)."""
+"""Describes a tie-breaking rule in words, for the ballot form and the review page (SEA-5)."""
 
 from __future__ import annotations
 

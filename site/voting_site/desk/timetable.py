@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of hours."""
+"""The form for an election's opening and closing times and its time zone."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from evote.languages import own_zone, zone_of
 from evote.manifest import Draft
 from evote.manifest.templates import daily_times
-from voting_site.desk.form_errors import Wrong, every
+from voting_site.desk.form_errors import FormError, collect_errors
 from voting_site.time_formatting import time_of_day
 
 _REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
@@ -24,7 +24,7 @@ _YEAR = 366 * 86_400
 
 @cache
 def zones() -> list[tuple[str, str]]:
-    """Return the zones to choose from, by their city."""
+    """Return the time zones to choose from as pairs of key and city, sorted by city."""
     named = (
         (one, one.rpartition("/")[2].replace("_", " "))
         for one in available_timezones()
@@ -33,8 +33,8 @@ def zones() -> list[tuple[str, str]]:
     return [*sorted(named, key=lambda one: one[::-1]), ("UTC", "UTC")]
 
 
-def shown(draft: Draft) -> dict[str, str]:
-    """Return the fields for a draft."""
+def to_fields(draft: Draft) -> dict[str, str]:
+    """Return the values of the timetable form for a draft."""
     found = {"zone": own_zone().key}
     for name in ("opens", "closes"):
         moment = datetime.fromtimestamp(getattr(draft.timetable, name), own_zone())
@@ -43,7 +43,7 @@ def shown(draft: Draft) -> dict[str, str]:
 
 
 def minutes_after(typed: str, minutes: int) -> str:
-    """Return the time of day some minutes after a typed one; nothing if that is no time."""
+    """Format the time of day some minutes after a typed one; return an empty string if that is not a time."""
     try:
         hour = datetime.strptime(f"2001-01-01 {typed[:5]}", "%Y-%m-%d %H:%M").replace(tzinfo=own_zone())
     except ValueError:
@@ -54,15 +54,15 @@ def minutes_after(typed: str, minutes: int) -> str:
 def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with other hours. The grace period keeps its length, and ballots are published daily."""
     zone, old = zone_of(form.get("zone", "")), draft.timetable
-    opens, closes = every(
-        *(partial(_moment, form, one, zone, getattr(old, one)) for one in ("opens", "closes"))
+    opens, closes = collect_errors(
+        *(partial(_parse_time, form, one, zone, getattr(old, one)) for one in ("opens", "closes"))
     )
     if closes <= opens:
-        raise Wrong(_("The vote must close after it opens."), "closes_day")
+        raise FormError(_("The vote must close after it opens."), "closes_day")
     if closes <= time.time():
-        raise Wrong(_("This date and time have already passed."), "closes_day")
+        raise FormError(_("This date and time have already passed."), "closes_day")
     if closes - opens > _YEAR:
-        raise Wrong(_("The vote would last more than a year. Check both years."), "closes_day")
+        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
     if (opens, closes) == (old.opens, old.closes):
         return draft
     hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
@@ -71,7 +71,8 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     )
 
 
-def _moment(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:
+def _parse_time(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:
+    """Parse a day and time from the form as POSIX seconds; keep `before` if they are unchanged."""
     typed = f"{form.get(f'{name}_day', '')} {form.get(f'{name}_hour', '')[:5]}"
     if typed == f"{datetime.fromtimestamp(before, zone):%Y-%m-%d %H:%M}":
         return before
@@ -80,7 +81,7 @@ def _moment(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> 
     except ValueError:
         moment = None
     if moment is None or not 2000 < moment.year < 3000:
-        raise Wrong(_("Enter a day and a time."), f"{name}_day")
+        raise FormError(_("Enter a day and a time."), f"{name}_day")
     if moment.timestamp() != moment.replace(fold=1).timestamp():
-        raise Wrong(_("The clocks change at that time. Choose another one."), f"{name}_hour")
+        raise FormError(_("The clocks change at that time. Choose another one."), f"{name}_hour")
     return int(moment.timestamp())

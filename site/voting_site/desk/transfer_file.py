@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An election on its way between two desks: one file, encrypted because it holds the roll and the service's keys.
+"""The file that transfers an election between two desks, encrypted because it holds the roll and the service's keys.
 
-Only one desk works on an election at a time. The one that hands it over stops, and takes back only a later parcel.
+Only one desk works on an election at a time. The sender stops working on it, and accepts only a later transfer back.
 
-A parcel is `MAGIC`, then frames of a four-byte length and its bytes. The first is a header in JSON, with the key sealed
-under the password. Each other one is sealed under that key and bound to the header and its own number; it holds a
-file's name, a zero byte and a piece of the file. An empty one ends the parcel.
+The file is `MAGIC`, then frames of a four-byte length and that many bytes. The first frame is a JSON header with the
+file's key, encrypted under the password. Each further frame is encrypted under that key and bound to the header and
+its own number; it holds a file name, a zero byte and a chunk of that file. An empty one marks the end.
 """
 
 from __future__ import annotations
@@ -42,72 +42,74 @@ from evote.errors import REFUSALS, StateError
 from evote.storage.files import is_file, make_folder, open_plain, paths_in, remove_tree, try_lock, walk_files
 from evote.storage.folder import sync_folder
 from evote.storage.location import name_below
-from voting_site.desk.elections import Dossier, desk_file, dossiers, slug, unique
-from voting_site.desk.form_errors import Wrong
+from voting_site.desk.elections import DeskElection, claim_unique_name, desk_file, list_elections, slug
+from voting_site.desk.form_errors import FormError
 
 MAGIC: Final = b"evote-site/parcel/1\n"
-_PIECE: Final = 1 << 20
-_LONGEST: Final = _PIECE + 4096
+_CHUNK_BYTES: Final = 1 << 20
+_MAX_FRAME_BYTES: Final = _CHUNK_BYTES + 4096
 _NAME: Final = re.compile(r"(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}/){0,12}[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}")
-_STAYS: Final = re.compile(
+_EXCLUDED: Final = re.compile(
     rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-folders|private/{STORES_FILE}"
 )
-_BINARY: Final = ("salt", "nonce", "ciphertext")
+_BINARY_FIELDS: Final = ("salt", "nonce", "ciphertext")
 
 
-def password_of(dossier: Dossier) -> str:
-    """Return the password of an election's parcels: 100 bits, in groups."""
-    letters = base64.b32encode(dossier.secret("parcel")).decode()[:20].translate(str.maketrans("IO", "89"))
+def password_of(desk_election: DeskElection) -> str:
+    """Return the password of an election's transfer files: 100 bits, in groups of four characters."""
+    letters = (
+        base64.b32encode(desk_election.secret("parcel")).decode()[:20].translate(str.maketrans("IO", "89"))
+    )
     return " ".join(re.findall("....", letters))
 
 
-def _plain(password: str) -> str:
+def _normal_password(password: str) -> str:
     return re.sub(r"[\s-]", "", password).upper()
 
 
-def send_away(dossier: Dossier) -> None:
-    """Stop working on an election here; from now on its parcel can be downloaded."""
-    if has_stores_file(ElectionFolder(dossier.folder).private):
-        raise Wrong(_("This election is kept in PostgreSQL, so it cannot travel as a file."))
-    notes = dossier.notes
-    dossier.note(id=notes.id or secrets.token_hex(16), journey=notes.journey + 1, away=True)
+def mark_transferred(desk_election: DeskElection) -> None:
+    """Freeze an election on this desk, so that its transfer file can be downloaded."""
+    if has_stores_file(ElectionFolder(desk_election.folder).private):
+        raise FormError(_("This election is kept in PostgreSQL, so it cannot travel as a file."))
+    notes = desk_election.notes
+    desk_election.update_notes(id=notes.id or secrets.token_hex(16), journey=notes.journey + 1, away=True)
 
 
-def pack(dossier: Dossier) -> Iterator[bytes]:
-    """Yield the parcel of an election that is away, and so no longer changes."""
-    key, notes = secrets.token_bytes(32), dossier.notes
-    cost = TOY_COST if dossier.election.sizes.toy else STANDARD_COST
-    lock = seal(key, _plain(password_of(dossier)), MAGIC, cost=cost)
-    sealed = {name: getattr(lock, name) for name in lock.__slots__}
-    sealed |= {name: sealed[name].hex() for name in _BINARY}
+def pack(desk_election: DeskElection) -> Iterator[bytes]:
+    """Yield the bytes of the transfer file of an election that has been frozen by `mark_transferred`."""
+    key, notes = secrets.token_bytes(32), desk_election.notes
+    cost = TOY_COST if desk_election.election.sizes.toy else STANDARD_COST
+    wrapped_key = seal(key, _normal_password(password_of(desk_election)), MAGIC, cost=cost)
+    sealed = {name: getattr(wrapped_key, name) for name in wrapped_key.__slots__}
+    sealed |= {name: sealed[name].hex() for name in _BINARY_FIELDS}
     header = json.dumps({"id": notes.id, "journey": notes.journey, "lock": sealed}).encode()
     yield MAGIC + _framed(header)
-    for number, piece in enumerate(_pieces(dossier.folder)):
-        yield _framed(encrypt_with_key(key, piece, _binding(header, number)))
+    for number, chunk in enumerate(_chunks(desk_election.folder)):
+        yield _framed(encrypt_with_key(key, chunk, _associated_data(header, number)))
 
 
 def _framed(data: bytes) -> bytes:
     return len(data).to_bytes(4) + data
 
 
-def _binding(header: bytes, number: int) -> bytes:
+def _associated_data(header: bytes, number: int) -> bytes:
     return hashlib.sha256(header).digest() + number.to_bytes(8)
 
 
-def _pieces(folder: Path) -> Iterator[bytes]:
+def _chunks(folder: Path) -> Iterator[bytes]:
     for entry in walk_files(folder):
         name = name_below(folder, entry.path)
-        if _NAME.fullmatch(name) and not _STAYS.fullmatch(name) and entry.kind == "file":
-            with _opened(folder / name) as file:
-                yield f"{name}\0".encode() + file.read(_PIECE)
-                while piece := file.read(_PIECE):
-                    yield f"{name}\0".encode() + piece
+        if _NAME.fullmatch(name) and not _EXCLUDED.fullmatch(name) and entry.kind == "file":
+            with _open_snapshot(folder / name) as file:
+                yield f"{name}\0".encode() + file.read(_CHUNK_BYTES)
+                while chunk := file.read(_CHUNK_BYTES):
+                    yield f"{name}\0".encode() + chunk
     yield b""
 
 
 @contextmanager
-def _opened(path: Path) -> Iterator[IO[bytes]]:
-    """Open a file. SQLite copies a database itself, since the site may have it open."""
+def _open_snapshot(path: Path) -> Iterator[IO[bytes]]:
+    """Open a file for reading; a SQLite database is first copied by its backup API, since the site may have it open."""
     if path.suffix != ".db":
         with open_plain(path) as file:
             yield file
@@ -120,73 +122,80 @@ def _opened(path: Path) -> Iterator[IO[bytes]]:
             yield file
 
 
-def receive(file: IO[bytes], password: str) -> Dossier:
-    """Unpack a parcel into a new folder, whole or not at all. An election that was here before needs no password."""
+def receive(file: IO[bytes], password: str) -> DeskElection:
+    """Unpack a transfer file into a new folder, atomically. An election that was here before needs no password."""
     make_folder(desk_file(""), mode=0o700)
-    with try_lock(desk_file("arriving.lock")) as alone:
-        if not alone:
-            raise Wrong(_("Another election is arriving. Try again in a moment."))
-        header, about, lock = _header(file)
-        known = [one for one in dossiers() if one.notes.id == about["id"]]
-        _verify_later(known, about["journey"])
-        key = _key(lock, password_of(known[0]) if known else password)
-        arriving = Dossier(desk_file("arriving"))
+    with try_lock(desk_file("arriving.lock")) as locked:
+        if not locked:
+            raise FormError(_("Another election is arriving. Try again in a moment."))
+        header, metadata, wrapped_key = _read_header(file)
+        known = [one for one in list_elections() if one.notes.id == metadata["id"]]
+        _verify_later(known, metadata["journey"])
+        key = _decrypt_key(wrapped_key, password_of(known[0]) if known else password)
+        arriving = DeskElection(desk_file("arriving"))
         if arriving.folder.exists():
             remove_tree(arriving.folder)
         _unpack(file, key, header, arriving.folder)
-        arriving.note(id=about["id"], journey=about["journey"], away=False)
-        name = f"{slug(arriving.election.event) or 'election'}-{about['journey']}"
-        folder = settings.DESK / unique(name, {one.name for one in paths_in(settings.DESK)})
+        arriving.update_notes(id=metadata["id"], journey=metadata["journey"], away=False)
+        name = f"{slug(arriving.election.event) or 'election'}-{metadata['journey']}"
+        folder = settings.DESK / claim_unique_name(name, {one.name for one in paths_in(settings.DESK)})
         os.sync()
         arriving.folder.rename(folder)
         sync_folder(settings.DESK)
-    return Dossier(folder)
+    return DeskElection(folder)
 
 
-def _frame(file: IO[bytes]) -> bytes:
+def _read_frame(file: IO[bytes]) -> bytes:
     size = int.from_bytes(start := file.read(4))
-    if len(start) < 4 or size > _LONGEST or len(data := file.read(size)) < size:
+    if len(start) < 4 or size > _MAX_FRAME_BYTES or len(data := file.read(size)) < size:
         raise _damaged()
     return data
 
 
-def _damaged() -> Wrong:
-    return Wrong(_("This file is incomplete or damaged. Download it again from the other desk."), "parcel")
+def _damaged() -> FormError:
+    return FormError(
+        _("This file is incomplete or damaged. Download it again from the other desk."), "parcel"
+    )
 
 
-def _header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], SealedBox]:
+def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], SealedBox]:
     if file.read(len(MAGIC)) != MAGIC:
-        raise Wrong(_("This file was not handed over by a desk. Its name should end in .evote."), "parcel")
-    header = _frame(file)
+        raise FormError(
+            _("This file was not handed over by a desk. Its name should end in .evote."), "parcel"
+        )
+    header = _read_frame(file)
     try:
-        about = json.loads(header)
-        lock = SealedBox(**about["lock"] | {name: bytes.fromhex(about["lock"][name]) for name in _BINARY})
-        numbers = (about["journey"], lock.memory_kib, lock.passes, lock.lanes)
-        if re.fullmatch("[0-9a-f]{32}", about["id"]) and all(
+        metadata = json.loads(header)
+        wrapped_key = SealedBox(
+            **metadata["lock"] | {name: bytes.fromhex(metadata["lock"][name]) for name in _BINARY_FIELDS}
+        )
+        numbers = (metadata["journey"], wrapped_key.memory_kib, wrapped_key.passes, wrapped_key.lanes)
+        if re.fullmatch("[0-9a-f]{32}", metadata["id"]) and all(
             type(one) is int and 0 < one < 1 << 30 for one in numbers
         ):
-            return header, about, lock
+            return header, metadata, wrapped_key
     except (ValueError, LookupError, TypeError, RecursionError):
         pass
     raise _damaged()
 
 
-def _verify_later(known: list[Dossier], journey: int) -> None:
+def _verify_later(known: list[DeskElection], journey: int) -> None:
+    """Raise a FormError unless the incoming transfer is newer than every copy on this desk."""
     latest = max((one.notes for one in known), key=lambda one: one.journey, default=None)
     if latest and not (
         (latest.away or settings.DESK_IS_LOCAL) and journey > latest.journey + (not latest.away)
     ):
-        raise Wrong(
+        raise FormError(
             _("This desk already has this election, as it is in the file or later. Nothing was changed."),
             "parcel",
         )
 
 
-def _key(lock: SealedBox, password: str) -> bytes:
+def _decrypt_key(wrapped_key: SealedBox, password: str) -> bytes:
     try:
-        key = unseal(lock, _plain(password), MAGIC)
+        key = unseal(wrapped_key, _normal_password(password), MAGIC)
     except StateError:
-        raise Wrong(_("Enter the transport password that the other desk shows."), "password") from None
+        raise FormError(_("Enter the transport password that the other desk shows."), "password") from None
     if len(key) != 32:
         raise _damaged()
     return key
@@ -197,14 +206,14 @@ def _unpack(file: IO[bytes], key: bytes, header: bytes, folder: Path) -> None:
     make_folder(ElectionFolder(folder).professions)
     for number in count():
         try:
-            piece = decrypt_with_key(key, _frame(file), _binding(header, number))
+            chunk = decrypt_with_key(key, _read_frame(file), _associated_data(header, number))
         except REFUSALS:
             raise _damaged() from None
-        if not piece:
+        if not chunk:
             return
-        start, _zero, data = piece.partition(b"\0")
+        start, _zero, data = chunk.partition(b"\0")
         name = start.decode("latin-1")
-        if not _NAME.fullmatch(name) or _STAYS.fullmatch(name):
+        if not _NAME.fullmatch(name) or _EXCLUDED.fullmatch(name):
             raise _damaged()
         private = name.startswith("private/")
         make_folder((folder / name).parent, mode=0o700 if private else 0o755)
@@ -213,21 +222,25 @@ def _unpack(file: IO[bytes], key: bytes, header: bytes, folder: Path) -> None:
             out.write(data)
 
 
-def superseded(found: list[Dossier]) -> list[Dossier]:
-    """Return the folders that stayed behind when an election left, now that it is back in another."""
+def superseded(found: list[DeskElection]) -> list[DeskElection]:
+    """Return the elections of which this desk has received a newer copy in another folder."""
     notes = {one: one.notes for one in found}
     latest = {one.id: one.journey for one in sorted(notes.values(), key=lambda one: one.journey)}
-    return [one for one, its in notes.items() if its.id and its.journey < latest[its.id]]
+    return [
+        one
+        for one, election_notes in notes.items()
+        if election_notes.id and election_notes.journey < latest[election_notes.id]
+    ]
 
 
-def remove_superseded(dossier: Dossier) -> None:
-    """Remove such a folder, unless the desk has gone on working there, or somebody has put share files there."""
-    if dossier.notes.away and not any(is_file(one) for one in dossier.folder.rglob("*.share")):
-        discard(dossier.folder)
+def remove_superseded(desk_election: DeskElection) -> None:
+    """Remove a superseded election's folder, unless work has continued there or it contains share files."""
+    if desk_election.notes.away and not any(is_file(one) for one in desk_election.folder.rglob("*.share")):
+        discard(desk_election.folder)
 
 
 def discard(folder: Path) -> None:
-    """Remove an election's folder, so that no half of it is ever listed."""
+    """Remove an election's folder, renaming it first so that a half-deleted one is never listed."""
     gone = desk_file("discarded")
     make_folder(gone, mode=0o700)
     folder.rename(gone / secrets.token_hex(8))

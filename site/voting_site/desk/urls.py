@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The addresses that the laptop's desk and the server's have in common."""
+"""The routes shared by the desk on the laptop and the desk on the server."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from typing import Any
 
 from voting_site.desk import ballots_page, draft_views, review, view_support, views
 
-COMMON: list[tuple[str, Any, str]] = [
+COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("", views.index, "index"),
     ("new/", draft_views.new, "new"),
     ("receive/", views.receive, "arrival"),
-    ("files/<str:name>", view_support.own_file, "own-file"),
+    ("files/<str:name>", view_support.static_asset, "own-file"),
     ("elections/<slug:name>/", views.election, "election"),
     ("elections/<slug:name>/name/", draft_views.rename, "rename"),
     ("elections/<slug:name>/ballots/", ballots_page.ballots_page, "ballots"),
@@ -21,7 +21,7 @@ COMMON: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/review/", review.review_page, "review"),
     ("elections/<slug:name>/preview/", draft_views.preview, "preview"),
     ("elections/<slug:name>/preview/<str:file>", draft_views.statement, "statement"),
-    ("elections/<slug:name>/model/<slug:table>.csv", draft_views.model, "model"),
+    ("elections/<slug:name>/model/<slug:table>.csv", draft_views.spreadsheet_template, "model"),
     ("elections/<slug:name>/second-round/", draft_views.begin_second_round, "second-round"),
     ("elections/<slug:name>/delete/", views.delete, "delete"),
     ("elections/<slug:name>/files/<str:file>", views.file, "file"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The USB sticks that are plugged into this machine."""
+"""Finds the USB drives that are mounted on this machine."""
 
 from __future__ import annotations
 
@@ -12,27 +12,29 @@ from django.conf import settings
 
 from evote.phrases import printable
 
-_MOUNTED: Final = ("media/*", "media/*/*", "run/media/*/*", "Volumes/*")
+_MOUNT_PATTERNS: Final = ("media/*", "media/*/*", "run/media/*/*", "Volumes/*")
 
 
 @dataclass(frozen=True)
-class Stick:
-    """A mounted medium."""
+class UsbDrive:
+    """A mounted USB drive."""
 
     folder: Path
 
     @property
     def label(self) -> str:
-        """Its name, as a file manager shows it."""
+        """The drive's name, as a file manager shows it."""
         return printable(self.folder.name)
 
 
-def sticks() -> list[Stick]:
-    """Return them by name; a server has none."""
+def mounted_drives() -> list[UsbDrive]:
+    """Return the mounted USB drives, sorted by path; none on a server."""
     if not settings.DESK_IS_LOCAL:
         return []
-    if settings.STICKS:
-        found = [one for one in settings.STICKS.glob("[!.]*") if one.is_dir()]
+    if settings.USB_DRIVES_FOLDER:
+        found = [one for one in settings.USB_DRIVES_FOLDER.glob("[!.]*") if one.is_dir()]
     else:
-        found = [one for pattern in _MOUNTED for one in Path("/").glob(pattern) if os.path.ismount(one)]
-    return [Stick(one) for one in sorted(found) if os.access(one, os.R_OK | os.X_OK)]
+        found = [
+            one for pattern in _MOUNT_PATTERNS for one in Path("/").glob(pattern) if os.path.ismount(one)
+        ]
+    return [UsbDrive(one) for one in sorted(found) if os.access(one, os.R_OK | os.X_OK)]

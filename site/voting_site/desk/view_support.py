@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What all pages of the desk share."""
+"""Template filters, rendering and error handling shared by the desk's views."""
 
 from __future__ import annotations
 
@@ -23,55 +23,56 @@ from evote.errors import EvoteError
 from evote.languages import in_zone, own_zone
 from evote.wizard.prompts import describe_error
 from voting_site.desk.display_names import with_names
-from voting_site.desk.elections import Dossier, dossier_named
-from voting_site.desk.form_errors import Wrong, said
-from voting_site.desk.second_round import adopt
-from voting_site.desk.status import Standing
+from voting_site.desk.elections import DeskElection, find_election
+from voting_site.desk.form_errors import FormError, translated
+from voting_site.desk.second_round import complete_if_needed
+from voting_site.desk.status import ElectionStatus
 from voting_site.desk.tie_rule_text import ties_in_words
-from voting_site.desk.wizard_thread import conversations, running
+from voting_site.desk.wizard_thread import running_wizard, wizards
 from voting_site.middleware import TEXT_SIZES
 
 View = Callable[..., HttpResponseBase]
-TROUBLES: Final = (Wrong, EvoteError, OSError)
+DISPLAYED_ERRORS: Final = (FormError, EvoteError, OSError)
+"""The exceptions that a page reports to the user, instead of failing with status 500."""
 _FILES: Final = {"desk.css": "text/css", "desk.js": "text/javascript"}
 register = template.Library()
-register.filter(said)
+register.filter(translated)
 register.filter(ties_in_words)
 register.filter(with_names)
 
 
 @register.filter
 def label(text: object) -> str:
-    """Turn a terminal's prompt into a field's label."""
-    return said(text).rstrip(": \u00a0")
+    """Turn a terminal prompt into a field label, by translating it and dropping the final colon."""
+    return translated(text).rstrip(": \u00a0")
 
 
 @register.filter
 def as_output(text: str) -> SafeString:
-    """Mark a value in a sentence, for the script to keep it up to date."""
+    """Wrap a value in `<output>`, so that the page's script can update it."""
     return format_html("<output>{}</output>", text)
 
 
 @register.filter
-def fault_at(wrong: object, place: str) -> str:
-    """Return what is wrong with a field, if anything."""
-    return " ".join(str(one) for one in getattr(wrong, "all", ()) if one.place == place)
+def field_errors(form_error: object, field_id: str) -> str:
+    """Return the messages of a FormError that concern one field, joined by spaces."""
+    return " ".join(str(one) for one in getattr(form_error, "all", ()) if one.field_id == field_id)
 
 
 @register.filter
 def entry_of(mapping: Mapping[str, object] | None, key: str) -> object:
-    """Look up a key that is a variable."""
+    """Return `mapping[key]` or None, for templates whose key is a variable."""
     return mapping.get(key) if mapping else None
 
 
 @register.simple_tag
-def page_of(dossier: Dossier, name: str, *more: str) -> str:
-    """Return the address of an election's page."""
-    return dossier.page(name, *more)
+def page_of(desk_election: DeskElection, name: str, *more: str) -> str:
+    """Return the URL of one of an election's pages."""
+    return desk_election.page(name, *more)
 
 
-def page(request: HttpRequest, name: str, status: int = 200, /, **context: Any) -> HttpResponse:
-    """Render a page of the desk."""
+def render_page(request: HttpRequest, name: str, status: int = 200, /, **context: Any) -> HttpResponse:
+    """Render the template `desk/<name>.html` with the context that all desk pages share."""
     size = request.COOKIES.get("text")
     shared = {
         "local": settings.DESK_IS_LOCAL,
@@ -81,47 +82,54 @@ def page(request: HttpRequest, name: str, status: int = 200, /, **context: Any) 
     return render(request, f"desk/{name}.html", shared | context, status=status)
 
 
-def as_wrong(error: Exception) -> Wrong:
-    """Return what went wrong, for a page."""
-    return Wrong(said(describe_error(error))) if isinstance(error, EvoteError | OSError) else error  # type: ignore[return-value]
+def as_form_error(error: Exception) -> FormError:
+    """Convert a library or file error into a translated FormError; return a FormError unchanged."""
+    return FormError(translated(describe_error(error))) if isinstance(error, EvoteError | OSError) else error  # type: ignore[return-value]
 
 
-def of_election(view: View) -> View:
-    """Give a view the election that its address names, in that election's time zone; say what goes wrong."""
+def election_view(view: View) -> View:
+    """Decorate a view to receive the status of the election named in its URL, and to show errors as a page.
+
+    The view runs in that election's time zone.
+    """
 
     @wraps(view)
-    def answer(request: HttpRequest, name: str, **more: str) -> HttpResponseBase:
-        dossier = None
+    def wrapper(request: HttpRequest, name: str, **more: str) -> HttpResponseBase:
+        desk_election = None
         try:
-            dossier = next((one for one in list(conversations) if one.name == name and running(one)), None)
-            if dossier is None:
-                adopt(dossier := dossier_named(name))
-            with in_zone(dossier.notes.zone), override(own_zone()):
-                return view(request, Standing(dossier), **more)
-        except Http404:
-            return page(
-                request,
-                "trouble",
-                404,
-                wrong=_("This page does not exist. If the election is on a USB stick, plug it in again."),
+            desk_election = next(
+                (one for one in list(wizards) if one.name == name and running_wizard(one)), None
             )
-        except TROUBLES as error:
-            back = dossier and request.path != dossier.url and dossier.url
-            return page(request, "trouble", 409, wrong=as_wrong(error), back=back)
+            if desk_election is None:
+                complete_if_needed(desk_election := find_election(name))
+            with in_zone(desk_election.notes.zone), override(own_zone()):
+                return view(request, ElectionStatus(desk_election), **more)
+        except Http404:
+            return render_page(
+                request,
+                "error",
+                404,
+                form_error=_(
+                    "This page does not exist. If the election is on a USB stick, plug it in again."
+                ),
+            )
+        except DISPLAYED_ERRORS as error:
+            back = desk_election and request.path != desk_election.url and desk_election.url
+            return render_page(request, "error", 409, form_error=as_form_error(error), back=back)
 
-    return answer
+    return wrapper
 
 
 def download(data: bytes, name: str, kind: str = "application/octet-stream") -> HttpResponse:
-    """Return a file to save; its name is ASCII."""
+    """Return a response that downloads `data` as a file; `name` must be ASCII."""
     return HttpResponse(
         data, content_type=kind, headers={"Content-Disposition": f'attachment; filename="{name}"'}
     )
 
 
 @require_GET
-def own_file(request: HttpRequest, name: str) -> HttpResponse:
-    """The desk's style sheet or script, which voters never load."""
+def static_asset(request: HttpRequest, name: str) -> HttpResponse:
+    """Serve the desk's style sheet or script, which voters never load."""
     if name not in _FILES:
         raise Http404
     return HttpResponse((Path(__file__).parent / "static" / name).read_bytes(), content_type=_FILES[name])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The list of elections, and each election's page and files."""
+"""The desk's views for listing elections, and for each one's overview, downloads, transfer and deletion."""
 
 from __future__ import annotations
 
@@ -21,18 +21,18 @@ from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.storage.files import is_file, open_plain
-from voting_site.configuration import ONLINE
+from voting_site.configuration import ONLINE_FILE
 from voting_site.desk import local_test_site, second_round, transfer_file, voter_import
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.elections import Dossier, dossiers, online, slug
-from voting_site.desk.form_errors import Wrong
-from voting_site.desk.rehearsal import FOR_PEOPLE
-from voting_site.desk.status import STAGES, Standing
-from voting_site.desk.view_support import TROUBLES, as_wrong, of_election, page
-from voting_site.desk.wizard_thread import running
-from voting_site.pages.outcomes import shown_audience, shown_contest
-from voting_site.result_files import is_published, published
-from voting_site.security_headers import POLICY, PUBLISHED_POLICY
+from voting_site.desk.elections import DeskElection, list_elections, online, slug
+from voting_site.desk.form_errors import FormError
+from voting_site.desk.rehearsal import MANUAL_VOTERS
+from voting_site.desk.status import STAGES, ElectionStatus
+from voting_site.desk.view_support import DISPLAYED_ERRORS, as_form_error, election_view, render_page
+from voting_site.desk.wizard_thread import running_wizard
+from voting_site.pages.outcomes import audience_context, contest_context
+from voting_site.result_files import is_published, results_folder
+from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from voting_site.time_formatting import in_language, language
 
 _DOCUMENTS: Final = {
@@ -52,35 +52,41 @@ _VOTERS_SHOWN: Final = 200
 
 @require_GET
 def index(request: HttpRequest) -> HttpResponse:
-    """All elections, each with what comes next."""
-    found = dossiers()
+    """List the desk's elections, each with its next step."""
+    found = list_elections()
     if [one.folder for one in found] == [settings.DESK]:
         return redirect(found[0].url)
-    readable = [one for one in map(Standing, found) if not one.trouble]
-    left = transfer_file.superseded([one.dossier for one in readable])
-    shown = [one for one in readable if one.dossier not in left and not one.notes.rehearsal]
-    own = {one.election.origin for one in shown if not one.dossier.is_copy}
-    shown = [one for one in shown if not (one.dossier.is_copy and one.election.origin in own)]
+    readable = [one for one in map(ElectionStatus, found) if not one.load_error]
+    superseded = transfer_file.superseded([one.desk_election for one in readable])
+    listed = [one for one in readable if one.desk_election not in superseded and not one.notes.rehearsal]
+    own = {one.election.origin for one in listed if not one.desk_election.is_copy}
+    listed = [one for one in listed if not (one.desk_election.is_copy and one.election.origin in own)]
     past = [
         one
-        for one in shown
-        if not one.dossier.is_copy and one.stage == len(STAGES) - 1 and not one.next.button
+        for one in listed
+        if not one.desk_election.is_copy and one.stage == len(STAGES) - 1 and not one.next.button
     ]
-    unreadable = [one for one in map(Standing, set(found) - {one.dossier for one in readable}) if one.trouble]
-    remove_what_was_left()
-    return page(
-        request, "index", current=[one for one in shown if one not in past], past=past, unreadable=unreadable
+    unreadable = [
+        one
+        for one in map(ElectionStatus, set(found) - {one.desk_election for one in readable})
+        if one.load_error
+    ]
+    remove_superseded_folders()
+    return render_page(
+        request, "index", current=[one for one in listed if one not in past], past=past, unreadable=unreadable
     )
 
 
-def remove_what_was_left() -> None:
-    """Remove the folders of elections that are back in another; on a server, once no process can be reading them."""
-    for one in transfer_file.superseded([one for one in dossiers() if not Standing(one).trouble]):
+def remove_superseded_folders() -> None:
+    """Remove the folders of elections that a newer copy has replaced; on a server, once no worker can be using them."""
+    for one in transfer_file.superseded(
+        [one for one in list_elections() if not ElectionStatus(one).load_error]
+    ):
         if not settings.DESK_IS_LOCAL:
             served = one.folder in settings.ELECTIONS or one.folder.name == online().get("folder")
             if (
                 served
-                or time.time() - (settings.DESK / ONLINE if online() else settings.DESK).stat().st_mtime
+                or time.time() - (settings.DESK / ONLINE_FILE if online() else settings.DESK).stat().st_mtime
                 < SECONDS_TO_RESTART
             ):
                 continue
@@ -89,48 +95,54 @@ def remove_what_was_left() -> None:
 
 
 @require_GET
-@of_election
-def election(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """Where an election stands, and what can be done with it."""
-    dossier = standing.dossier
-    if dossier.is_copy:
-        return page(request, "trustee", standing=standing)
-    files = published(dossier.folder)
-    shown: dict[str, Any] = {
+@election_view
+def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show an election's overview: its stage, next step, turnout and results."""
+    desk_election = status.desk_election
+    if desk_election.is_copy:
+        return render_page(request, "trustee", status=status)
+    files = results_folder(desk_election.folder)
+    context: dict[str, Any] = {
         "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)}
-        if is_published(dossier.folder)
+        if is_published(desk_election.folder)
         else {},
-        "rehearsal": dossier.rehearsal.exists and dossier.rehearsal,
-        "has_accounts": is_file(dossier.own(voter_import.IMPORTED)),
+        "rehearsal": desk_election.rehearsal.exists and desk_election.rehearsal,
+        "has_accounts": is_file(desk_election.desk_path(voter_import.IMPORTED_FILE)),
     }
-    if shown["documents"]:
-        record = ElectionFolder(dossier.folder).record
+    if context["documents"]:
+        record = ElectionFolder(desk_election.folder).record
         public = record.election()
-        shown["results"] = [shown_contest(record, public, one) for one in public.manifest.contests]
-        shown["audience"] = shown_audience(record, public)
-        shown["vacant"] = vacant = second_round.vacant_seats(dossier)
-        shown["second_round"] = vacant and second_round.second_round_of(dossier)
-        shown["minutes_file"] = f"minutes-{language()}.pdf"
-    if standing.stage in (1, 2) and not standing.notes.away:
-        shown["no_account"] = voter_import.sign_in_warning(dossier)
-    if standing.notes.away:
-        shown |= {"password": transfer_file.password_of(dossier), "at_once": "download" in request.GET}
-    elif dossier.was_opened:
-        shown["turnout"] = _turnout(dossier)
+        context["results"] = [contest_context(record, public, one) for one in public.manifest.contests]
+        context["audience"] = audience_context(record, public)
+        context["vacant"] = vacant = second_round.vacant_seats(desk_election)
+        context["second_round"] = vacant and second_round.second_round_of(desk_election)
+        context["minutes_file"] = f"minutes-{language()}.pdf"
+    if status.stage in (1, 2) and not status.notes.away:
+        context["no_account"] = voter_import.sign_in_warning(desk_election)
+    if status.notes.away:
+        context |= {
+            "password": transfer_file.password_of(desk_election),
+            "at_once": "download" in request.GET,
+        }
+    elif desk_election.was_opened:
+        context["turnout"] = _turnout(desk_election)
     if settings.DESK_IS_LOCAL:
-        shown["left_together"] = ", ".join(
-            one.header.name for one in unclaimed_share_files(dossier.folder).values()
+        context["left_together"] = ", ".join(
+            one.header.name for one in unclaimed_share_files(desk_election.folder).values()
         )
-    if site := local_test_site.site_of(dossier):
-        voters = list(voter_import.accounts_of(dossier).values())
-        shown |= {"site": site, "voters": voters[: FOR_PEOPLE if standing.notes.rehearsal else _VOTERS_SHOWN]}
-        shown["number_name"] = in_language(voter_import.number_name(dossier) or "RPPS")
-    shown["second"] = "site" in shown or standing.is_untried
-    return page(request, "election", standing=standing, **shown)
+    if site := local_test_site.site_of(desk_election):
+        voters = list(voter_import.accounts_of(desk_election).values())
+        context |= {
+            "site": site,
+            "voters": voters[: MANUAL_VOTERS if status.notes.rehearsal else _VOTERS_SHOWN],
+        }
+        context["number_name"] = in_language(voter_import.number_name(desk_election) or "RPPS")
+    context["second"] = "site" in context or status.needs_rehearsal
+    return render_page(request, "election", status=status, **context)
 
 
-def _turnout(dossier: Dossier) -> list[tuple[str, int, int]]:
-    with BallotBox.open(dossier.folder) as box:
+def _turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
+    with BallotBox.open(desk_election.folder) as box:
         voted, manifest = box.turnout(), box.public.manifest
     titles = titles_of(manifest)
     return [
@@ -141,79 +153,81 @@ def _turnout(dossier: Dossier) -> list[tuple[str, int, int]]:
 
 
 @require_GET
-@of_election
-def messages(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """What the trial site would have sent; the election's page asks for it by itself."""
-    return page(request, "parts/messages", site=local_test_site.site_of(standing.dossier))
+@election_view
+def messages(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Render the messages that the local test site would have sent; the overview page polls this."""
+    return render_page(request, "parts/messages", site=local_test_site.site_of(status.desk_election))
 
 
 @require_GET
-@of_election
-def file(request: HttpRequest, standing: Standing, file: str) -> FileResponse:
-    """The manifest, the minutes or another published file."""
-    folder = standing.dossier.folder
-    path = folder / file if file == DRAFT_FILE else published(folder) / file
+@election_view
+def file(request: HttpRequest, status: ElectionStatus, file: str) -> FileResponse:
+    """Download an election's manifest, minutes or another published file."""
+    folder = status.desk_election.folder
+    path = folder / file if file == DRAFT_FILE else results_folder(folder) / file
     if file not in (DRAFT_FILE, *_DOCUMENTS) or not is_file(path):
         raise Http404
     kind = mimetypes.guess_type(file)[0]
-    answer = FileResponse(open_plain(path), as_attachment=kind != "text/html", filename=file)
-    answer[POLICY] = PUBLISHED_POLICY
-    return answer
+    response = FileResponse(open_plain(path), as_attachment=kind != "text/html", filename=file)
+    response[CSP_HEADER] = PUBLISHED_POLICY
+    return response
 
 
 @require_GET
-@of_election
-def send(request: HttpRequest, standing: Standing) -> StreamingHttpResponse:
-    """The file in which an election travels."""
-    if standing.dossier.is_copy or not standing.notes.away:
+@election_view
+def send(request: HttpRequest, status: ElectionStatus) -> StreamingHttpResponse:
+    """Download the transfer file of an election that has been handed over."""
+    if status.desk_election.is_copy or not status.notes.away:
         raise Http404
-    name = f"{slug(standing.election.event) or 'election'}-{standing.notes.journey}.evote"
+    name = f"{slug(status.election.event) or 'election'}-{status.notes.journey}.evote"
     headers = {"Content-Disposition": f'attachment; filename="{name}"'}
     return StreamingHttpResponse(
-        transfer_file.pack(standing.dossier), content_type="application/octet-stream", headers=headers
+        transfer_file.pack(status.desk_election), content_type="application/octet-stream", headers=headers
     )
 
 
 @require_http_methods(["GET", "POST"])
 def receive(request: HttpRequest, name: str = "") -> HttpResponse:
-    """Take in an election that another desk has handed over."""
+    """Upload and unpack a transfer file from another desk."""
     if request.method == "GET":
-        return page(request, "receive", known=bool(name))
+        return render_page(request, "receive", known=bool(name))
     try:
         if "parcel" not in request.FILES:
-            raise Wrong(_("First choose a file."), "parcel")
-        dossier = transfer_file.receive(
+            raise FormError(_("First choose a file."), "parcel")
+        desk_election = transfer_file.receive(
             cast("Any", request.FILES["parcel"]), request.POST.get("password", "")
         )
-    except TROUBLES as error:
-        wrong = as_wrong(error)
-        return page(request, "receive", wrong=wrong, known=bool(name) and wrong.place != "password")
-    remove_what_was_left()
-    return redirect(dossier.url)
+    except DISPLAYED_ERRORS as error:
+        form_error = as_form_error(error)
+        return render_page(
+            request, "receive", form_error=form_error, known=bool(name) and form_error.field_id != "password"
+        )
+    remove_superseded_folders()
+    return redirect(desk_election.url)
 
 
 @require_http_methods(["GET", "POST"])
-@of_election
-def delete(request: HttpRequest, standing: Standing) -> HttpResponse:
+@election_view
+def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Delete a draft and its rehearsal, after asking."""
-    dossier = standing.dossier
-    if not standing.may_be_deleted or running(dossier):
-        return redirect(dossier.url)
+    desk_election = status.desk_election
+    if not status.may_be_deleted or running_wizard(desk_election):
+        return redirect(desk_election.url)
     if request.method == "GET":
-        return page(request, "delete", standing=standing)
-    if dossier.rehearsal.exists and dossier.rehearsal.notes.rehearsal:
-        local_test_site.stop(dossier.rehearsal)
-        transfer_file.discard(dossier.rehearsal.folder)
-    transfer_file.discard(dossier.folder)
+        return render_page(request, "delete", status=status)
+    if desk_election.rehearsal.exists and desk_election.rehearsal.notes.rehearsal:
+        local_test_site.stop(desk_election.rehearsal)
+        transfer_file.discard(desk_election.rehearsal.folder)
+    transfer_file.discard(desk_election.folder)
     return redirect("desk:index")
 
 
 @require_http_methods(["GET", "POST"])
-@of_election
-def take_back(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """On the laptop, undo a hand-over that went nowhere. A parcel that comes back all the same is still taken in."""
-    if standing.may_come_back and request.method == "GET":
-        return page(request, "take-back", standing=standing)
-    if standing.may_come_back:
-        standing.dossier.note(away=False, journey=standing.notes.journey - 1)
-    return redirect(standing.dossier.url)
+@election_view
+def take_back(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """On the laptop, undo a transfer that was never delivered. A transfer file that still comes back is accepted."""
+    if status.may_undo_transfer and request.method == "GET":
+        return render_page(request, "take-back", status=status)
+    if status.may_undo_transfer:
+        status.desk_election.update_notes(away=False, journey=status.notes.journey - 1)
+    return redirect(status.desk_election.url)

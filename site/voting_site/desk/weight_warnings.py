@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The weights on a roll, which can show in a result how people voted."""
+"""Detects voter weights that are rare enough for the result to reveal how those voters voted."""
 
 from __future__ import annotations
 
@@ -7,14 +7,14 @@ from collections import Counter
 
 from evote.box.context import BoxContext
 from evote.office.setup.folder import count_roll
-from voting_site.desk.elections import Dossier
+from voting_site.desk.elections import DeskElection
 
 
-def weights_of(dossier: Dossier) -> dict[str, Counter[int]]:
+def weights_of(desk_election: DeskElection) -> dict[str, Counter[int]]:
     """Return how many electors have each weight, by contest."""
     found: dict[str, Counter[int]] = {}
-    if count_roll(dossier.folder):
-        with BoxContext.open(dossier.folder) as context:
+    if count_roll(desk_election.folder):
+        with BoxContext.open(desk_election.folder) as context:
             for slot in (one for voter in context.register.voters() for one in voter.slots):
                 found.setdefault(slot.contest, Counter())[slot.weight] += 1
     return found
@@ -25,12 +25,14 @@ def rare_weights(voters: Counter[int], minimum: int) -> list[int]:
     return [weight for weight, number in voters.items() if number < minimum and len(voters) > 1]
 
 
-def withdraw_consent(dossier: Dossier, before: dict[str, Counter[int]]) -> None:
-    """After an import with new, differing weights, stop opening small counts until the review says otherwise."""
-    changed = {name for name, one in weights_of(dossier).items() if len(one) > 1 and one != before.get(name)}
+def withdraw_consent(desk_election: DeskElection, before: dict[str, Counter[int]]) -> None:
+    """If an import changed unequal weights, stop publishing small counts until the review confirms it again."""
+    changed = {
+        name for name, one in weights_of(desk_election).items() if len(one) > 1 and one != before.get(name)
+    }
     if changed:
-        draft = dossier.office.draft
-        dossier.mark("review", done=False)
-        dossier.office.revise(
+        draft = desk_election.office.draft
+        desk_election.mark_step("review", done=False)
+        desk_election.office.revise(
             draft.replace(contests=[one.replace(accept_small=False) for one in draft.contests])
         )

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A guided session as pages: it runs in a thread of its own, and waits there for each answer.
+"""Runs a guided session (key ceremony, count) in a background thread that waits for answers from web requests.
 
-Nothing of it is stored. After any interruption the session reads from the election's folder where it was.
+Nothing of it is stored. After an interruption, the session finds its place again from the election's folder.
 """
 
 from __future__ import annotations
@@ -24,28 +24,29 @@ from evote.verify.log_audit import Progress
 from evote.wizard.prompts import describe_error
 from evote.wizard.runner import QuitSession
 from voting_site.desk.display_names import with_names
-from voting_site.desk.elections import Dossier
+from voting_site.desk.elections import DeskElection
 
 Shape = Literal["text", "list", "digest", "command", "failure", "right", "wrong"]
 Answer = Mapping[str, Any]
-_PATIENCE: Final = 0.7  # seconds to wait for the next question before showing progress
+_PROMPT_WAIT_SECONDS: Final = 0.7
+"""How long a request waits for the next prompt before it shows a progress page."""
 
 
 @dataclass(frozen=True)
-class Line:
-    """Something that the session said; it is translated when it is shown."""
+class OutputLine:
+    """One item of a session's output; it is translated when it is shown."""
 
     shape: Shape
     content: Any
 
 
 @dataclass(frozen=True)
-class Question:
-    """What the session waits for.
+class Prompt:
+    """A question that the session is waiting on.
 
     Attributes:
-        kind: Names its template.
-        serial: Sent back with the answer, so that a second click or another tab answers nothing else.
+        kind: The name of the template that shows it.
+        serial: Sent back with the answer, so that a second click or another tab cannot answer a later prompt.
     """
 
     kind: str
@@ -55,55 +56,59 @@ class Question:
 
 
 @dataclass
-class Work:
-    """What takes time, and how far it has come if that is known."""
+class WorkProgress:
+    """The title and progress of a long operation; `total` is 0 if it is unknown."""
 
     title: object
     done: int = 0
     total: int = 0
 
 
-class Conversation:
-    """What a page shows of a running session. Requests read it, and hand in answers.
+class WizardThread:
+    """The state of a running guided session, shared between its thread and the requests that show and answer it.
 
     Attributes:
-        lines: What was said since the last answer.
-        earlier: What was said before, in this step.
-        warning: What every page of the session repeats.
-        onward: The election and page to go to once it has ended.
+        lines: The output since the last answer.
+        earlier: The earlier output of the current step.
+        warning: A warning that every page of the session repeats.
+        onward: The election and page to redirect to once the session has ended.
     """
 
-    def __init__(self, dossier: Dossier, language: Language, title: object, election: Election) -> None:
-        self.election = election  # as it was at the start: its stick may be unplugged meanwhile
-        self.dossier, self.language, self.title = dossier, language, title
+    def __init__(
+        self, desk_election: DeskElection, language: Language, title: object, election: Election
+    ) -> None:
+        self.election = election  # as it was at the start: its USB drive may be unplugged meanwhile
+        self.desk_election, self.language, self.title = desk_election, language, title
         self.does: object = ""
         self.steps: list[object] = []
         self.warning = ""
         self.who: object = ""
-        self.lines: list[Line] = []
-        self.earlier: list[Line] = []
-        self.question: Question | None = None
-        self.work: Work | None = None
-        self.onward = dossier, "election"
+        self.lines: list[OutputLine] = []
+        self.earlier: list[OutputLine] = []
+        self.question: Prompt | None = None
+        self.work: WorkProgress | None = None
+        self.onward = desk_election, "election"
         self.ended = False
         self._answer: Answer | None = None
         self._leaving = False
         self._changed = threading.Condition()
 
     @property
-    def way(self) -> list[tuple[str, object]]:
-        """The session's steps, each marked `done`, `now` or not at all."""
+    def step_states(self) -> list[tuple[str, object]]:
+        """The session's steps, each with its CSS class: "done", "now" or ""."""
         now = self.steps.index(self.title)
-        return [("done" if at < now else "now" * (at == now), one) for at, one in enumerate(self.steps)]
+        return [
+            ("done" if index < now else "now" * (index == now), one) for index, one in enumerate(self.steps)
+        ]
 
     def start(self, session: Callable[[], object]) -> None:
-        """Run a session until it ends, or until somebody leaves it."""
+        """Start a session in a background thread, and wait briefly for its first prompt."""
         threading.Thread(target=self._run, args=(session,), daemon=True).start()
-        self.settle()
+        self.wait_for_prompt()
 
     def _run(self, session: Callable[[], object]) -> None:
         try:
-            with translation.override(self.language), in_zone(self.dossier.notes.zone):
+            with translation.override(self.language), in_zone(self.desk_election.notes.zone):
                 self._attempt(session)
             if self.lines and not self._leaving:
                 self.who = ""
@@ -119,7 +124,7 @@ class Conversation:
         try:
             session()
         except QuitSession as left:
-            self.lines = [] if left.work_is_saved else [Line("text", left.message)]
+            self.lines = [] if left.work_is_saved else [OutputLine("text", left.message)]
             self._leaving = not self.lines
         except (EvoteError, OSError) as error:
             self.say("failure", describe_error(error))
@@ -130,13 +135,15 @@ class Conversation:
             )
 
     def say(self, shape: Shape, content: object) -> None:
-        """Add a line."""
-        self.lines.append(Line(shape, content if shape == "command" else with_names(content, self.election)))
+        """Append an item to the session's output, with ids replaced by titles."""
+        self.lines.append(
+            OutputLine(shape, content if shape == "command" else with_names(content, self.election))
+        )
 
     def ask(self, kind: str, text: object = "", **details: Any) -> Answer:
-        """Wait for the form of a page; raise `Leave` if the session is paused instead."""
+        """Show a prompt and block until its form is submitted; raise `Leave` if the session is paused instead."""
         with self._changed:
-            self.question = Question(kind, text, details)
+            self.question = Prompt(kind, text, details)
             self._changed.notify_all()
             self._changed.wait_for(lambda: self._answer is not None or self._leaving)
             answer, self._answer, self.question = self._answer, None, None
@@ -147,15 +154,15 @@ class Conversation:
         return answer
 
     def rest(self, seconds: float) -> None:
-        """Wait for something else than an answer; raise `Leave` if the session is paused meanwhile."""
+        """Sleep for some seconds; raise `Leave` if the session is paused meanwhile."""
         with self._changed:
             if self._changed.wait_for(lambda: self._leaving, seconds):
                 raise QuitSession
 
     @contextmanager
     def working(self, title: object) -> Iterator[Progress]:
-        """Show that work is going on, and yield a function that says how far it has come."""
-        outer, work = self.work, Work(title)
+        """Show a progress page during the `with` block, and yield the callback that updates it."""
+        outer, work = self.work, WorkProgress(title)
 
         def report(_what: str, done: int, total: int) -> None:
             work.done, work.total = done, total
@@ -167,32 +174,32 @@ class Conversation:
             self.work = outer
 
     def answer(self, serial: str, answer: Answer) -> None:
-        """Answer the question with this serial, if it is still open."""
+        """Submit the answer to the prompt with this serial, if it is still open."""
         with self._changed:
             if self.question is None or self.question.serial != serial:
                 return
             self._answer, self.question = answer, None
             self._changed.notify_all()
-        self.settle()
+        self.wait_for_prompt()
 
     def leave(self) -> None:
-        """End the session at its next question."""
+        """Ask the session to stop at its next prompt."""
         with self._changed:
             self._leaving, self.question = True, None
             self._changed.notify_all()
-        self.settle()
+        self.wait_for_prompt()
 
-    def settle(self) -> None:
-        """Wait a moment for the next question, or the end."""
+    def wait_for_prompt(self) -> None:
+        """Wait briefly until the session shows its next prompt or ends."""
         with self._changed:
-            self._changed.wait_for(lambda: self.question or self.ended, _PATIENCE)
+            self._changed.wait_for(lambda: self.question or self.ended, _PROMPT_WAIT_SECONDS)
 
 
-conversations: dict[Dossier, Conversation] = {}
-"""The latest of each election."""
+wizards: dict[DeskElection, WizardThread] = {}
+"""The latest guided session of each election."""
 
 
-def running(dossier: Dossier) -> Conversation | None:
-    """Return an election's session, unless it has ended."""
-    found = conversations.get(dossier)
+def running_wizard(desk_election: DeskElection) -> WizardThread | None:
+    """Return an election's guided session if it is still running, otherwise None."""
+    found = wizards.get(desk_election)
     return None if found is None or found.ended else found

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""On the bureau's laptop: starting sessions and other long work, and their pages."""
+"""The laptop desk's views that start guided sessions and other long tasks, and show their prompts and progress."""
 
 from __future__ import annotations
 
@@ -23,143 +23,148 @@ from evote.wizard.tally import TallySession
 from evote.wizard.trustee import run_trustee_session
 from evote.wizard.ui import using_ui
 from voting_site.desk import local_test_site, transfer_file, voter_import
-from voting_site.desk.elections import Dossier
-from voting_site.desk.form_errors import said
+from voting_site.desk.elections import DeskElection
+from voting_site.desk.form_errors import translated
 from voting_site.desk.rehearsal import count_rehearsal, rehearse
-from voting_site.desk.status import Standing
-from voting_site.desk.usb_drives import sticks
-from voting_site.desk.view_support import download, of_election, page
-from voting_site.desk.wizard_thread import Conversation, conversations, running
-from voting_site.desk.wizard_ui import Pages
+from voting_site.desk.status import ElectionStatus
+from voting_site.desk.usb_drives import mounted_drives
+from voting_site.desk.view_support import download, election_view, render_page
+from voting_site.desk.wizard_thread import WizardThread, running_wizard, wizards
+from voting_site.desk.wizard_ui import WebWizardUI
 from voting_site.result_files import publish
 from voting_site.time_formatting import language
 
-_one_at_a_time: Final = Lock()
+_start_lock: Final = Lock()
 
 
-def _ceremony(talk: Conversation) -> None:
-    if not talk.dossier.is_sealed:
-        talk.warning = voter_import.sign_in_warning(talk.dossier)
-    CeremonySession(talk.dossier.office, SharePrompt(talk.dossier.folder)).run()
+def _ceremony(wizard: WizardThread) -> None:
+    if not wizard.desk_election.is_sealed:
+        wizard.warning = voter_import.sign_in_warning(wizard.desk_election)
+    CeremonySession(wizard.desk_election.office, SharePrompt(wizard.desk_election.folder)).run()
 
 
-def _tally(talk: Conversation) -> None:
-    office = talk.dossier.office
+def _tally(wizard: WizardThread) -> None:
+    office = wizard.desk_election.office
     TallySession(office, office.election, SharePrompt(office.folder)).run()
-    _minutes(talk)
+    _minutes(wizard)
 
 
-def _minutes(talk: Conversation) -> None:
-    with talk.working(_("Preparing the minutes")) as progress:
-        if not publish(talk.dossier.folder, progress):
+def _minutes(wizard: WizardThread) -> None:
+    with wizard.working(_("Preparing the minutes")) as progress:
+        if not publish(wizard.desk_election.folder, progress):
             raise VerificationError(
                 "The record does not verify; keep it as it is and call the experts.", check="END-1"
             )
 
 
-def _rehearse(talk: Conversation) -> None:
-    local_test_site.stop(talk.dossier.rehearsal)
-    rehearsal = rehearse(talk)
-    talk.onward = rehearsal, "election"
-    _serve(talk, rehearsal)
+def _rehearse(wizard: WizardThread) -> None:
+    local_test_site.stop(wizard.desk_election.rehearsal)
+    rehearsal = rehearse(wizard)
+    wizard.onward = rehearsal, "election"
+    _serve(wizard, rehearsal)
 
 
-def _count_rehearsal(talk: Conversation) -> None:
-    count_rehearsal(talk)
-    _minutes(talk)
+def _count_rehearsal(wizard: WizardThread) -> None:
+    count_rehearsal(wizard)
+    _minutes(wizard)
 
 
-def _serve(talk: Conversation, dossier: Dossier | None = None) -> None:
-    with talk.working(_("Starting the voting site on this computer")):
-        local_test_site.start(dossier or talk.dossier)
+def _serve(wizard: WizardThread, desk_election: DeskElection | None = None) -> None:
+    with wizard.working(_("Starting the voting site on this computer")):
+        local_test_site.start(desk_election or wizard.desk_election)
 
 
-_SITTINGS: Final[dict[str, tuple[object, Callable[[Conversation], None]]]] = {
+_SESSIONS: Final[dict[str, tuple[object, Callable[[WizardThread], None]]]] = {
     "ceremony": (_("Key and sealing"), _ceremony),
     "tally": (_("Count"), _tally),
     "minutes": (_("Minutes"), _minutes),
-    "trustee": ("", lambda talk: run_trustee_session(talk.dossier.folder)),
+    "trustee": ("", lambda wizard: run_trustee_session(wizard.desk_election.folder)),
     "rehearse": (_("Rehearsal"), _rehearse),
     "count-rehearsal": (_("Rehearsal"), _count_rehearsal),
     "serve": (_("Voting site"), _serve),
 }
 
 
-def _allowed(standing: Standing) -> set[str]:
-    """Return what may be done with an election now; a page that was left open may offer more."""
-    if standing.dossier.is_copy:
+def _allowed_actions(status: ElectionStatus) -> set[str]:
+    """Return the actions that are allowed on an election now; a stale page may offer others."""
+    if status.desk_election.is_copy:
         return {"trustee"}
-    if standing.notes.away:
+    if status.notes.away:
         return set()
-    found = {standing.next.deed}
-    if standing.may_change and "ballots" not in standing.notes.to_do:
+    found = {status.next.action}
+    if status.may_change and "ballots" not in status.notes.to_do:
         found.add("rehearse")
-    if standing.stage == 2:
+    if status.stage == 2:
         found.add("ceremony")
-    if standing.is_trial and standing.stage > 1:
+    if status.is_test and status.stage > 1:
         found.add("serve")
-    if standing.stage and not standing.notes.rehearsal:
+    if status.stage and not status.notes.rehearsal:
         found.add("hand-over")
     return found
 
 
 @require_POST
-@of_election
-def do(request: HttpRequest, standing: Standing, deed: str) -> HttpResponse:
-    """Do what a button of the election's page says."""
-    dossier = standing.dossier
-    with _one_at_a_time:
-        if running(dossier):
-            return redirect(dossier.page("session"))
-        if deed not in _allowed(standing):
-            return redirect(dossier.url)
-        if deed == "hand-over":
-            local_test_site.stop(dossier)
-            transfer_file.send_away(dossier)
-            return redirect(f"{dossier.url}?download")
-        title, session = _SITTINGS[deed]
-        conversations[dossier] = talk = Conversation(dossier, language(), title, standing.election)
-    talk.start(partial(_through_pages, talk, session))
-    return redirect(dossier.page("session"))
+@election_view
+def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> HttpResponse:
+    """Run the action of a button on the election's page: start a guided session, or hand the election over."""
+    desk_election = status.desk_election
+    with _start_lock:
+        if running_wizard(desk_election):
+            return redirect(desk_election.page("session"))
+        if action not in _allowed_actions(status):
+            return redirect(desk_election.url)
+        if action == "hand-over":
+            local_test_site.stop(desk_election)
+            transfer_file.mark_transferred(desk_election)
+            return redirect(f"{desk_election.url}?download")
+        title, session = _SESSIONS[action]
+        wizards[desk_election] = wizard = WizardThread(desk_election, language(), title, status.election)
+    wizard.start(partial(_run_with_web_ui, wizard, session))
+    return redirect(desk_election.page("session"))
 
 
-def _through_pages(talk: Conversation, session: Callable[[Conversation], None]) -> None:
-    pages = Pages(talk)
+def _run_with_web_ui(wizard: WizardThread, session: Callable[[WizardThread], None]) -> None:
+    ui = WebWizardUI(wizard)
     try:
-        with using_ui(pages):
-            session(talk)
+        with using_ui(ui):
+            session(wizard)
     finally:
-        pages.tidy()
+        ui.remove_transit_files()
 
 
 @require_http_methods(["GET", "POST"])
-@of_election
-def session(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """The session's next question, or its progress. An answer is never shown again, nor kept in the history."""
-    talk = conversations.get(standing.dossier)
-    if talk is None or talk.ended:
-        conversations.pop(standing.dossier, None)
-        return redirect(Dossier.page(*talk.onward) if talk else standing.dossier.url)
+@election_view
+def session(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show the session's prompt or progress, or submit an answer. Answers are never shown again or kept in history."""
+    wizard = wizards.get(status.desk_election)
+    if wizard is None or wizard.ended:
+        wizards.pop(status.desk_election, None)
+        return redirect(DeskElection.page(*wizard.onward) if wizard else status.desk_election.url)
     if request.method == "POST":
-        _answer(request, talk)
+        _submit_answer(request, wizard)
         return HttpResponse(status=303, headers={"Location": request.path})
-    vars(standing)["election"] = talk.election
-    talk.language, question = language(), talk.question
-    shown = {"lines": list(talk.lines), "sticks": [(printable(one.folder), one.label) for one in sticks()]}
+    vars(status)["election"] = wizard.election
+    wizard.language, question = language(), wizard.question
+    context = {
+        "lines": list(wizard.lines),
+        "drives": [(printable(one.folder), one.label) for one in mounted_drives()],
+    }
     if question and question.kind == "observations":
-        shown["observations"] = question.details["read"]()
-    template = f"desk/asks/{question.kind if question else 'work'}.html"
-    return page(request, "session", standing=standing, talk=talk, question=question, asks=template, **shown)
+        context["observations"] = question.details["read"]()
+    template = f"desk/prompts/{question.kind if question else 'work'}.html"
+    return render_page(
+        request, "session", status=status, wizard=wizard, question=question, asks=template, **context
+    )
 
 
-def _answer(request: HttpRequest, talk: Conversation) -> None:
-    form, question = request.POST, talk.question
+def _submit_answer(request: HttpRequest, wizard: WizardThread) -> None:
+    form, question = request.POST, wizard.question
     if "pause" in form:
-        talk.leave()
+        wizard.leave()
     elif question and form.get("serial") == question.serial:
         if "unfinished" not in form:
             file = request.FILES.get("file")
-            talk.answer(
+            wizard.answer(
                 question.serial, {**form.dict(), "file": file and file.read(KeyShareFile.max_bytes + 1)}
             )
         elif question.kind == "observations":
@@ -167,22 +172,22 @@ def _answer(request: HttpRequest, talk: Conversation) -> None:
 
 
 @require_GET
-@of_election
-def progress(request: HttpRequest, standing: Standing) -> JsonResponse:
-    """How far the work has come; it answers early when the next question is there."""
-    if (talk := running(standing.dossier)) is None:
+@election_view
+def progress(request: HttpRequest, status: ElectionStatus) -> JsonResponse:
+    """Return the session's progress as JSON, answering early when the next prompt is ready."""
+    if (wizard := running_wizard(status.desk_election)) is None:
         return JsonResponse({"busy": False})
-    talk.settle()
-    work = talk.work
-    state = {"title": said(work.title), "done": work.done, "total": work.total} if work else {}
-    return JsonResponse({"busy": not (talk.question or talk.ended), "lines": len(talk.lines), **state})
+    wizard.wait_for_prompt()
+    work = wizard.work
+    state = {"title": translated(work.title), "done": work.done, "total": work.total} if work else {}
+    return JsonResponse({"busy": not (wizard.question or wizard.ended), "lines": len(wizard.lines), **state})
 
 
 @require_GET
-@of_election
-def share(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """The share file that a trustee is taking now. It is sealed by their code."""
-    question = (talk := running(standing.dossier)) and talk.question
+@election_view
+def share(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Download the share file, encrypted under its activation code, that the session is offering to a trustee."""
+    question = (wizard := running_wizard(status.desk_election)) and wizard.question
     if not question or question.kind != "download":
         raise Http404
     file = question.details["file"]

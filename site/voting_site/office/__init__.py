@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the bureau and the help desk see, and the checks that run for them."""
+"""The election office: pages for the bureau and the help desk, integrity checks and alerts."""

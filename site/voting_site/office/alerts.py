@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings on their way to the bureau: kept for its page, and emailed until a mail server accepts them."""
+"""Stores integrity findings for the bureau's page, and emails them with retries until a mail server accepts them."""
 
 from __future__ import annotations
 
@@ -21,23 +21,24 @@ from django.utils.translation import override
 from evote.languages import say_in
 from evote.record.event_translation import read_detail
 from voting_site.accounts.messaging import mail_now
-from voting_site.models import Report
+from voting_site.models import IntegrityReport
 from voting_site.office.integrity_worker import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.time_formatting import language
 
-AGAIN = timedelta(minutes=1)
-SAME_ALERT = 600  # seconds
+RETRY_INTERVAL = timedelta(minutes=1)
+DUPLICATE_ALERT_SECONDS = 600
+"""The time during which a process does not repeat the same alert."""
 log = logging.getLogger("voting_site")
-_raising = threading.Lock()
-_raised: dict[tuple[str, str, str], float] = {}
+_alert_lock = threading.Lock()
+_last_raised: dict[tuple[str, str, str], float] = {}
 
 
-def beside(work: Callable[..., object], *given: object) -> threading.Thread:
-    """Start work that no request waits for. What it raises is logged by its class alone."""
+def run_in_background(work: Callable[..., object], *args: object) -> threading.Thread:
+    """Run a function in a daemon thread and return the thread. Only the class of an exception is logged."""
 
     def run() -> None:
         try:
-            work(*given)
+            work(*args)
         except Exception as error:  # noqa: BLE001 - a database may be away for a while
             log.error("The bureau's watch failed: %s", type(error).__name__)  # noqa: TRY400 - no traceback
         finally:
@@ -49,25 +50,25 @@ def beside(work: Callable[..., object], *given: object) -> threading.Thread:
 
 
 def raise_alert(election: str, found: Finding) -> None:
-    """Tell the bureau of something noticed during a vote; of the same thing, once in ten minutes per process."""
+    """Report a finding to the bureau in the background; duplicates are dropped for ten minutes per process."""
 
-    def once() -> None:
-        with _raising:
+    def report_unless_duplicate() -> None:
+        with _alert_lock:
             key = (election, found["kind"], found["en"])
-            if time.monotonic() < _raised.get(key, -math.inf) + SAME_ALERT:
+            if time.monotonic() < _last_raised.get(key, -math.inf) + DUPLICATE_ALERT_SECONDS:
                 return
-            _raised[key] = time.monotonic()
+            _last_raised[key] = time.monotonic()
         minute = timezone.now().replace(
             second=0, microsecond=0
-        )  # a voter was here: no finer than the register
-        file_report(Report(election=election, time=minute, findings=[found]))
+        )  # rounded like the register, since the time shows when somebody voted
+        file_report(IntegrityReport(election=election, time=minute, findings=[found]))
 
-    beside(once)
+    run_in_background(report_unless_duplicate)
 
 
-def file_report(report: Report) -> None:
-    """Keep a report, and email it at once if it has findings, even while the site's database is away."""
-    report.mail_due = timezone.now() + AGAIN if report.findings else None
+def file_report(report: IntegrityReport) -> None:
+    """Save a report and email its findings at once, even if saving fails because the database is down."""
+    report.mail_due = timezone.now() + RETRY_INTERVAL if report.findings else None
     try:
         report.save()
     except DatabaseError:
@@ -77,21 +78,21 @@ def file_report(report: Report) -> None:
 
 
 def mail_overdue() -> None:
-    """Try again to send what no mail server has accepted. Of several processes, one takes each report."""
-    for report in Report.objects.filter(mail_due__lt=timezone.now()):
-        if Report.objects.filter(pk=report.pk, mail_due=report.mail_due).update(
-            mail_due=timezone.now() + AGAIN
+    """Retry the alert emails that no mail server has accepted. Only one process claims each report."""
+    for report in IntegrityReport.objects.filter(mail_due__lt=timezone.now()):
+        if IntegrityReport.objects.filter(pk=report.pk, mail_due=report.mail_due).update(
+            mail_due=timezone.now() + RETRY_INTERVAL
         ):
             _deliver(report)
 
 
-def _deliver(report: Report) -> None:
+def _deliver(report: IntegrityReport) -> None:
     if _mail(report):
-        Report.objects.filter(pk=report.pk).update(mail_due=None)
+        IntegrityReport.objects.filter(pk=report.pk).update(mail_due=None)
 
 
-def _mail(report: Report) -> bool:
-    """Send the kinds of the findings, which the public log has too; their details stay behind the sign-in."""
+def _mail(report: IntegrityReport) -> bool:
+    """Email the kinds of a report's findings, without details, which need a sign-in. Return False if that failed."""
     if not (report.findings and settings.ALERTS_TO):
         return True
     subjects, bodies = [], []
@@ -100,12 +101,16 @@ def _mail(report: Report) -> bool:
             kinds = dict.fromkeys(one["kind"] for one in report.findings)
             grave = not kinds.keys() <= {UNCHECKED, NOTICE}
             subjects.append(_("Alert on the voting site") if grave else _("A check needs attention"))
-            told = {"report": report, "kinds": [*map(_in_words, kinds)], "address": settings.SITE_ADDRESS}
-            bodies.append(render_to_string("office/alert.txt", told))
+            context = {
+                "report": report,
+                "kinds": [*map(_describe_kind, kinds)],
+                "address": settings.SITE_ADDRESS,
+            }
+            bodies.append(render_to_string("office/alert.txt", context))
     return mail_now(EmailMessage(" / ".join(subjects), "\n".join(bodies), to=settings.ALERTS_TO))
 
 
-def _in_words(kind: str) -> str:
+def _describe_kind(kind: str) -> str:
     ours = {
         UNCHECKED: _("the check could not be completed, which says nothing about the election"),
         NOTICE: _("a file was repaired, or part of the check could not be made"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bureau looks up whether one voter has voted (R211-542, R211-524). Each look is logged before it is answered."""
+"""The bureau's page for looking up whether one voter has voted (R211-542, R211-524). Every lookup is logged first."""
 
 from __future__ import annotations
 
@@ -17,71 +17,71 @@ from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
 from evote.errors import NotEligible
-from voting_site.accounts.forms import UNKEPT
-from voting_site.accounts.identifiers import kind_of
+from voting_site.accounts.forms import NO_AUTOCOMPLETE
+from voting_site.accounts.identifiers import number_field
 from voting_site.accounts.models import read_number
-from voting_site.accounts.rate_limits import LOOKS, within_limit
-from voting_site.ballot_boxes import places
-from voting_site.models import Look
+from voting_site.accounts.rate_limits import MAX_ATTENDANCE_LOOKUPS, within_limit
+from voting_site.ballot_boxes import served_elections
+from voting_site.models import AttendanceLookup
 from voting_site.office.officer_sign_in import bureau_only
 
-VOTING = (Phase.OPEN, Phase.GRACE, Phase.CLOSING)
-PAGE = 50
+VOTING_PHASES = (Phase.OPEN, Phase.GRACE, Phase.CLOSING)
+PAGE_SIZE = 50
 
 
 class SearchForm(forms.Form):
-    """Which voter. Nothing matches in part, so no search gives a list."""
+    """Asks for a voter's exact number. There is no partial matching, so a search cannot list voters."""
 
     wanted = forms.CharField(
         label=_("Professional number, or number on the roll"),
         max_length=200,
-        widget=forms.TextInput(UNKEPT),
+        widget=forms.TextInput(NO_AUTOCOMPLETE),
     )
 
 
 @require_http_methods(["GET", "POST"])
 @bureau_only
 def attendance(request: HttpRequest) -> HttpResponse:
-    """Find a voter; then, on a second press, say in which contests they have voted, and never when."""
-    voting = any(place.box.phase in VOTING for place in places())
+    """Find a voter, then on a second request show in which contests they have voted, but never when."""
+    voting = any(served.box.phase in VOTING_PHASES for served in served_elections())
     form = SearchForm(request.POST if "wanted" in request.POST else None)
-    shown: dict[str, object] = {"form": form, "voting": voting, "most": LOOKS}
+    context: dict[str, object] = {"form": form, "voting": voting, "most": MAX_ATTENDANCE_LOOKUPS}
     voter, status = request.POST.get("voter", "").replace("\0", ""), 200
     if voting and form.is_valid():
-        shown["found"] = _matching(form.cleaned_data["wanted"])
-    elif voting and voter and (marks := _marks(voter)):
-        if within_limit(f"looks of {request.user.get_username()}", LOOKS):
-            Look.objects.create(officer_id=request.user.pk, voter=voter)
-            shown |= {"voter": voter, "name": _name(voter), "marks": marks}
+        context["found"] = _matching_voters(form.cleaned_data["wanted"])
+    elif voting and voter and (marks := _attendance_by_contest(voter)):
+        if within_limit(f"looks of {request.user.get_username()}", MAX_ATTENDANCE_LOOKUPS):
+            AttendanceLookup.objects.create(officer_id=request.user.pk, voter=voter)
+            context |= {"voter": voter, "name": _full_name(voter), "marks": marks}
         else:
-            shown["limit"], status = True, 429
+            context["limit"], status = True, 429
     names = User.objects.filter(username=OuterRef("voter"), is_staff=False)
     name = Subquery(names.values(name=Concat("first_name", Value(" "), "last_name")))
-    looks = Look.objects.select_related("officer").annotate(name=name)
-    shown["looks"] = Paginator(looks, PAGE).get_page(request.GET.get("page"))
-    return render(request, "office/attendance.html", shown, status=status)
+    lookups = AttendanceLookup.objects.select_related("officer").annotate(name=name)
+    context["looks"] = Paginator(lookups, PAGE_SIZE).get_page(request.GET.get("page"))
+    return render(request, "office/attendance.html", context, status=status)
 
 
-def _matching(typed: str) -> list[tuple[str, str]]:
+def _matching_voters(typed: str) -> list[tuple[str, str]]:
     """Return id and name of the voters whom a number may mean."""
     voters = {typed}
     with suppress(ValueError):
         number = read_number(typed)
-        known = User.objects.filter(Q(**{f"account__{kind_of(number)}": number}))
+        known = User.objects.filter(Q(**{f"account__{number_field(number)}": number}))
         voters |= set(known.values_list("username", flat=True))
-    return [(voter, _name(voter)) for voter in sorted(voters) if _marks(voter)]
+    return [(voter, _full_name(voter)) for voter in sorted(voters) if _attendance_by_contest(voter)]
 
 
-def _name(voter: str) -> str:
+def _full_name(voter: str) -> str:
     user = User.objects.filter(username=voter, is_staff=False).first()
     return user.get_full_name() if user else ""
 
 
-def _marks(voter: str) -> list[tuple[str, bool]]:
+def _attendance_by_contest(voter: str) -> list[tuple[str, bool]]:
     """Return each of a voter's contests that is being voted on, and whether they have voted in it."""
     marks = []
-    for place in places():
+    for served in served_elections():
         with suppress(NotEligible):
-            states = place.box.status(voter) if place.box.phase in VOTING else {}
-            marks += [(place.contest(contest).title, state == "voted") for contest, state in states.items()]
+            states = served.box.status(voter) if served.box.phase in VOTING_PHASES else {}
+            marks += [(served.contest(contest).title, state == "voted") for contest, state in states.items()]
     return marks

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The help desk's two pages, which are kept apart.
+"""The help desk's two pages: looking up a tracking code, and managing a caller's account.
 
-A code that somebody reads out on the phone is looked up on a page that knows no names, and is kept nowhere.
+They are separate so that a tracking code is never seen together with a name. Tracking codes are not stored.
 """
 
 from __future__ import annotations
@@ -20,13 +20,13 @@ from evote.errors import ParameterError
 from voting_site.accounts.forms import NumberForm
 from voting_site.accounts.messaging import send_identifier
 from voting_site.accounts.models import Account, accounts_with, sign_out_everywhere
-from voting_site.ballot_boxes import places
-from voting_site.models import Help
+from voting_site.ballot_boxes import served_elections
+from voting_site.models import HelpDeskAction
 from voting_site.office.officer_sign_in import help_desk_only
 
 
 class ShortCodeForm(forms.Form):
-    """The short code of a ballot."""
+    """Asks for a ballot's tracking code."""
 
     short_code = forms.CharField(
         label=_("Tracking code"), max_length=60, widget=forms.TextInput({"autocomplete": "off"})
@@ -36,13 +36,15 @@ class ShortCodeForm(forms.Form):
 @require_http_methods(["GET", "POST"])
 @help_desk_only
 def help_desk(request: HttpRequest) -> HttpResponse:
-    """Look a short code up. Who reads it out is not asked, and nothing is kept."""
+    """Look up a ballot by its tracking code, without asking who the caller is or storing anything."""
     form = ShortCodeForm(request.POST or None)
     found = None
     if request.method == "POST" and form.is_valid():
         try:
             found = [
-                ballot for place in places() for ballot in place.box.find(form.cleaned_data["short_code"])
+                ballot
+                for served in served_elections()
+                for ballot in served.box.find(form.cleaned_data["short_code"])
             ]
         except ParameterError:
             form.add_error(
@@ -51,38 +53,41 @@ def help_desk(request: HttpRequest) -> HttpResponse:
     return render(request, "office/help-desk.html", {"form": form, "found": found})
 
 
-class DeedForm(forms.Form):
-    """What shall be done with whose account."""
+class AccountActionForm(forms.Form):
+    """Selects an account and the help desk action to apply to it."""
 
     account = forms.ModelChoiceField(Account.objects.select_related("user"))
-    deed = forms.ChoiceField(choices=Help.Deed.choices, required=False)
+    deed = forms.ChoiceField(choices=HelpDeskAction.Kind.choices, required=False)
 
 
 @require_http_methods(["GET", "POST"])
 @help_desk_only
 def callers(request: HttpRequest) -> HttpResponse:
-    """Find a voter by professional number; send the identifier to the address that is known, or stop the account."""
-    form, asked = NumberForm(request.POST or None), DeedForm(request.POST)
-    if asked.is_valid():
-        account, deed = asked.cleaned_data["account"], asked.cleaned_data["deed"] or Help.Deed.SENT
-        done = do(deed, account)
+    """Find a voter by professional number, then resend their identifier, or block or unblock their account."""
+    form, action_form = NumberForm(request.POST or None), AccountActionForm(request.POST)
+    if action_form.is_valid():
+        account, action = (
+            action_form.cleaned_data["account"],
+            action_form.cleaned_data["deed"] or HelpDeskAction.Kind.SENT,
+        )
+        done = apply_action(action, account)
         if done:
-            Help.objects.create(officer=request.user, account=account, deed=deed)
-        told = {"form": NumberForm(), "helped": account, "deed": deed, "done": done}
-        return render(request, "office/callers.html", told)
+            HelpDeskAction.objects.create(officer=request.user, account=account, deed=action)
+        context = {"form": NumberForm(), "helped": account, "deed": action, "done": done}
+        return render(request, "office/voter-accounts.html", context)
     found = None
     if request.method == "POST" and form.is_valid():
         found = accounts_with(form.cleaned_data["number"])
-    return render(request, "office/callers.html", {"form": form, "found": found})
+    return render(request, "office/voter-accounts.html", {"form": form, "found": found})
 
 
-def do(deed: str, account: Account) -> bool:
-    """Help a voter; tell whether it was done."""
-    if deed == Help.Deed.SENT:
-        with override(settings.LANGUAGE_CODE):  # not the helper's
+def apply_action(action: str, account: Account) -> bool:
+    """Resend a voter's identifier, or block or unblock their account. Return whether that succeeded."""
+    if action == HelpDeskAction.Kind.SENT:
+        with override(settings.LANGUAGE_CODE):  # the site's language, not the officer's
             sent = send_identifier(account) if account.user.email else None
-        connection.close()  # others need it, and there are few
+        connection.close()  # return the database connection to the small pool while waiting
         return sent is not None and sent.result()
-    User.objects.filter(pk=account.user.pk).update(is_active=deed == Help.Deed.OPENED)
+    User.objects.filter(pk=account.user.pk).update(is_active=action == HelpDeskAction.Kind.OPENED)
     sign_out_everywhere(account.user)
     return True

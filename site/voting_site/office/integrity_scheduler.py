@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Integrity checks that start by themselves while the vote is open, or when the bureau asks."""
+"""Runs integrity checks periodically while the vote is open, and when the bureau requests one."""
 
 from __future__ import annotations
 
@@ -20,61 +20,63 @@ from django.utils.translation import override
 
 from evote.box import Phase
 from evote.storage.files import lock_file
-from voting_site.ballot_boxes import Place, places
-from voting_site.models import Report
-from voting_site.office.alerts import beside, file_report, mail_overdue
+from voting_site.ballot_boxes import ServedElection, served_elections
+from voting_site.models import IntegrityReport
+from voting_site.office.alerts import file_report, mail_overdue, run_in_background
 from voting_site.office.integrity_worker import UNCHECKED, Finding
 
-SERVICE = "service"
-"""The actor of checks that start by themselves."""
-EVERY = 15  # seconds between looks at the clock
-CLEARANCE, MOST_CLEARANCE = 60, 300  # seconds that are kept free before a publication
-LONGEST = 1800  # seconds, after which a check is stopped: it keeps the log locked
+SCHEDULED_ACTOR = "service"
+"""The actor name recorded for scheduled checks."""
+POLL_SECONDS = 15
+"""How often the scheduler tests whether a check is due."""
+MARGIN_SECONDS, MAX_MARGIN_SECONDS = 60, 300  # kept free of checks before a publication
+TIMEOUT_SECONDS = 1800
+"""A check is stopped after this time, because it keeps the log locked."""
 
 
-def last_check(place: Place) -> Report | None:
+def last_check(served: ServedElection) -> IntegrityReport | None:
     """Return the newest integrity check of an election."""
-    return Report.objects.filter(election=place.name).exclude(actor="").first()
+    return IntegrityReport.objects.filter(election=served.name).exclude(actor="").first()
 
 
-def next_check(place: Place) -> float | None:
-    """Return when the next check starts by itself, if one does."""
-    if not settings.CHECK_MINUTES or place.box.phase != Phase.OPEN:
+def next_check(served: ServedElection) -> float | None:
+    """Return the POSIX time of the next scheduled integrity check, or None if there will be none."""
+    if not settings.CHECK_MINUTES or served.box.phase != Phase.OPEN:
         return None
-    election, now, seconds = place.box.public, time.time(), 0
-    with suppress(DatabaseError):  # a check is most wanted then
-        seconds = last.seconds if (last := last_check(place)) else 0
-    with lock_file(_lock_of(place)):  # makes it, the first time
-        since = _lock_of(place).stat().st_mtime
-    clock_went_back = since > now + CLEARANCE
-    return first_free(
+    election, now, seconds = served.box.public, time.time(), 0
+    with suppress(DatabaseError):  # checks must still run while the database is down
+        seconds = last.seconds if (last := last_check(served)) else 0
+    with lock_file(_lock_path(served)):  # makes it, the first time
+        since = _lock_path(served).stat().st_mtime
+    clock_went_back = since > now + MARGIN_SECONDS
+    return first_free_start(
         now if clock_went_back else max(now, since + 60 * settings.CHECK_MINUTES),
-        min(CLEARANCE + 2 * seconds, MOST_CLEARANCE),
+        min(MARGIN_SECONDS + 2 * seconds, MAX_MARGIN_SECONDS),
         election.publication_times,
         election.timetable.closes,
     )
 
 
-def first_free(due: float, needed: float, publications: tuple[int, ...], closes: int) -> float | None:
-    """Return the first start from `due` on that holds up no publication and not the closing.
+def first_free_start(due: float, needed: float, publications: tuple[int, ...], closes: int) -> float | None:
+    """Return the first time from `due` at which a check of `needed` seconds delays no publication or closing.
 
-    A check keeps the log locked, and voters were promised their ballot in it by a certain time.
+    A check keeps the log locked, and voters were promised that their ballot is published by a certain time.
     """
     for publication in sorted(publications):
-        if publication - needed < due < publication + CLEARANCE:
-            due = publication + CLEARANCE
+        if publication - needed < due < publication + MARGIN_SECONDS:
+            due = publication + MARGIN_SECONDS
     return due if due + needed < closes else None
 
 
-def _lock_of(place: Place) -> Path:
-    """Return the file that a running check locks. Its time is that of the last start, whatever the database does."""
-    return place.folder / "private" / "checking.lock"
+def _lock_path(served: ServedElection) -> Path:
+    """Return the lock file of running checks. Its mtime records the last start, even if the database is down."""
+    return served.folder / "private" / "checking.lock"
 
 
 @contextmanager
-def _turn(place: Place) -> Iterator[bool]:
-    """Yield whether no other check of this election is running, in any process."""
-    with lock_file(_lock_of(place)) as take:
+def _try_check_lock(served: ServedElection) -> Iterator[bool]:
+    """Try to take the election's check lock, and yield whether it was free."""
+    with lock_file(_lock_path(served)) as take:
         for _attempt in range(3):  # a page that asks `is_checking` holds it for an instant
             if free := take(wait=False):
                 break
@@ -82,35 +84,36 @@ def _turn(place: Place) -> Iterator[bool]:
         yield free
 
 
-def is_checking(place: Place) -> bool:
+def is_checking(served: ServedElection) -> bool:
     """Tell whether a check is running."""
-    with _turn(place) as free:
+    with _try_check_lock(served) as free:
         return not free
 
 
-def check(place: Place, officer: str = "") -> None:
-    """Check an election and report to the bureau, unless a check is running; without an officer, only if it is due."""
-    with _turn(place) as free:
-        if not free or not (officer or _is_due(place)):
+def run_check(served: ServedElection, officer: str = "") -> None:
+    """Run an integrity check and report it, unless one is running. Without an officer, only if one is due."""
+    with _try_check_lock(served) as free:
+        if not free or not (officer or _is_due(served)):
             return
-        os.utime(_lock_of(place))
-        connection.close()  # others need it, and there are few
-        actor, begun = officer or SERVICE, time.monotonic()
-        findings = _examined(place, actor)
-        seconds = round(time.monotonic() - begun)
-        file_report(Report(election=place.name, actor=actor, findings=findings, seconds=seconds))
+        os.utime(_lock_path(served))
+        connection.close()  # return the database connection to the small pool while waiting
+        actor, started = officer or SCHEDULED_ACTOR, time.monotonic()
+        findings = _run_worker(served, actor)
+        seconds = round(time.monotonic() - started)
+        file_report(IntegrityReport(election=served.name, actor=actor, findings=findings, seconds=seconds))
 
 
-def _is_due(place: Place) -> bool:
-    due = next_check(place)
+def _is_due(served: ServedElection) -> bool:
+    due = next_check(served)
     return due is not None and due <= time.time()
 
 
-def _examined(place: Place, actor: str) -> list[Finding]:
-    command = [sys.executable, "-m", "voting_site.office.integrity_worker", str(place.folder), actor]
+def _run_worker(served: ServedElection, actor: str) -> list[Finding]:
+    """Run the check in a subprocess and return its findings, or an "unchecked" finding if it fails."""
+    command = [sys.executable, "-m", "voting_site.office.integrity_worker", str(served.folder), actor]
     try:
         done = subprocess.run(
-            command, stdin=subprocess.DEVNULL, capture_output=True, check=True, timeout=LONGEST
+            command, stdin=subprocess.DEVNULL, capture_output=True, check=True, timeout=TIMEOUT_SECONDS
         )
         return list(json.loads(done.stdout))
     except (OSError, ValueError, subprocess.SubprocessError):
@@ -121,21 +124,24 @@ def _examined(place: Place, actor: str) -> list[Finding]:
         return [found]
 
 
-def _check_if_due(place: Place) -> None:
-    if _is_due(place):
-        check(place)
+def _check_if_due(served: ServedElection) -> None:
+    if _is_due(served):
+        run_check(served)
 
 
 @asynccontextmanager
-async def watching() -> AsyncIterator[None]:
-    """Start checks when they are due, and resend alerts, as long as the site runs."""
+async def scheduled_checks() -> AsyncIterator[None]:
+    """Run a background task that starts due checks and retries alert emails while the context is open."""
 
     async def watch() -> None:
         while True:
-            threads = [beside(mail_overdue), *(beside(_check_if_due, place) for place in places())]
-            await asyncio.sleep(EVERY)
-            while all(thread.is_alive() for thread in threads):  # noqa: ASYNC110 - a database that hangs gets no more
-                await asyncio.sleep(EVERY)
+            threads = [
+                run_in_background(mail_overdue),
+                *(run_in_background(_check_if_due, served) for served in served_elections()),
+            ]
+            await asyncio.sleep(POLL_SECONDS)
+            while all(thread.is_alive() for thread in threads):  # noqa: ASYNC110 - no new threads while all hang
+                await asyncio.sleep(POLL_SECONDS)
 
     task = asyncio.create_task(watch())
     yield

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One integrity check, in a process of its own so that it slows no voter's page. Prints what it found as JSON."""
+"""Runs one integrity check in a subprocess, so that it slows no page, and prints the findings as JSON."""
 
 from __future__ import annotations
 
@@ -16,38 +16,38 @@ from evote.phrases import Phrase
 UNCHECKED = "unchecked"
 """The kind of finding that says nothing about the election: the check could not be made."""
 REFUSED = "refused"
-"""The kind of a refusal to open the election at all."""
+"""The kind of finding for an election whose files or settings could not be accepted at all."""
 NOTICE = "notice"
-"""The kind of a repair that was made on the way, or of a part that could not be checked."""
+"""The kind of finding for a repair made during the check, or for a part that could not be checked."""
 Finding = dict[str, str]
 
 
-def finding(kind: str, text: Phrase | Exception, subject: str = "") -> Finding:
-    """Return a finding, worded in both languages."""
+def make_finding(kind: str, text: Phrase | Exception, subject: str = "") -> Finding:
+    """Return a finding: its kind, and its text in French and English."""
     about = f" ({subject})" if subject else ""
     return {"kind": kind, "fr": say_in("fr", text) + about, "en": say_in("en", text) + about}
 
 
-def finding_of(alert: Alert) -> Finding:
-    """Return an alert as a finding."""
-    return finding(alert.kind.value, alert.phrase, alert.subject)
+def finding_from_alert(alert: Alert) -> Finding:
+    """Convert an alert of the ballot box into a finding."""
+    return make_finding(alert.kind.value, alert.phrase, alert.subject)
 
 
 def examine(folder: str, actor: str) -> list[Finding]:
-    """Check an election; return what is wrong, and what was repaired or left unchecked."""
+    """Check an election's integrity; return findings for what is wrong, was repaired or was left unchecked."""
     with gathered() as noticed:
         found = _alerts(folder, actor)
-    return found + [finding(NOTICE, sentence) for sentence in noticed.sentences.values()]
+    return found + [make_finding(NOTICE, sentence) for sentence in noticed.sentences.values()]
 
 
 def _alerts(folder: str, actor: str) -> list[Finding]:
     try:
         with BallotBox.open(folder) as box:
-            return [finding_of(alert) for alert in box.check_integrity(actor=actor).alerts]
+            return [finding_from_alert(alert) for alert in box.check_integrity(actor=actor).alerts]
     except REFUSALS as error:
-        return [finding(REFUSED, error)]
+        return [make_finding(REFUSED, error)]
     except (EvoteError, OSError) as error:
-        return [finding(UNCHECKED, error)]
+        return [make_finding(UNCHECKED, error)]
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signing in of the election office: a name, a password, and the code that an authenticator shows at this moment."""
+"""Sign-in and permissions of election officers, who use a name, a password and a TOTP code."""
 
 from __future__ import annotations
 
@@ -21,28 +21,28 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from voting_site.accounts.rate_limits import within_limit
 
-MISSES = 30
+MAX_FAILED_SIGN_INS = 30
 
 
-def for_duty(permission: str) -> Callable[[Callable[..., HttpResponse]], Callable[..., HttpResponse]]:
-    """Let officers with a duty in, tell others that it is not theirs, and ask everybody else who they are."""
+def officer_required(permission: str) -> Callable[[Callable[..., HttpResponse]], Callable[..., HttpResponse]]:
+    """Return a view decorator that requires a permission: other officers get 403, everyone else the sign-in page."""
 
-    def has_duty(user: object) -> bool:
+    def has_permission(user: object) -> bool:
         if not isinstance(user, User):
             return False
         if user.is_staff and not user.has_perm(permission):
             raise PermissionDenied
         return user.has_perm(permission)
 
-    return user_passes_test(has_duty, login_url="officer-sign-in")
+    return user_passes_test(has_permission, login_url="officer-sign-in")
 
 
-bureau_only = for_duty("voting_site.see_turnout")
-help_desk_only = for_duty("voting_site.help_voters")
+bureau_only = officer_required("voting_site.see_turnout")
+help_desk_only = officer_required("voting_site.help_voters")
 
 
 class OfficerForm(AuthenticationForm):
-    """Name, password and code. Every refusal reads the same."""
+    """The officers' sign-in form: name, password and TOTP code. Every failure gives the same message."""
 
     code = forms.CharField(
         label=_("Code from your authenticator app"),
@@ -52,7 +52,7 @@ class OfficerForm(AuthenticationForm):
     )
 
     def confirm_login_allowed(self, user: AbstractBaseUser) -> None:
-        """Refuse voters, and whoever has an authenticator and not its code."""
+        """Refuse voters, and officers who have an authenticator but gave a wrong code."""
         super().confirm_login_allowed(user)
         with transaction.atomic():
             device = TOTPDevice.objects.filter(user=user).select_for_update().first()
@@ -63,17 +63,20 @@ class OfficerForm(AuthenticationForm):
 
 @require_http_methods(["GET", "POST"])
 def sign_in(request: HttpRequest) -> HttpResponse:
-    """Sign an officer in. A password that was printed is good for once.
+    """Sign an officer in; an initial password works only once.
 
-    Passwords take long to check, and many at once would keep voters waiting: so misses count, whatever the name.
+    Failures are rate-limited by IP address, whatever the name, because password hashing is slow and many attempts
+    would delay voters.
     """
     address = f"officers at {request.META.get('REMOTE_ADDR')}"
-    if request.method == "POST" and not within_limit(address, MISSES - 1, count=0):  # room for this one
+    if request.method == "POST" and not within_limit(
+        address, MAX_FAILED_SIGN_INS - 1, count=0
+    ):  # room for this one
         return render(request, "office/sign-in.html", {"form": OfficerForm(), "limit": True}, status=429)
     form = OfficerForm(request, request.POST or None)
     if not form.is_valid():
         if form.is_bound:
-            within_limit(address, MISSES)
+            within_limit(address, MAX_FAILED_SIGN_INS)
         return render(request, "office/sign-in.html", {"form": form})
     officer = form.get_user()
     if officer.last_login is None:
@@ -86,7 +89,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
 @require_http_methods(["GET", "POST"])
 @login_required(login_url="officer-sign-in")
 def office(request: HttpRequest) -> HttpResponse:
-    """Let a new officer choose a password, and send all others to their page."""
+    """Make a new officer choose a password, and redirect other officers to the page for their role."""
     officer = cast("User", request.user)
     if officer.has_usable_password() or not officer.is_staff:
         if officer.has_perm("voting_site.prepare_elections"):

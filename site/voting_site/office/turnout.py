@@ -13,8 +13,8 @@ from django.utils.timezone import localtime
 from evote.manifest.contests import AnyContest
 from evote.record import layout
 from evote.record.acts import Closing, Opening
-from voting_site.ballot_boxes import Place
-from voting_site.time_formatting import moment
+from voting_site.ballot_boxes import ServedElection
+from voting_site.time_formatting import from_timestamp
 
 HOUR = 3600
 
@@ -28,27 +28,30 @@ class Turnout:
     registered: int
 
 
-def by_contest(place: Place) -> list[Turnout]:
+def by_contest(served: ServedElection) -> list[Turnout]:
     """Return the turnout of each contest."""
-    manifest, voted = place.box.public.manifest, place.box.turnout()
+    manifest, voted = served.box.public.manifest, served.box.turnout()
     return [Turnout(one, voted[one.id], manifest.voters_of(one.id)) for one in manifest.contests]
 
 
-def by_hour(place: Place, day: str, contest: str) -> dict[str, Any] | None:
-    """Return the chart of a day, by default the last, for one contest or all; nothing before the opening.
+def by_hour(served: ServedElection, day: str, contest: str) -> dict[str, Any] | None:
+    """Return the data of the hourly turnout chart for a day (by default the last); None before the opening.
 
-    The box leaves out a contest's hours that have too few voters, so they are in no sum either.
+    It covers one contest, or all if `contest` names none. The ballot box omits a contest's hours with too few voters,
+    so those are missing from the sums too.
     """
-    if not place.record.has(layout.OPEN):
+    if not served.record.has(layout.OPEN):
         return None
-    closed = place.record.read(layout.CLOSE, Closing).time if place.record.has(layout.CLOSE) else time.time()
-    first = place.record.read(layout.OPEN, Opening).time // HOUR * HOUR
-    last = max(first, int(min(closed, place.box.public.timetable.grace_ends)))
-    counts = place.box.turnout_by_hour()
+    closed = (
+        served.record.read(layout.CLOSE, Closing).time if served.record.has(layout.CLOSE) else time.time()
+    )
+    first = served.record.read(layout.OPEN, Opening).time // HOUR * HOUR
+    last = max(first, int(min(closed, served.box.public.timetable.grace_ends)))
+    counts = served.box.turnout_by_hour()
     chosen = [counts[contest]] if contest in counts else list(counts.values())
     days: dict[str, list[tuple[datetime, int]]] = {}
     for hour in range(first, last + 1, HOUR):
-        local = localtime(moment(hour))
+        local = localtime(from_timestamp(hour))
         days.setdefault(f"{local:%Y-%m-%d}", []).append((local, sum(one.get(hour, 0) for one in chosen)))
     day = day if day in days else max(days)
     return {

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What voters and the public see."""
+"""The pages for voters and the public."""

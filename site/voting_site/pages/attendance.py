@@ -30,66 +30,66 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record.attendance_note import FIRST_LINE, AttendanceNote
-from voting_site.accounts.messaging import send_mail, signed
-from voting_site.accounts.rate_limits import PROOFS_OF_ATTENDANCE, within_limit
-from voting_site.asset_digests import PACKAGE, in_groups
-from voting_site.ballot_boxes import Place, place_of, places
+from voting_site.accounts.messaging import send_mail, with_signature
+from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
+from voting_site.asset_digests import PACKAGE, grouped_hex
+from voting_site.ballot_boxes import ServedElection, election_or_404, served_elections
 from voting_site.pages.custom_pages import emblem_file
-from voting_site.time_formatting import language, moment, written
+from voting_site.time_formatting import from_timestamp, language, time_with_zone
 
 LINK = re.compile(rb"proof=([\w-]{100,4000})")
-PROOFS_TO_OTHERS = 10
+MAX_PROOFS_TO_OTHERS = 10
 """Emails an hour that a voter can have sent to other addresses than their own."""
-PATIENCE = 5.0
+MAIL_WAIT_SECONDS = 5.0
 """Seconds for which a page waits for the mail server."""
 _PLAIN_ADDRESS = re.compile(r"[\w.'+&-]+@[\w-]+(\.[\w-]+)+")
 _STATUSES = {"sent": 200, "unsent": 202, "invalid": 400, "limit": 429}
 
 
 @dataclass(frozen=True)
-class Attendance:
-    """A note whose signature was verified, and what it says."""
+class VerifiedAttendance:
+    """A signed attendance note whose signature has been verified, with its election."""
 
-    place: Place
+    served: ServedElection
     signed: bytes
     note: AttendanceNote
 
     @classmethod
-    def verified(cls, place: Place, signed: bytes) -> Attendance:
+    def verified(cls, served: ServedElection, signed: bytes) -> VerifiedAttendance:
         """Verify an untrusted note; raise one of `REFUSALS` if this election did not sign it."""
-        return cls(place, signed, AttendanceNote.from_note(signed, place.box.public))
+        return cls(served, signed, AttendanceNote.from_note(signed, served.box.public))
 
     @property
     def is_test(self) -> bool:
-        """Whether the election binds nobody."""
-        return self.place.box.public.manifest.mode == "TEST"
+        """Whether the note comes from a test election."""
+        return self.served.box.public.manifest.mode == "TEST"
 
     @property
     def facts(self) -> list[tuple[str, str]]:
-        """What it attests. The note names an id; the name is that of the id's account."""
+        """The labels and values that the proof attests. The voter's name comes from their account, not the note."""
         user = User.objects.filter(username=self.note.voter, is_staff=False).first()
         facts = [
             (_("Name"), user.get_full_name() if user else ""),
             (_("Number on the roll"), self.note.voter),
-            (_("Election"), self.place.box.public.manifest.event),
-            (_("Ballot"), self.place.contest(self.note.contest).title),
-            (_("Voted on"), written(moment(self.note.minute))),
+            (_("Election"), self.served.box.public.manifest.event),
+            (_("Ballot"), self.served.contest(self.note.contest).title),
+            (_("Voted on"), time_with_zone(from_timestamp(self.note.minute))),
         ]
         return [(label, value) for label, value in facts if value]
 
     @property
     def token(self) -> str:
-        """The note as addresses hold it."""
+        """The signed note in base64url, for use in a URL."""
         return encode_base64url(self.signed)
 
     @property
     def link(self) -> str:
-        """The address at which it is checked."""
+        """The URL at which anybody can check this proof."""
         return f"{settings.SITE_ADDRESS}{reverse('check-attendance')}?proof={self.token}"
 
 
-def as_pdf(proof: Attendance) -> bytes:
-    """Lay a proof out on one tagged page. Texts are passed as data, never as markup."""
+def as_pdf(proof: VerifiedAttendance) -> bytes:
+    """Render a proof of attendance as a one-page tagged PDF. Texts are passed to Typst as data, never as markup."""
     picture = io.BytesIO()
     segno.make(proof.link, error="m").save(picture, kind="svg", border=0)
     data = {
@@ -108,7 +108,7 @@ def as_pdf(proof: Attendance) -> bytes:
         "page": proof.link.partition("?")[0],
         "link": proof.link,
         "qr": picture.getvalue().decode(),
-        "election": [_("Election ID"), in_groups(proof.place.box.public.id)],
+        "election": [_("Election ID"), grouped_hex(proof.served.box.public.id)],
     }
     layout = (PACKAGE / "documents" / "attendance.typ").read_bytes()
 
@@ -122,49 +122,52 @@ def as_pdf(proof: Attendance) -> bytes:
         return compiled("1.7", b"")
 
 
-def _own(request: HttpRequest, place: str, contest: str) -> Attendance:
-    found = place_of(place)
+def _voter_attendance(request: HttpRequest, election: str, contest: str) -> VerifiedAttendance:
+    """Return the signed-in voter's proof of attendance for a contest, or raise Http404."""
+    served = election_or_404(election)
     try:
-        return Attendance.verified(found, found.box.attendance_note(request.user.get_username(), contest))
+        return VerifiedAttendance.verified(
+            served, served.box.attendance_note(request.user.get_username(), contest)
+        )
     except REFUSALS as error:
         raise Http404 from error
 
 
 @require_GET
 @login_required
-def download(request: HttpRequest, place: str, contest: str) -> HttpResponse:
-    """The voter's proof as a PDF."""
-    proof = _own(request, place, contest)
-    if not within_limit(f"downloads of {proof.note.voter}", PROOFS_OF_ATTENDANCE):
-        return _tell(request, "limit")
-    saved = {"Content-Disposition": f'attachment; filename="{_file_name(proof)}"'}
-    return HttpResponse(as_pdf(proof), content_type="application/pdf", headers=saved)
+def download(request: HttpRequest, election: str, contest: str) -> HttpResponse:
+    """Download the voter's proof of attendance as a PDF."""
+    proof = _voter_attendance(request, election, contest)
+    if not within_limit(f"downloads of {proof.note.voter}", MAX_ATTENDANCE_PROOFS):
+        return _outcome_page(request, "limit")
+    headers = {"Content-Disposition": f'attachment; filename="{_file_name(proof)}"'}
+    return HttpResponse(as_pdf(proof), content_type="application/pdf", headers=headers)
 
 
 @require_POST
 @login_required
-def by_mail(request: HttpRequest, place: str, contest: str) -> HttpResponse:
+def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     """Email the proof, as a PDF and as the bare note, to an address that the voter types; by default their own."""
-    proof = _own(request, place, contest)
+    proof = _voter_attendance(request, election, contest)
     own = getattr(request.user, "email", "")
     recipient = request.POST.get("recipient", own).strip()
     if not _is_address(recipient):
-        return _tell(request, "invalid", recipient)
-    counted = f"proofs of {proof.note.voter}"
+        return _outcome_page(request, "invalid", recipient)
+    limit_key = f"proofs of {proof.note.voter}"
     elsewhere = recipient.casefold() != own.casefold()  # what fails there still counts
-    if not within_limit(counted, PROOFS_OF_ATTENDANCE) or (
-        elsewhere and not within_limit(f"{counted} to others", PROOFS_TO_OTHERS)
+    if not within_limit(limit_key, MAX_ATTENDANCE_PROOFS) or (
+        elsewhere and not within_limit(f"{limit_key} to others", MAX_PROOFS_TO_OTHERS)
     ):
-        return _tell(request, "limit")
-    text = signed(render_to_string("attendance.txt", {"proof": proof}))
+        return _outcome_page(request, "limit")
+    text = with_signature(render_to_string("attendance.txt", {"proof": proof}))
     mail = EmailMessage(_("Your proof of voting"), text, to=[recipient])
     mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")
     mail.attach("attendance.txt", proof.signed.decode(), "text/plain")
     try:
-        accepted = send_mail(mail, counted).result(PATIENCE)
+        accepted = send_mail(mail, limit_key).result(MAIL_WAIT_SECONDS)
     except TimeoutError:
         accepted = False
-    return _tell(request, "sent" if accepted else "unsent", recipient)
+    return _outcome_page(request, "sent" if accepted else "unsent", recipient)
 
 
 def _is_address(typed: str) -> bool:
@@ -176,35 +179,36 @@ def _is_address(typed: str) -> bool:
     return len(typed) <= 254 and _PLAIN_ADDRESS.fullmatch(typed) is not None
 
 
-def _tell(request: HttpRequest, outcome: str, recipient: str = "") -> HttpResponse:
-    shown = {"outcome": outcome, "recipient": recipient[:254]}
-    return render(request, "attendance.html", shown, status=_STATUSES[outcome])
+def _outcome_page(request: HttpRequest, outcome: str, recipient: str = "") -> HttpResponse:
+    context = {"outcome": outcome, "recipient": recipient[:254]}
+    return render(request, "attendance.html", context, status=_STATUSES[outcome])
 
 
-def _file_name(proof: Attendance) -> str:
+def _file_name(proof: VerifiedAttendance) -> str:
     return _("proof-of-voting-%(id)s.pdf") % {"id": proof.note.contest}
 
 
 @csrf_exempt  # it changes nothing, and reads no cookie
 @require_http_methods(["GET", "POST"])
 def check(request: HttpRequest) -> HttpResponse:
-    """Check a proof that comes by its link, or as a file."""
+    """Verify a proof of attendance, given by its link or as an uploaded file."""
     if request.method == "POST":
         file = request.FILES.get("file")
-        given = file.read() if file else b""
+        data = file.read() if file else b""
     elif "proof" in request.GET:
-        given = f"proof={request.GET['proof']}".encode()
+        data = f"proof={request.GET['proof']}".encode()
     else:
         return render(request, "attendance-check.html")
-    readable = FIRST_LINE.encode() in given or given.startswith(b"proof=") or LINK.search(given)
-    proof = next(_proofs_in(given), None)
+    readable = FIRST_LINE.encode() in data or data.startswith(b"proof=") or LINK.search(data)
+    proof = next(_proofs_in(data), None)
     verdict = "right" if proof else "wrong" if readable else "unread"
     return render(request, "attendance-check.html", {"verdict": verdict, "proof": proof})
 
 
-def _proofs_in(given: bytes) -> Iterator[Attendance]:
-    link = LINK.search(given)
-    for place in places():
+def _proofs_in(data: bytes) -> Iterator[VerifiedAttendance]:
+    """Yield the proof in a link, PDF or bare note, for each served election whose signature it carries."""
+    link = LINK.search(data)
+    for served in served_elections():
         with suppress(*REFUSALS):
-            bare = given[max(0, given.find(FIRST_LINE.encode())) :].replace(b"\r\n", b"\n").strip() + b"\n"
-            yield Attendance.verified(place, decode_base64url(link[1].decode()) if link else bare)
+            bare = data[max(0, data.find(FIRST_LINE.encode())) :].replace(b"\r\n", b"\n").strip() + b"\n"
+            yield VerifiedAttendance.verified(served, decode_base64url(link[1].decode()) if link else bare)

@@ -17,43 +17,43 @@ from django.views.decorators.http import require_GET
 
 from evote.box import Phase
 from evote.errors import EvoteError
-from voting_site.ballot_boxes import Place, places
+from voting_site.ballot_boxes import ServedElection, served_elections
 
 log = logging.getLogger("voting_site")
 _reading = Lock()  # reading every ballot takes seconds, and many voters may ask at once
 
 
-def has_whole_log(place: Place) -> bool:
-    """Tell whether the log has all ballots, and can be saved."""
-    return place.box.phase in (Phase.CLOSED, Phase.TALLIED)
+def has_whole_log(served: ServedElection) -> bool:
+    """Tell whether the vote is closed, so that the public log holds every ballot."""
+    return served.box.phase in (Phase.CLOSED, Phase.TALLIED)
 
 
-def units_of(place: Place) -> tuple[int, ...]:
+def units_of(served: ServedElection) -> tuple[int, ...]:
     """Return each entry's unit, as an index into the manifest's units; -1 for an entry that is no ballot.
 
     The list is empty while the log is not public (WEB-5), or if its ballots cannot be read.
     """
-    if not has_whole_log(place) and place.box.public.manifest.publication.audience != "public":
+    if not has_whole_log(served) and served.box.public.manifest.publication.audience != "public":
         return ()
     try:
         with _reading:
-            return place.record.while_still(lambda: _read_units(place, place.record.head()))
+            return served.record.while_still(lambda: _read_units(served, served.record.head()))
     except EvoteError as error:
         log.error("The ballots of the log cannot be read: %s", type(error).__name__)  # noqa: TRY400 - no traceback
         return ()
 
 
 @lru_cache(maxsize=16)
-def _read_units(place: Place, _head: bytes) -> tuple[int, ...]:
-    """Read the log once for each of its heads."""
-    election = place.box.public
+def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
+    """Read each log entry's unit. `_head` is only the cache key, so the log is read again when it grows."""
+    election = served.box.public
     indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
-    ballots = (item.ballot for item in place.record.log(election).items())
+    ballots = (item.ballot for item in served.record.log(election).items())
     return tuple(indexes[json.loads(ballot)["unit"]] if ballot else -1 for ballot in ballots)
 
 
 @require_GET
 def units(request: HttpRequest) -> JsonResponse:
-    """The lists of all elections, by election id."""
-    lists = {place.box.public.id.hex(): units_of(place) for place in places()}
+    """Return as JSON the counting unit of every log entry, by election id."""
+    lists = {served.box.public.id.hex(): units_of(served) for served in served_elections()}
     return JsonResponse(lists, json_dumps_params={"separators": (",", ":")})

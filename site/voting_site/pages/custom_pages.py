@@ -23,7 +23,7 @@ from evote.errors import EvoteError
 from evote.storage.files import read_bounded
 from voting_site import colours
 from voting_site.asset_digests import PACKAGE, static_file
-from voting_site.security_headers import POLICY, policy
+from voting_site.security_headers import CSP_HEADER, content_policy
 from voting_site.time_formatting import language
 
 TITLES = {
@@ -38,7 +38,7 @@ markdown = MarkdownIt("commonmark", {"html": False, "breaks": True}).disable("im
 
 
 @dataclass(frozen=True)
-class Text:
+class PageText:
     """A page's Markdown, with the file and the language that it came from."""
 
     source: str
@@ -46,26 +46,28 @@ class Text:
     language: str
 
     @property
-    def has_gaps(self) -> bool:
-        """Whether one of the model's placeholders, in square brackets, is left to fill in."""
-        model = (PACKAGE / "texts" / self.file.name).read_text(encoding="utf-8")
+    def has_placeholders(self) -> bool:
+        """Whether a placeholder in square brackets from the default text is still to be filled in."""
+        default = (PACKAGE / "texts" / self.file.name).read_text(encoding="utf-8")
         text = " ".join(self.source.split())
-        return any(" ".join(gap.split()) in text for gap in re.findall(r"\[[^\]]+\]", model))
+        return any(
+            " ".join(placeholder.split()) in text for placeholder in re.findall(r"\[[^\]]+\]", default)
+        )
 
     @property
     def html(self) -> SafeString:
-        """The whole text. Its headings stand below the page's title."""
+        """The text rendered as HTML, with `h1` demoted to `h2` below the page's title."""
         return mark_safe(re.sub("<(/?)h1>", r"<\1h2>", markdown.render(self.source)))  # noqa: S308 - escaped
 
     @property
     def opening(self) -> SafeString:
-        """Its first paragraph."""
+        """The text's first paragraph, as HTML."""
         found = re.search("(?s)<p>(.*?)</p>", self.html)
         return mark_safe(found[1] if found else "")  # noqa: S308 - escaped
 
 
-def text_of(page: str, wanted: str) -> Text:
-    """Return the organiser's text in a language, or else in the other one, or else the model."""
+def page_text(page: str, wanted: str) -> PageText:
+    """Return a custom page's text in the wanted language, or else in the other one, or else the default text."""
     for code in (wanted, *dict(settings.LANGUAGES)) if settings.PAGES else ():
         file = settings.PAGES / f"{page}.{code}.md"
         try:
@@ -73,24 +75,24 @@ def text_of(page: str, wanted: str) -> Text:
         except (EvoteError, OSError, UnicodeError):
             log.error("%s cannot be read as text.", file.name)  # noqa: TRY400 - no traceback
             continue
-        if source.strip() not in ("", _model(page, code).source.strip()):
-            return Text(source, file, code)
-    return _model(page, wanted)
+        if source.strip() not in ("", _default_text(page, code).source.strip()):
+            return PageText(source, file, code)
+    return _default_text(page, wanted)
 
 
-def _model(page: str, code: str) -> Text:
+def _default_text(page: str, code: str) -> PageText:
     file = PACKAGE / "texts" / f"{page}.{code}.md"
-    return Text(file.read_text(encoding="utf-8"), file, code)
+    return PageText(file.read_text(encoding="utf-8"), file, code)
 
 
 @require_GET
 def text_page(request: HttpRequest, page: str = "legal-notice") -> HttpResponse:
-    """One of the organiser's pages."""
-    return render(request, "text.html", {"title": TITLES[page], "text": text_of(page, language())})
+    """Show one of the organiser's Markdown pages, such as the legal notice."""
+    return render(request, "custom-page.html", {"title": TITLES[page], "text": page_text(page, language())})
 
 
 def emblem_file() -> tuple[bytes, str]:
-    """Return the organiser's emblem and its media type; without one, ours in their colour."""
+    """Return the organiser's emblem and its media type, or the default emblem in the accent colour."""
     if settings.EMBLEM:
         with suppress(OSError):
             return settings.EMBLEM.read_bytes(), mimetypes.guess_type(settings.EMBLEM)[0] or ""
@@ -100,7 +102,9 @@ def emblem_file() -> tuple[bytes, str]:
 
 @require_GET
 def emblem(request: HttpRequest) -> HttpResponse:
-    """The emblem. An SVG file may style itself, but runs nothing even if it is opened alone."""
+    """Serve the emblem, sandboxed so that an SVG file may use styles but runs no script."""
     data, kind = emblem_file()
-    alone = policy({"script-src": "'none'", "style-src": "'unsafe-inline'"}) + "; sandbox"
-    return HttpResponse(data, content_type=kind, headers={POLICY: alone, "Cache-Control": "max-age=3600"})
+    sandboxed = content_policy({"script-src": "'none'", "style-src": "'unsafe-inline'"}) + "; sandbox"
+    return HttpResponse(
+        data, content_type=kind, headers={CSP_HEADER: sandboxed, "Cache-Control": "max-age=3600"}
+    )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""«Preuve de vote» as one file: page, programs and public files, to be opened without a network."""
+"""The ballot check page as one HTML file with its scripts and public data embedded, for use without a network."""
 
 from __future__ import annotations
 
@@ -23,47 +23,47 @@ from evote.errors import EvoteError
 from evote.record import layout
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT, entries_path, tile_path, tile_widths
-from voting_site.asset_digests import FONT, program_names, static_file, style_sheet
-from voting_site.ballot_boxes import Place, places
+from voting_site.asset_digests import FONT, script_names, static_file, style_sheet
+from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.pages.counting_units import has_whole_log, units_of
 from voting_site.pages.custom_pages import emblem_file
 
 _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 
 
-def page_settings(place: Place) -> dict[str, object]:
-    """Return what the page that checks ballots needs to know of an election."""
-    counted = place.box.phase == Phase.TALLIED
+def page_settings(served: ServedElection) -> dict[str, object]:
+    """Return the settings of one election for the script of the ballot check page."""
+    counted = served.box.phase == Phase.TALLIED
     return {
-        "api": place.api,
-        "election": place.box.public.id.hex(),
+        "api": served.api,
+        "election": served.box.public.id.hex(),
         "counted": counted,
-        "withheld": _withheld(place) if counted else [],
+        "withheld": _withheld(served) if counted else [],
     }
 
 
-def _withheld(place: Place) -> list[str] | None:
+def _withheld(served: ServedElection) -> list[str] | None:
     """Return the ids of the contests with too few ballots to be opened (SUM-2); None if that cannot be read."""
-    election = place.box.public
+    election = served.box.public
     at_risk = (one for one in election.manifest.contests if not one.accept_small)
     try:
-        return [one.id for one in at_risk if read_contest_result(place.record, election, one).is_withheld]
+        return [one.id for one in at_risk if read_contest_result(served.record, election, one).is_withheld]
     except EvoteError:  # ballots can still be checked
         return None
 
 
-def saved_files(place: Place) -> Iterator[tuple[str, bytes]]:
-    """Yield what the page asks the web API for, by its path there.
+def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
+    """Yield the web API responses that the offline page embeds, each with its path.
 
-    The log is with it once the vote is closed. An earlier one would call ballots missing that came later.
+    The log is included only once the vote is closed: an earlier copy would report later ballots as missing.
     """
-    election = place.box.public
-    record = place.record
-    yield "election", json.dumps({"amendments": len(election.amendments), "phase": place.box.phase}).encode()
+    election = served.box.public
+    record = served.record
+    yield "election", json.dumps({"amendments": len(election.amendments), "phase": served.box.phase}).encode()
     for name in (layout.SEAL, layout.MANIFEST, layout.KEYS):
         yield name, record.bytes_of(name)
     names = [layout.amendment_path(number) for number in range(1, len(election.amendments) + 1)]
-    if has_whole_log(place):
+    if has_whole_log(served):
         note = record.bytes_of(CHECKPOINT)
         yield f"record/{CHECKPOINT}", note
         size = Checkpoint.from_note(note, log_key(election)).size
@@ -77,45 +77,45 @@ def saved_files(place: Place) -> Iterator[tuple[str, bytes]]:
 
 
 @cache
-def programs() -> SafeString:
-    """Return an import map that holds all modules of the page itself, each under its name."""
+def import_map() -> SafeString:
+    """Return an import map that embeds every JavaScript module as a `data:` URL under its name."""
     modules = {}
-    for name in program_names():
+    for name in script_names():
         source = import_by_name(
-            static_file(name).read_text(encoding="utf-8"), beside=name[: name.rindex("/") + 1]
+            static_file(name).read_text(encoding="utf-8"), folder=name[: name.rindex("/") + 1]
         )
-        modules[name] = as_address(source.encode(), "text/javascript")
+        modules[name] = data_url(source.encode(), "text/javascript")
     return mark_safe(json.dumps({"imports": modules}))  # noqa: S308 - names of our files, and base64
 
 
-def as_address(data: bytes, kind: str) -> str:
-    """Return a file as a `data:` address."""
+def data_url(data: bytes, kind: str) -> str:
+    """Encode bytes of a media type as a `data:` URL."""
     return f"data:{kind};base64,{base64.b64encode(data).decode()}"
 
 
-def import_by_name(source: str, beside: str) -> str:
-    """Let a module import others by their names instead of their addresses, which it has none of."""
-    return _IMPORT.sub(lambda found: f'{found[1]}"{beside if found[2] == "./" else ""}{found[3]}"', source)
+def import_by_name(source: str, folder: str) -> str:
+    """Rewrite a module's imports to import map names, since relative URLs do not work in `data:` modules."""
+    return _IMPORT.sub(lambda found: f'{found[1]}"{folder if found[2] == "./" else ""}{found[3]}"', source)
 
 
 @require_GET
 def offline(request: HttpRequest) -> HttpResponse:
-    """Return the page as a download."""
+    """Serve the self-contained ballot check page as a download."""
     elections = [
-        page_settings(place)
-        | {"files": {name: base64.b64encode(data).decode() for name, data in saved_files(place)}}
-        | {"units": units_of(place) if has_whole_log(place) else ()}
-        for place in places()
+        page_settings(served)
+        | {"files": {name: base64.b64encode(data).decode() for name, data in saved_files(served)}}
+        | {"units": units_of(served) if has_whole_log(served) else ()}
+        for served in served_elections()
     ]
-    font = as_address(static_file(FONT).read_bytes(), "font/woff2")
+    font = data_url(static_file(FONT).read_bytes(), "font/woff2")
     page = {
         "settings": elections,
-        "programs": programs(),
+        "programs": import_map(),
         "sheet": style_sheet(settings.ACCENT).replace(f"/static/{FONT}", font),
-        "emblem": as_address(*emblem_file()),
-        "places": places(),
+        "emblem": data_url(*emblem_file()),
+        "served_elections": served_elections(),
         "saved": now(),
-        "early": not all(map(has_whole_log, places())),
+        "early": not all(map(has_whole_log, served_elections())),
     }
     response = render(request, "offline.html", page)
     response["Content-Disposition"] = 'attachment; filename="proof-of-vote.html"'

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which ballots a voter has opened.
+"""Tracks which ballot pages a voter has opened.
 
-The register's «in progress» says so until shortly before the closing. From then on it also marks all who are merely
-signed in, so that they may finish in the grace period (BOX-8), and only the session can tell.
+The register's state "in progress" shows this until shortly before the closing. From then on it also marks voters who
+are merely signed in, so that they may finish in the grace period (BOX-8), and only the session knows.
 """
 
 from __future__ import annotations
@@ -15,31 +15,37 @@ from django.conf import settings
 from django.http import HttpRequest
 
 from evote.errors import NotOpen
-from voting_site.page_context import Scrutin
+from voting_site.page_context import VoterContest
 
-_OPENED = "opened"  # in a session: the addresses of ballots
+_OPENED_KEY = "opened"
+"""Session key of the URLs of the opened ballots."""
 
 
-def note_opened(request: HttpRequest, scrutin: Scrutin) -> None:
+def mark_opened(request: HttpRequest, voter_contest: VoterContest) -> None:
     """Mark a ballot as opened, in the register and in the session."""
-    if scrutin.state == "not voted":
+    if voter_contest.state == "not voted":
         with suppress(NotOpen):  # it has just been suspended
-            scrutin.place.box.slot(scrutin.voter, scrutin.contest.id)
-    _remember(request, [scrutin])
+            voter_contest.served.box.slot(voter_contest.voter, voter_contest.contest.id)
+    _remember(request, [voter_contest])
 
 
-def opened(request: HttpRequest, scrutins: Iterable[Scrutin]) -> list[str]:
-    """Return the addresses of the ballots that the voter has opened."""
-    _remember(request, [one for one in scrutins if one.state == "in progress" and not _marks_everybody(one)])
-    return list(request.session.get(_OPENED, ()))
+def opened_urls(request: HttpRequest, voter_contests: Iterable[VoterContest]) -> list[str]:
+    """Return the URLs of the ballots that the voter has opened."""
+    _remember(
+        request, [one for one in voter_contests if one.state == "in progress" and not _is_near_closing(one)]
+    )
+    return list(request.session.get(_OPENED_KEY, ()))
 
 
-def _remember(request: HttpRequest, scrutins: list[Scrutin]) -> None:
-    if scrutins:  # sorted: the order in which somebody votes is not kept
-        request.session[_OPENED] = sorted({*request.session.get(_OPENED, ()), *(one.url for one in scrutins)})
+def _remember(request: HttpRequest, voter_contests: list[VoterContest]) -> None:
+    if voter_contests:  # sorted: the order in which somebody votes is not kept
+        request.session[_OPENED_KEY] = sorted(
+            {*request.session.get(_OPENED_KEY, ()), *(one.url for one in voter_contests)}
+        )
 
 
-def _marks_everybody(scrutin: Scrutin) -> bool:
-    election = scrutin.place.box.public
+def _is_near_closing(voter_contest: VoterContest) -> bool:
+    """Tell whether the closing is so near that the register marks every signed-in voter as in progress."""
+    election = voter_contest.served.box.public
     closes = min(election.manifest.timetable.closes, election.timetable.closes)  # it may have been put off
     return bool(closes - time.time() < settings.SESSION_COOKIE_AGE)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The outcome of one question, as the page of results shows it."""
+"""View models for the results page: the outcome of each contest and question, ready for its templates."""
 
 from __future__ import annotations
 
@@ -40,19 +40,19 @@ from evote.seats.audience import audience_contests, union_audience
 from evote.seats.majority import majority_of
 from evote.seats.motions import motion_result
 from voting_site.number_tags import hundredths, number, percent_of
-from voting_site.pages.seat_chart import chamber
-from voting_site.question_text import Asked, asked
+from voting_site.pages.seat_chart import draw_seat_chart
+from voting_site.question_text import QuestionText, question_texts
 from voting_site.time_formatting import language
 
 SHADES = ("first", "second", "third", "fourth")
 
 
-def _said(sentences: Iterable[Phrase]) -> list[str]:
+def _translated(sentences: Iterable[Phrase]) -> list[str]:
     return [say_in(language(), one) for one in sentences]
 
 
 @dataclass(frozen=True)
-class Name:
+class CandidateResult:
     """A candidate on a list whose names could be struck out."""
 
     name: str
@@ -62,10 +62,11 @@ class Name:
 
 
 @dataclass(frozen=True)
-class Row:
-    """An option and its votes. A list also has what it `won`, the `shade` of its seats, and perhaps `names`.
+class OptionResult:
+    """One option's line in the results. A list also has its seats in `won`, their `shade`, and perhaps `names`.
 
-    `share` is that of the valid votes, after that of the majority's base if it has another; an abstention has none.
+    `share` is the formatted percentage of the valid votes, preceded by that of the majority's base if it differs. It
+    is empty for an abstention.
     """
 
     option: Option
@@ -74,65 +75,65 @@ class Row:
     wins: bool = False
     won: ListOutcome | None = None
     shade: str = ""
-    names: tuple[Name, ...] = ()
+    names: tuple[CandidateResult, ...] = ()
 
     @property
     def mean(self) -> Fraction:
-        """The mean of its names' votes (SEA-13)."""
+        """The mean of the votes of a list's candidates (SEA-13)."""
         return Fraction(sum(one.votes for one in self.names), len(self.names))
 
 
 @dataclass(frozen=True)
-class Shown:
-    """A question that was opened, or has no candidates."""
+class DisplayedResult:
+    """The displayed result of a question that was counted, or that had no candidates."""
 
-    asked: Asked
+    text: QuestionText
     reading: QuestionResult
 
     @property
     def outcome(self) -> QuestionOutcome:
-        """Its figures."""
+        """The question's vote counts and seats."""
         return self.reading.outcome
 
     @property
     def level(self) -> int:
-        """The level of its lists' headings."""
-        return 4 if self.asked.title else 3
+        """The HTML heading level for the names of the question's lists."""
+        return 4 if self.text.title else 3
 
     @property
     def verdict(self) -> list[str]:
-        """What it has decided, sentence by sentence."""
-        return _said(describe_verdict(self.reading.question, self.outcome, self.reading.registered))
+        """The sentences that state what the question decided."""
+        return _translated(describe_verdict(self.reading.question, self.outcome, self.reading.registered))
 
     @property
     def decided(self) -> bool:
-        """Whether it has decided anything; a rejected motion has."""
+        """Whether the question elected somebody or decided a motion, for or against."""
         motion = motion_result(self.reading.question, self.outcome, self.reading.registered)
         return any(row.wins for row in self.rows) if motion is None else motion.quorum
 
     @property
     def rules(self) -> str:
-        """How the verdict follows from the votes."""
+        """The sentences that explain how the verdict follows from the votes."""
         question = self.reading.question
         rule = question.result
         more = [STRIKE_OUT_RULES[rule.struck]] if isinstance(rule, SeatsRule) and rule.struck else []
         notes = join_sentences([*more, *describe_valid_votes(question)])
-        return f"{self.asked.rules} {say_in(language(), notes)}".strip()
+        return f"{self.text.rules} {say_in(language(), notes)}".strip()
 
     @property
     def valid_label(self) -> str:
-        """What its valid votes are called, with anything that they unexpectedly include."""
+        """The label for the number of valid votes, which says so if they include blank votes or abstentions."""
         return say_in(language(), valid_votes_label(self.reading.question))
 
     @property
-    def _counted_among(self) -> Base:
+    def _majority_base(self) -> Base:
         rule = self.reading.question.result
         return rule.of if isinstance(rule, AnswerRule | MostVotesRule) and self.majority else "valid"
 
     @cached_property
     def base(self) -> int:
-        """The votes that its majority is a fraction of, and that fill a bar."""
-        if self._counted_among == "valid":
+        """The number of votes of which the majority is a fraction; a full bar stands for it."""
+        if self._majority_base == "valid":
             return self.outcome.votes_cast
         return majority_of(self.reading.question, self.outcome, self.reading.registered).base
 
@@ -148,45 +149,49 @@ class Shown:
 
     @property
     def ties(self) -> list[str]:
-        """The ties that decided a seat, and how each was settled. A lone question's mandates tell those of lists."""
+        """Sentences on the ties that decided a seat. For a lone question, ties between lists are in the mandates."""
         question = self.reading.question
-        of_lists = () if self.asked.alone else describe_list_ties(question, self.outcome)
-        return _said([*of_lists, *describe_candidate_tie(question, self.outcome)])
+        of_lists = () if self.text.alone else describe_list_ties(question, self.outcome)
+        return _translated([*of_lists, *describe_candidate_tie(question, self.outcome)])
 
     @cached_property
-    def rows(self) -> list[Row]:
-        """Its options: by votes where most votes win, otherwise in the order of the ballot."""
+    def rows(self) -> list[OptionResult]:
+        """The options' results, sorted by votes where most votes win, otherwise in ballot order."""
         if self.reading.lists:
             shades = cycle(SHADES)
             return [
-                Row(
+                OptionResult(
                     one,
                     won.votes,
                     self._share(one, won.votes),
                     won.seats > 0,
                     won,
                     next(shades) if won.seats else "",
-                    self._names(index),
+                    self._candidate_results(index),
                 )
                 for index, (one, won) in enumerate(self.reading.lists)
             ]
         question = self.reading.question
         marked = (*winning_options(question, self.outcome), *self.outcome.median)
         both = zip(question.options, self.outcome.votes, strict=True)
-        rows = [Row(one, votes, self._share(one, votes), one.id in marked) for one, votes in both]
+        rows = [OptionResult(one, votes, self._share(one, votes), one.id in marked) for one, votes in both]
         return sorted(rows, key=lambda row: (-row.votes, not row.wins)) if question.seats else rows
 
     @cached_property
-    def chamber(self) -> str:
-        """The picture of its seats, if lists share them."""
+    def seat_chart(self) -> str:
+        """The SVG chart of the seats won by each list; empty unless lists share seats."""
         if not self.reading.lists or not self.outcome.quorum:
             return ""
-        won = [(at, row, row.won.seats) for at, row in enumerate(self.rows, 1) if row.won and row.wins]
-        seats = [(str(at), row.shade) for at, row, count in won for _seat in range(count)]
+        won = [
+            (position, row, row.won.seats)
+            for position, row in enumerate(self.rows, 1)
+            if row.won and row.wins
+        ]
+        seats = [(str(position), row.shade) for position, row, count in won for _seat in range(count)]
         seats += [("–", "vacant")] * self.outcome.vacant
         noun = ngettext("seat", "seats", len(seats))
-        parts = ", ".join(f"{row.option.name} ({count})" for _at, row, count in won)
-        return chamber(seats, f"{len(seats)} {noun}. {parts}", noun)
+        parts = ", ".join(f"{row.option.name} ({count})" for _position, row, count in won)
+        return draw_seat_chart(seats, f"{len(seats)} {noun}. {parts}", noun)
 
     def _share(self, option: Option, votes: int) -> str:
         if not self.reading.is_valid_vote(option.id):
@@ -196,29 +201,31 @@ class Shown:
             "valid": percent_of(votes, self.outcome.votes_cast, limits),
             "share": percent_of(votes, self.base, limits),
         }
-        if self._counted_among == "registered":
+        if self._majority_base == "registered":
             return _("%(share)s of the electorate (%(valid)s of the valid votes)") % shares
-        if self._counted_among == "voters":
+        if self._majority_base == "voters":
             return _("%(share)s of all who voted (%(valid)s of the valid votes)") % shares
         return shares["valid"]
 
-    def _names(self, index: int) -> tuple[Name, ...]:
+    def _candidate_results(self, index: int) -> tuple[CandidateResult, ...]:
         if not self.reading.question.strike:
             return ()
         ballots, elected = self.outcome.votes[index], self.reading.elected_places(index)
         both = zip(self.reading.question.options[index].candidates, self.reading.struck(index), strict=True)
         return tuple(
-            Name(one.name, struck, ballots - struck, place in elected)
-            for place, (one, struck) in enumerate(both)
+            CandidateResult(one.name, struck, ballots - struck, position in elected)
+            for position, (one, struck) in enumerate(both)
         )
 
 
-def shown_contest(
+def contest_context(
     record: RecordFolder, election: PublicElection, contest: AnyContest, suffix: str = ""
 ) -> dict[str, Any]:
-    """Return a contest's minutes and, if it was opened, its questions; `suffix` ends its anchor."""
+    """Return the template context of a contest's result; `suffix` is appended to its HTML anchor."""
     reading = read_contest_result(record, election, contest)
-    questions = [] if reading.is_withheld else list(map(Shown, asked(contest), reading.questions))
+    questions = (
+        [] if reading.is_withheld else list(map(DisplayedResult, question_texts(contest), reading.questions))
+    )
     outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
     outcomes[contest.id] = reading.outcome
     quorums = [each for one in contest.questions for each in decision_thresholds(one)]
@@ -229,7 +236,9 @@ def shown_contest(
         "minutes": reading.minutes,
         "turnout": percent_of(reading.minutes.voters, reading.minutes.registered, quorums),
         "questions": questions,
-        "mandates": _said(describe_mandates(election.manifest, outcomes, contest.id)) if questions else [],
+        "mandates": _translated(describe_mandates(election.manifest, outcomes, contest.id))
+        if questions
+        else [],
     }
 
 
@@ -251,13 +260,13 @@ def _outcomes(
     return {one.id: read_contest_result(record, election, one).outcome for one in contests}
 
 
-def shown_audience(record: RecordFolder, election: PublicElection) -> dict[str, Any]:
-    """Return the unions' audience over all colleges; nothing unless this is a works council's first round."""
+def audience_context(record: RecordFolder, election: PublicElection) -> dict[str, Any]:
+    """Return the template context of the unions' vote shares; empty except in a works council's first round."""
     manifest = election.manifest
     audience = union_audience(manifest, _outcomes(record, election, audience_contests(manifest)))
     if audience is None:
         return {}
-    title, basis = _said([audience_title(), describe_audience_basis(manifest, audience)])
+    title, basis = _translated([audience_title(), describe_audience_basis(manifest, audience)])
     unions = [
         {
             "audience": one,

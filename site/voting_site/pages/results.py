@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Results and minutes. Nothing is read before the record of every election is ended."""
+"""The results page. It shows nothing until every served election is counted."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from django.views.decorators.http import require_GET
 
 from evote.record import layout
 from evote.record.acts import MinutesAct
-from voting_site.ballot_boxes import places
-from voting_site.page_context import phase
-from voting_site.pages.outcomes import shown_audience, shown_contest
-from voting_site.time_formatting import moment
+from voting_site.ballot_boxes import served_elections
+from voting_site.page_context import overall_phase
+from voting_site.pages.outcomes import audience_context, contest_context
+from voting_site.time_formatting import from_timestamp
 
 FILES = {
     "minutes-fr.pdf": _("Minutes in French (PDF)"),
@@ -31,22 +31,24 @@ FILES = {
 
 @require_GET
 def results(request: HttpRequest) -> HttpResponse:
-    """Votes, seats, who is elected and turnout of every contest, and the files to download."""
-    counted = places() if phase() == "counted" else ()
+    """Show the votes, seats, elected candidates and turnout of every contest, and the files to download."""
+    counted = served_elections() if overall_phase() == "counted" else ()
     elections = [
         {
-            "place": place,
+            "served": served,
             "contests": [
-                shown_contest(place.record, place.box.public, one, f"-{place.name}")
-                for one in place.box.public.manifest.contests
+                contest_context(served.record, served.box.public, one, f"-{served.name}")
+                for one in served.box.public.manifest.contests
             ],
-            "audience": shown_audience(place.record, place.box.public),
-            "files": [(name, words) for name, words in FILES.items() if (place.published / name).is_file()],
+            "audience": audience_context(served.record, served.box.public),
+            "files": [(name, words) for name, words in FILES.items() if (served.published / name).is_file()],
         }
-        for place in counted
+        for served in counted
     ]
     acts = [
-        place.record.read(layout.MINUTES, MinutesAct) for place in counted if place.record.has(layout.MINUTES)
+        served.record.read(layout.MINUTES, MinutesAct)
+        for served in counted
+        if served.record.has(layout.MINUTES)
     ]
-    ended = moment(max(act.time for act in acts)) if acts else None
+    ended = from_timestamp(max(act.time for act in acts)) if acts else None
     return render(request, "results.html", {"elections": elections, "ended": ended})

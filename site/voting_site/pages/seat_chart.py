@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Seats drawn in a half circle: wedges for a few, dots for many."""
+"""Draws the seats of a result as an SVG half circle: wedges for a few seats, dots for many."""
 
 from __future__ import annotations
 
@@ -11,16 +11,19 @@ from django.utils.safestring import SafeString
 
 from evote.documents.seat_chart import MAX_CHART_SEATS, WIDTH, lay_out_seats
 
-MOST_WEDGES = 12
+MAX_WEDGES = 12
 _CENTRE, _OUTER, _INNER = (500, 494), 475, 275
 
 
-def chamber(seats: Sequence[tuple[str, str]], summary: str, noun: str) -> SafeString:
-    """Draw seats from left to right, each given as its label and class; nothing if there are too many to tell apart."""
+def draw_seat_chart(seats: Sequence[tuple[str, str]], summary: str, noun: str) -> SafeString:
+    """Draw seats, each a label and a CSS class, from left to right; return nothing if there are too many."""
     if len(seats) > MAX_CHART_SEATS:
         return SafeString()
-    if len(seats) <= MOST_WEDGES:
-        height, shapes = 506, [_wedge(place, len(seats), label) for place, (label, _) in enumerate(seats)]
+    if len(seats) <= MAX_WEDGES:
+        height, shapes = (
+            506,
+            [_wedge(position, len(seats), label) for position, (label, _) in enumerate(seats)],
+        )
         total = '<text class="total" x="500" y="394">{}</text><text class="noun" x="500" y="470">{}</text>'
     else:
         circle = lay_out_seats(len(seats))
@@ -29,7 +32,8 @@ def chamber(seats: Sequence[tuple[str, str]], summary: str, noun: str) -> SafeSt
             f'<text class="noun" x="500" y="{circle.height + 70}">{{}} {{}}</text>',
         )
         shapes = [
-            _dot(*at, circle.radius, label) for at, (label, _) in zip(circle.places, seats, strict=True)
+            _dot(*centre, circle.radius, label)
+            for centre, (label, _) in zip(circle.places, seats, strict=True)
         ]
     drawn = format_html_join(
         "", '<g class="seat {}">{}</g>', zip((kind for _, kind in seats), shapes, strict=True)
@@ -38,9 +42,9 @@ def chamber(seats: Sequence[tuple[str, str]], summary: str, noun: str) -> SafeSt
     return format_html(frame, WIDTH, height, summary, drawn, format_html(total, len(seats), noun))
 
 
-def _wedge(place: int, of: int, label: str) -> SafeString:
+def _wedge(position: int, seat_count: int, label: str) -> SafeString:
     def point(radius: float, share: float) -> tuple[int, int]:
-        angle = pi * (place + share) / of
+        angle = pi * (position + share) / seat_count
         return round(_CENTRE[0] - radius * cos(angle)), round(_CENTRE[1] - radius * sin(angle))
 
     outline = "M{} {}A{outer} {outer} 0 0 1 {} {}L{} {}A{inner} {inner} 0 0 0 {} {}Z".format(

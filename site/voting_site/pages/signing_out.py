@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the register says of a voter at the sign-out, for the page that follows it.
+"""Tells the page after a sign-out which of the voter's ballots are recorded.
 
-The session may have expired by then, or be somebody else's. So each page names its voter in a signed token, and the
-answer travels to the next page in a cookie that holds no name.
+The session may have expired by then, or belong to somebody else. So each page names its voter in a signed token, and
+the answer reaches the next page in a cookie that holds no name.
 """
 
 from __future__ import annotations
@@ -20,23 +20,23 @@ from django.shortcuts import render
 from django.urls import reverse
 
 from evote.errors import EvoteError, NotEligible
-from voting_site.ballot_boxes import places
-from voting_site.page_context import standing
+from voting_site.ballot_boxes import served_elections
+from voting_site.page_context import vote_status_of
 
 COOKIE: Final = "ballots"
 TOKEN_SECONDS: Final = 3600
 COOKIE_SECONDS: Final = 120
-"""Enough to go by an identity provider, or to change the language; then somebody else may be using the browser."""
+"""The cookie's lifetime: enough for a detour to the OpenID provider or a change of language, and no longer."""
 KIOSK_WARNING_SECONDS: Final = 20
 _TOKEN_SALT: Final = "voter of a page"  # noqa: S105 - no secret
 
-Marks = list[tuple[str, str, bool]]
+BallotStates = list[tuple[str, str, bool]]
 """For each of a voter's ballots: name of the election, contest id, and whether they have voted."""
 View = Callable[[HttpRequest], HttpResponse]
 
 
-def naming_ballots(sign_out: View) -> View:
-    """Make the view that signs out tell the next page which ballots are recorded."""
+def with_ballot_summary(sign_out: View) -> View:
+    """Decorate the sign-out view so that the next page can list the recorded and missing ballots."""
 
     @wraps(sign_out)
     def view(request: HttpRequest) -> HttpResponse:
@@ -44,15 +44,17 @@ def naming_ballots(sign_out: View) -> View:
         response = sign_out(request)
         if "Clear-Site-Data" not in response:  # the request was refused
             return response
-        marks = None if voter is None else _marks(voter)
+        ballot_states = None if voter is None else _ballot_states(voter)
         if settings.KIOSK:
-            return response if "idle" in request.POST else _at_kiosk(request, response, marks or [])
-        if marks is None:
-            forget_marks(response)
+            return (
+                response if "idle" in request.POST else _kiosk_warning(request, response, ballot_states or [])
+            )
+        if ballot_states is None:
+            delete_summary_cookie(response)
         else:
             response.set_cookie(
                 COOKIE,
-                signing.dumps(marks, salt=COOKIE, compress=True),
+                signing.dumps(ballot_states, salt=COOKIE, compress=True),
                 max_age=_cookie_seconds(idle="idle" in request.POST),
                 path=reverse("signed-out"),
                 secure=settings.SESSION_COOKIE_SECURE,
@@ -65,28 +67,30 @@ def naming_ballots(sign_out: View) -> View:
 
 
 def _cookie_seconds(*, idle: bool) -> int:
-    """After a time-out, a held page stays for the length of a session before it asks for the next page."""
+    """Return the cookie's lifetime, which is longer after an idle timeout: that page may wait a whole session."""
     return COOKIE_SECONDS + (int(settings.SESSION_COOKIE_AGE) if idle else 0)
 
 
-def _at_kiosk(request: HttpRequest, homeward: HttpResponse, marks: Marks) -> HttpResponse:
-    """Warn of unrecorded ballots on the way to the home page. The next voter may see it, so it says no more."""
-    missing = _titles(marks)["missing"]
+def _kiosk_warning(
+    request: HttpRequest, home_redirect: HttpResponse, ballot_states: BallotStates
+) -> HttpResponse:
+    """Return a page that warns of unrecorded ballots, if any. It names nobody, as the next voter may see it."""
+    missing = _titles(ballot_states)["missing"]
     if not missing:
-        return homeward
-    shown = {"at_sign_out": {"missing": missing}, "leaves_after": KIOSK_WARNING_SECONDS}
-    warning = render(request, "accounts/signed-out.html", shown)
-    warning["Clear-Site-Data"] = homeward["Clear-Site-Data"]
+        return home_redirect
+    context = {"at_sign_out": {"missing": missing}, "leaves_after": KIOSK_WARNING_SECONDS}
+    warning = render(request, "accounts/signed-out.html", context)
+    warning["Clear-Site-Data"] = home_redirect["Clear-Site-Data"]
     return warning
 
 
-def forget_marks(response: HttpResponse) -> None:
-    """Keep a browser from showing one voter's marks to the next."""
+def delete_summary_cookie(response: HttpResponse) -> None:
+    """Delete the cookie with a voter's ballot states, so that the next voter does not see them."""
     response.delete_cookie(COOKIE, path=reverse("signed-out"), samesite="Lax")
 
 
 def page_context(request: HttpRequest) -> dict[str, object]:
-    """Return the token for the forms that sign out, and the ballots of who has just signed out; None if unknown."""
+    """Django context processor: the signed voter token for sign-out forms, and the last voter's ballot summary."""
     voter = _voter_signed_in(request)
     try:
         ballots = _titles(
@@ -99,13 +103,14 @@ def page_context(request: HttpRequest) -> dict[str, object]:
 
 
 def _voter_signed_in(request: HttpRequest) -> str | None:
-    """Return the voter's id; it is empty for an officer."""
+    """Return the signed-in voter's id; "" for an officer, and None if nobody is signed in."""
     if not isinstance(request.user, User):
         return None
     return "" if request.user.is_staff else request.user.get_username()
 
 
 def _voter_leaving(request: HttpRequest) -> str | None:
+    """Return the voter named by the sign-out form's token, or else by the session; None if unknown."""
     signed_in = _voter_signed_in(request)
     if not (token := request.POST.get("page_voter")):
         return signed_in
@@ -117,24 +122,26 @@ def _voter_leaving(request: HttpRequest) -> str | None:
     return None if settings.KIOSK and voter != signed_in else voter
 
 
-def _marks(voter: str) -> Marks | None:
-    """Ask the register; None if it does not answer, which must not keep anybody from signing out."""
-    marks: Marks = []
+def _ballot_states(voter: str) -> BallotStates | None:
+    """Read a voter's ballot states from the register; None if that fails, which must not prevent signing out."""
+    ballot_states: BallotStates = []
     try:
-        for place in places() if voter else ():
+        for served in served_elections() if voter else ():
             with suppress(NotEligible):
-                states = {} if standing(place).phase == "before" else place.box.status(voter)
-                marks += [(place.name, contest, state == "voted") for contest, state in states.items()]
+                states = {} if vote_status_of(served).phase == "before" else served.box.status(voter)
+                ballot_states += [
+                    (served.name, contest, state == "voted") for contest, state in states.items()
+                ]
     except (EvoteError, OSError):
         return None
-    return marks
+    return ballot_states
 
 
-def _titles(marks: Marks) -> dict[str, list[str]]:
-    known = {(name, contest): voted for name, contest, voted in marks}
+def _titles(ballot_states: BallotStates) -> dict[str, list[str]]:
+    known = {(name, contest): voted for name, contest, voted in ballot_states}
     titles: dict[str, list[str]] = {"recorded": [], "missing": []}
-    for place in places() if known else ():
-        for contest in place.box.public.manifest.contests:
-            if (voted := known.get((place.name, contest.id))) is not None:
+    for served in served_elections() if known else ():
+        for contest in served.box.public.manifest.contests:
+            if (voted := known.get((served.name, contest.id))) is not None:
                 titles["recorded" if voted else "missing"].append(contest.title)
     return titles

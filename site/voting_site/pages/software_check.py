@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""«Check the software»: the digests of what runs here, and how to compare them."""
+"""The page «Check the software», which publishes the digests of the running software for comparison."""
 
 from __future__ import annotations
 
@@ -10,26 +10,26 @@ from django.shortcuts import render
 from django.views.decorators.http import require_GET
 
 from evote.software import software
-from voting_site.asset_digests import program_names, sha256_of, site_digest
-from voting_site.ballot_boxes import places
+from voting_site.asset_digests import script_names, sha256_of, site_digest
+from voting_site.ballot_boxes import served_elections
 
-running = cache(software)  # a later change on the disk is the integrity check's to find
+running_software = cache(software)  # the integrity check detects later changes on disk
 
 
 @require_GET
-def program(request: HttpRequest) -> HttpResponse:
-    """The digests, for voters and the press."""
-    shown = {
-        "elections": [place.box.public for place in places()],
-        "running": running(),
+def software_page(request: HttpRequest) -> HttpResponse:
+    """Show the digests of the library, the site and each script."""
+    context = {
+        "elections": [served.box.public for served in served_elections()],
+        "running": running_software(),
         "site_digest": site_digest(),
-        "files": [(name, sha256_of(name)) for name in program_names()],
+        "files": [(name, sha256_of(name)) for name in script_names()],
     }
-    return render(request, "program.html", shown)
+    return render(request, "software-check.html", context)
 
 
 @require_GET
 def checksums(request: HttpRequest) -> HttpResponse:
-    """The scripts' digests, for `sha256sum --check`."""
-    lines = (f"{sha256_of(name)}  static/{name}\n" for name in program_names())
+    """Serve the scripts' digests in the format of `sha256sum --check`."""
+    lines = (f"{sha256_of(name)}  static/{name}\n" for name in script_names())
     return HttpResponse("".join(lines), content_type="text/plain; charset=utf-8")

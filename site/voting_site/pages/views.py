@@ -17,143 +17,156 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote.errors import REFUSALS, NotEligible
 from evote.manifest.contests import AnyContest
-from voting_site.accounts.views import SIGNED_OUT
-from voting_site.ballot_boxes import Place, place_of, places
-from voting_site.page_context import scrutins
+from voting_site.accounts.views import SIGNED_OUT_URLS
+from voting_site.ballot_boxes import ServedElection, election_or_404, served_elections
+from voting_site.page_context import voter_contests
 from voting_site.pages.counting_units import has_whole_log
-from voting_site.pages.custom_pages import text_of
+from voting_site.pages.custom_pages import page_text
 from voting_site.pages.offline_check_page import page_settings
-from voting_site.pages.opened_ballots import note_opened, opened
-from voting_site.pages.signing_out import forget_marks
+from voting_site.pages.opened_ballots import mark_opened, opened_urls
+from voting_site.pages.signing_out import delete_summary_cookie
 from voting_site.question_text import subject_of
 from voting_site.time_formatting import language
 
 log = logging.getLogger("voting_site")
 
-_ALWAYS = ("/office/", "/sign-out/", "/emblem", "/legal-notice/", "/personal-data/", "/accessibility/")
+_PATHS_WITHOUT_ELECTION = (
+    "/office/",
+    "/sign-out/",
+    "/emblem",
+    "/legal-notice/",
+    "/personal-data/",
+    "/accessibility/",
+)
 
 
 @require_GET
 def home(request: HttpRequest) -> HttpResponse:
-    """Hours, a countdown before the opening, and the way in."""
+    """Show the home page: the voting hours, a countdown before the opening, and the link to sign in."""
     if (
-        request.GET.get("state") in SIGNED_OUT
+        request.GET.get("state") in SIGNED_OUT_URLS
     ):  # back from the identity provider, which knows this address alone
-        return redirect(SIGNED_OUT[request.GET["state"]])
-    return render(request, "home.html", {"eligibility": text_of("eligibility", language())})
+        return redirect(SIGNED_OUT_URLS[request.GET["state"]])
+    return render(request, "home.html", {"eligibility": page_text("eligibility", language())})
 
 
 @require_GET
 @login_required
 def dashboard(request: HttpRequest) -> HttpResponse:
-    """The voter's scrutins with their states."""
-    own = list(scrutins(request))
-    shown = {
+    """Show the signed-in voter's contests and whether they have voted in each."""
+    own = list(voter_contests(request))
+    context = {
         "done": sum(one.state == "voted" for one in own),
         "all": len(own),
-        "opened": opened(request, own),
+        "opened": opened_urls(request, own),
         "without_candidates": list(_without_candidates(request)),
     }
-    response = render(request, "dashboard.html", shown)
-    forget_marks(response)  # every sign-in leads here
+    response = render(request, "dashboard.html", context)
+    delete_summary_cookie(response)  # every sign-in leads here
     return response
 
 
 def _without_candidates(request: HttpRequest) -> Iterator[AnyContest]:
-    for place in () if getattr(request.user, "is_staff", False) else places():
+    for served in () if getattr(request.user, "is_staff", False) else served_elections():
         with suppress(NotEligible):
-            yield from map(place.contest, place.box.without_candidates(request.user.get_username()))
+            yield from map(served.contest, served.box.without_candidates(request.user.get_username()))
 
 
 @require_GET
 @login_required
-def vote(request: HttpRequest, place: str, contest: str) -> HttpResponse:
-    """The three steps: choice, recap, acknowledgement. All that follows the first happens on the device."""
-    others = {(one.place.name, one.contest.id): one for one in scrutins(request)}
-    scrutin = others.pop((place, contest), None)
-    if scrutin is None:
+def vote(request: HttpRequest, election: str, contest: str) -> HttpResponse:
+    """Show a contest's voting page. Choice, review, encryption and receipt then happen in the browser."""
+    others = {(one.served.name, one.contest.id): one for one in voter_contests(request)}
+    voter_contest = others.pop((election, contest), None)
+    if voter_contest is None:
         raise Http404
-    if scrutin.open:
-        note_opened(request, scrutin)
+    if voter_contest.open:
+        mark_opened(request, voter_contest)
     settings = {
-        "api": scrutin.place.api,
-        "election": scrutin.place.box.public.id.hex(),
-        "contest": scrutin.contest.id,
+        "api": voter_contest.served.api,
+        "election": voter_contest.served.box.public.id.hex(),
+        "contest": voter_contest.contest.id,
         "voter": request.user.get_username(),
-        "open": scrutin.open,
-        "voted": scrutin.state == "voted",
-        "place": scrutin.kept_place,
-        "key": scrutin.kept("key"),
+        "open": voter_contest.open,
+        "voted": voter_contest.state == "voted",
+        "place": voter_contest.storage_name,
+        "key": voter_contest.storage_secret("key"),
         # Seals a choice while the language changes. Making it again takes the session's cookie.
         "draftKey": salted_hmac(
-            scrutin.url, request.session.session_key or "", algorithm="sha256"
+            voter_contest.url, request.session.session_key or "", algorithm="sha256"
         ).hexdigest(),
     }
-    shown = {
-        "scrutin": scrutin,
+    context = {
+        "voter_contest": voter_contest,
         "next": next((one for one in others.values() if one.open), None),
         "last": all(one.state == "voted" for one in others.values()),
-        "opened": opened(request, [scrutin, *others.values()]),
+        "opened": opened_urls(request, [voter_contest, *others.values()]),
         "settings": settings,
     }
-    return render(request, "vote.html", shown)
+    return render(request, "vote.html", context)
 
 
 @require_GET
 def lists(request: HttpRequest) -> HttpResponse:
-    """All contests, to be read by everybody from the sealing on."""
-    bodies: dict[str, list[tuple[Place, AnyContest]]] = {}
-    for place in places():
-        for contest in place.box.public.manifest.contests:
-            bodies.setdefault(contest.body, []).append((place, contest))
+    """Show the public list of all contests, grouped by the body that they elect."""
+    bodies: dict[str, list[tuple[ServedElection, AnyContest]]] = {}
+    for served in served_elections():
+        for contest in served.box.public.manifest.contests:
+            bodies.setdefault(contest.body, []).append((served, contest))
     return render(request, "lists.html", {"bodies": list(bodies.items())})
 
 
 @require_GET
-def contest_lists(request: HttpRequest, place: str, contest: str) -> HttpResponse:
-    """The lists or questions of one contest, with candidates and professions de foi."""
-    found = place_of(place)
+def contest_lists(request: HttpRequest, election: str, contest: str) -> HttpResponse:
+    """Show the lists or questions of one contest, with candidates and their statements."""
+    served = election_or_404(election)
     try:
-        one = found.contest(contest)
+        selected = served.contest(contest)
     except REFUSALS as error:
         raise Http404 from error
-    shown = {"place": found, "contest": one, "only_lists": subject_of([one]) == "lists"}
-    return render(request, "contest.html", shown)
+    context = {"served": served, "contest": selected, "only_lists": subject_of([selected]) == "lists"}
+    return render(request, "contest.html", context)
 
 
 @require_GET
 def proof(request: HttpRequest, status: int = 200) -> HttpResponse:
-    """«Preuve de vote»: the device checks a reference; this page reads no cookie."""
-    settings = [page_settings(place) for place in places()]
-    early = not all(map(has_whole_log, places()))
+    """Show the page on which the browser checks a ballot reference. It reads no session cookie."""
+    settings = [page_settings(served) for served in served_elections()]
+    early = not all(map(has_whole_log, served_elections()))
     return render(request, "proof.html", {"settings": settings, "early": early}, status=status)
 
 
 def scanned(request: HttpRequest) -> HttpResponse:
-    """«Preuve de vote» from a QR code. Browsers leave what is «not found» out of the history that they show."""
+    """Show the ballot check page for a QR code, with status 404, which keeps it out of the browser's history."""
     return proof(request, status=404)
 
 
 @require_POST
 @login_required
 def copied(request: HttpRequest) -> HttpResponse:
-    """Note that a voter's ballot was copied and cast by somebody else before it came (A47)."""
+    """Log a browser's report that its ballot was copied and cast by somebody else first (A47)."""
     log.error("A ballot was copied on its way, and encrypted afresh by its voter's device.")
     return HttpResponse(status=204)
 
 
 @require_GET
 def advice(request: HttpRequest) -> HttpResponse:
-    """How to recognise this site, and to keep a device safe."""
-    return render(request, "advice.html", {"places": places()})
+    """Show advice on recognising the genuine site and keeping a device safe."""
+    return render(request, "advice.html", {"served_elections": served_elections()})
 
 
-def vacant(respond: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
-    """Until the desk has put an election online, the site has its office and its legal pages, and nothing else."""
+def no_election_middleware(
+    get_response: Callable[[HttpRequest], HttpResponse],
+) -> Callable[[HttpRequest], HttpResponse]:
+    """Django middleware: until an election is online, serve only the office and the legal pages."""
     if settings.ELECTIONS:
         raise MiddlewareNotUsed
 
-    def answer(request: HttpRequest) -> HttpResponse:
-        return respond(request) if request.path.startswith(_ALWAYS) else render(request, "vacant.html")
+    def middleware(request: HttpRequest) -> HttpResponse:
+        return (
+            get_response(request)
+            if request.path.startswith(_PATHS_WITHOUT_ELECTION)
+            else render(request, "no-election.html")
+        )
 
-    return answer
+    return middleware

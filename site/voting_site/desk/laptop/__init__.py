@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The desk as a program of its own, on a machine that needs no network."""
+"""The desk as a standalone program on the bureau's laptop, which needs no network."""

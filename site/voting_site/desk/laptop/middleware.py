@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may speak to the desk: one browser on this machine, and only from the desk's own pages.
+"""Access control for the laptop's desk: only one local browser, and only from the desk's own pages.
 
 The address that `evote-site desk` opens works once, and is exchanged for a cookie. Browsers send a host's cookies to
 all of its ports, so the pages lie below a random path, to which the cookie is limited.
@@ -21,10 +21,10 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from evote.storage.files import write_durably
 from voting_site.security_headers import HEADERS
 
-ENTRY: Final = "/enter/"
+ENTRY_PREFIX: Final = "/enter/"
 _COOKIE: Final = "desk"
 _SECONDS_TO_ENTER: Final = 15 * 60
-_CLOSED: Final = """<!doctype html><html lang="fr"><meta charset="utf-8"><title>evote</title><main>
+_FORBIDDEN_PAGE: Final = """<!doctype html><html lang="fr"><meta charset="utf-8"><title>evote</title><main>
 <h1>Cette adresse n’est plus valable</h1>
 <p>Relancez le programme (<code>evote-site desk</code>)\u00a0: il ouvre une nouvelle page. Rien n’est perdu.</p>
 <div lang="en"><h2>This address no longer works</h2>
@@ -32,24 +32,24 @@ _CLOSED: Final = """<!doctype html><html lang="fr"><meta charset="utf-8"><title>
 </div></main></html>"""
 
 
-def new_entry(file: Path) -> str:
-    """Return the path of a one-time address. Only who can write in the desk's folder can make one."""
+def new_entry_path(file: Path) -> str:
+    """Create a single-use sign-in token, store its digest in `file`, and return its URL path."""
     token = secrets.token_urlsafe(32)
     write_durably(file, _digest(token), mode=0o600)
-    return ENTRY + token
+    return ENTRY_PREFIX + token
 
 
 def _digest(token: str) -> bytes:
     return hashlib.sha256(token.encode(errors="replace")).hexdigest().encode()
 
 
-class Door:
-    """Checks the client's address, host, origin and cookie of every request.
+class LocalAccessMiddleware:
+    """ASGI middleware that checks the client address, host, origin and cookie of every request.
 
     Args:
         host: Such as `127.0.0.1:4321`.
-        home: The random path below which the pages lie.
-        entry: The file that `new_entry` writes.
+        home: The random path prefix of the desk's pages.
+        entry: The file that `new_entry_path` writes.
     """
 
     def __init__(self, app: ASGIApp, host: str, home: str, entry: Path) -> None:
@@ -57,29 +57,30 @@ class Door:
         self._cookie = b""
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Answer a request."""
+        """Pass an authorised HTTP request on to the desk, and answer any other here."""
         if scope["type"] == "http":
-            await (self._instead(Request(scope)) or self._app)(scope, receive, send)
+            await (self._intercept(Request(scope)) or self._app)(scope, receive, send)
 
-    def _instead(self, request: Request) -> Response | None:
+    def _intercept(self, request: Request) -> Response | None:
+        """Return a refusal or the sign-in redirect, or None if the request may go through."""
         path, headers = request.scope["path"], request.headers
-        own = f"http://{self._host}"
+        own_origin = f"http://{self._host}"
         from_here = (
             request.client is not None
             and request.client.host == "127.0.0.1"
             and headers.getlist("host") == [self._host]
-            and headers.get("origin", own if request.method in ("GET", "HEAD") else "") == own
+            and headers.get("origin", own_origin if request.method in ("GET", "HEAD") else "") == own_origin
         )
-        if from_here and path.startswith(ENTRY) and request.method == "GET":
-            return self._enter(path.removeprefix(ENTRY))
+        if from_here and path.startswith(ENTRY_PREFIX) and request.method == "GET":
+            return self._redeem_token(path.removeprefix(ENTRY_PREFIX))
         if from_here and headers.get("sec-fetch-site", "none") in ("none", "same-origin"):
             known = hmac.compare_digest(_digest(request.cookies.get(_COOKIE, "")), self._cookie)
             if known or path.startswith("/static/"):  # the font and the like, as on any voting site
                 return None
         return _refusal()
 
-    def _enter(self, token: str) -> Response:
-        """Let a browser in, instead of any earlier one."""
+    def _redeem_token(self, token: str) -> Response:
+        """Exchange a valid single-use token for a session cookie, which replaces that of any earlier browser."""
         try:
             fresh = time.time() - self._entry.stat().st_mtime < _SECONDS_TO_ENTER
             if not (fresh and hmac.compare_digest(self._entry.read_bytes(), _digest(token))):
@@ -89,10 +90,10 @@ class Door:
             return _refusal()
         cookie = secrets.token_urlsafe(32)
         self._cookie = _digest(cookie)
-        answer = RedirectResponse(f"{self._home}/", 303, HEADERS)
-        answer.set_cookie(_COOKIE, cookie, path=self._home, httponly=True, samesite="strict")
-        return answer
+        response = RedirectResponse(f"{self._home}/", 303, HEADERS)
+        response.set_cookie(_COOKIE, cookie, path=self._home, httponly=True, samesite="strict")
+        return response
 
 
 def _refusal() -> Response:
-    return HTMLResponse(_CLOSED, 403, HEADERS)
+    return HTMLResponse(_FORBIDDEN_PAGE, 403, HEADERS)

@@ -14,7 +14,7 @@ from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
 HERE = Path(__file__).parents[2]
 DESK = Path(os.environ["EVOTE_DESK"])
 DESK_IS_LOCAL = True
-STICKS = Path(given) if (given := os.environ.get("EVOTE_STICKS")) else None
+USB_DRIVES_FOLDER = Path(_drives_folder) if (_drives_folder := os.environ.get("EVOTE_STICKS")) else None
 ACCENT = colours.DEFAULT
 
 SECRET_KEY = secrets.token_hex(32)
@@ -22,7 +22,7 @@ ALLOWED_HOSTS = ["127.0.0.1"]
 ROOT_URLCONF = "voting_site.desk.laptop.urls"
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
-    "voting_site.middleware.headers",
+    "voting_site.middleware.headers_and_preferences",
     "django.middleware.locale.LocaleMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
 ]
@@ -47,7 +47,7 @@ CSRF_COOKIE_PATH = os.environ["EVOTE_DESK_PATH"]
 CSRF_COOKIE_AGE = None
 CSRF_COOKIE_SAMESITE = "Strict"
 CSRF_COOKIE_HTTPONLY = True
-CSRF_FAILURE_VIEW = "voting_site.desk.laptop.urls.expired"
+CSRF_FAILURE_VIEW = "voting_site.desk.laptop.urls.csrf_failure"
 SECURE_REFERRER_POLICY = "same-origin"
 DATA_UPLOAD_MAX_MEMORY_SIZE = 16 << 20
 DATA_UPLOAD_MAX_NUMBER_FIELDS = 100_000

@@ -24,46 +24,46 @@ from starlette.staticfiles import StaticFiles
 from evote.languages import language_of_locale
 from evote.storage.files import make_folder, remove_tree, try_lock, write_durably
 from voting_site.asset_digests import FOLDERS
-from voting_site.desk.laptop.middleware import Door, new_entry
+from voting_site.desk.laptop.middleware import LocalAccessMiddleware, new_entry_path
 
 _LEFTOVERS = ("passing", "rehearsing", "arriving", "discarded", "site")
 
 
-def environment(folder: Path, sticks: Path | None, home: str) -> dict[str, str]:
-    """Return what the laptop's settings read; `home` is the path below which the pages lie."""
+def environment(folder: Path, drives_folder: Path | None, home: str) -> dict[str, str]:
+    """Return the environment variables for the laptop's Django settings; `home` is the pages' path prefix."""
     return {
         "DJANGO_SETTINGS_MODULE": "voting_site.desk.laptop.settings",
         "EVOTE_DESK": str(folder),
         "EVOTE_DESK_PATH": home,
-        "EVOTE_STICKS": str(sticks.absolute()) if sticks else "",
+        "EVOTE_STICKS": str(drives_folder.absolute()) if drives_folder else "",
     }
 
 
-def application(host: str, home: str, entry: Path) -> Door:
-    """Return the desk's pages and files behind their `Door`, which describes the arguments."""
+def application(host: str, home: str, entry: Path) -> LocalAccessMiddleware:
+    """Return the desk's ASGI application behind `LocalAccessMiddleware`, which describes the arguments."""
     pages: Any = WSGIMiddleware(get_wsgi_application())  # type: ignore[arg-type]
     routes = [Mount("/static/site", StaticFiles(directory=FOLDERS["site"])), Mount(home, pages)]
-    return Door(Router(routes), host, home, entry)
+    return LocalAccessMiddleware(Router(routes), host, home, entry)
 
 
-def run(folder: Path, sticks: Path | None, *, browse: bool) -> None:
-    """Serve a folder's desk until Ctrl-C. If it is served already, only open it again."""
+def run(folder: Path, drives_folder: Path | None, *, browse: bool) -> None:
+    """Serve the desk for a folder until Ctrl-C. If it is already running, only open it in the browser again."""
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # a core file would hold the key
-    own, home = folder / ".desk", f"/{secrets.token_hex(12)}"
+    state_folder, home = folder / ".desk", f"/{secrets.token_hex(12)}"
     make_folder(folder, mode=0o700)
-    make_folder(own, mode=0o700)
-    os.environ |= environment(folder, sticks, home)
+    make_folder(state_folder, mode=0o700)
+    os.environ |= environment(folder, drives_folder, home)
     django.setup(set_prefix=False)
-    with try_lock(own / "lock") as alone, override(language_of_locale()):
-        if not alone:
-            _open((own / "host").read_text(encoding="ascii"), own, browse=browse)
+    with try_lock(state_folder / "lock") as locked, override(language_of_locale()):
+        if not locked:
+            _open_in_browser((state_folder / "host").read_text(encoding="ascii"), state_folder, browse=browse)
             return
-        for leftover in (own / name for name in _LEFTOVERS if (own / name).exists()):
+        for leftover in (state_folder / name for name in _LEFTOVERS if (state_folder / name).exists()):
             remove_tree(leftover)
         listening = socket.create_server(("127.0.0.1", 0))
         host = f"127.0.0.1:{listening.getsockname()[1]}"
-        write_durably(own / "host", host.encode())
-        door = application(host, home, own / "entry")
+        write_durably(state_folder / "host", host.encode())
+        app = application(host, home, state_folder / "entry")
         print(
             _(
                 "Your elections are kept in %(folder)s. Leave this window open while you work. "
@@ -71,9 +71,9 @@ def run(folder: Path, sticks: Path | None, *, browse: bool) -> None:
             )
             % {"folder": folder}
         )
-        _open(host, own, browse=browse)
+        _open_in_browser(host, state_folder, browse=browse)
         config = uvicorn.Config(
-            door,
+            app,
             ws="none",
             lifespan="off",
             proxy_headers=False,
@@ -84,8 +84,8 @@ def run(folder: Path, sticks: Path | None, *, browse: bool) -> None:
         uvicorn.Server(config).run([listening])
 
 
-def _open(host: str, own: Path, *, browse: bool) -> None:
-    address = f"http://{host}{new_entry(own / 'entry')}"
+def _open_in_browser(host: str, state_folder: Path, *, browse: bool) -> None:
+    address = f"http://{host}{new_entry_path(state_folder / 'entry')}"
     print(
         _("If no page opens, copy this address into your browser. It works once:"),
         address,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The laptop's addresses: the common ones, and the sessions."""
+"""URL patterns and error pages of the laptop's desk: the common routes, plus those of the guided sessions."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from django.urls import include, path
 from django.utils.translation import gettext as _
 
 from voting_site.desk import views, wizard_views
-from voting_site.desk.urls import COMMON
-from voting_site.desk.view_support import page
+from voting_site.desk.urls import COMMON_ROUTES
+from voting_site.desk.view_support import render_page
 
-_OWN = [
-    ("elections/<slug:name>/do/<slug:deed>/", wizard_views.do, "do"),
+_LAPTOP_ROUTES = [
+    ("elections/<slug:name>/do/<slug:action>/", wizard_views.run_action, "do"),
     ("elections/<slug:name>/session/", wizard_views.session, "session"),
     ("elections/<slug:name>/session/progress", wizard_views.progress, "progress"),
     ("elections/<slug:name>/session/share", wizard_views.share, "share"),
@@ -20,21 +20,29 @@ _OWN = [
     ("elections/<slug:name>/messages", views.messages, "messages"),
 ]
 urlpatterns = [
-    path("", include(([path(route, view, name=name) for route, view, name in (*COMMON, *_OWN)], "desk")))
+    path(
+        "",
+        include(
+            (
+                [path(route, view, name=name) for route, view, name in (*COMMON_ROUTES, *_LAPTOP_ROUTES)],
+                "desk",
+            )
+        ),
+    )
 ]
 
 
 def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
-    """Say that there is no such page."""
-    return page(request, "trouble", 404, wrong=_("This page does not exist"))
+    """Show the desk's page for an unknown URL."""
+    return render_page(request, "error", 404, form_error=_("This page does not exist"))
 
 
 def handler500(request: HttpRequest) -> HttpResponse:
-    """Say that the program failed."""
-    wrong = _("The program stopped unexpectedly. What was done so far is saved: start again.")
-    return page(request, "trouble", 500, wrong=wrong)
+    """Show the desk's page for an unexpected error."""
+    form_error = _("The program stopped unexpectedly. What was done so far is saved: start again.")
+    return render_page(request, "error", 500, form_error=form_error)
 
 
-def expired(request: HttpRequest, reason: str = "") -> HttpResponse:
-    """Refuse a form that this desk did not show."""
-    return page(request, "trouble", 403, wrong=_("This form has expired. Open the page again."))
+def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
+    """Show the desk's page for a form with a missing or stale CSRF token."""
+    return render_page(request, "error", 403, form_error=_("This form has expired. Open the page again."))

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""The Django command `forget_voters`, which erases all voter data after an election."""
+
 from __future__ import annotations
 
 from django.contrib.auth import get_user_model
@@ -6,12 +8,12 @@ from django.contrib.sessions.models import Session
 from django.core.management.base import BaseCommand
 from django.db import connection, transaction
 
-from voting_site.accounts.models import Account, Code, Passkey, Trial
-from voting_site.models import Help, Look, Report
+from voting_site.accounts.models import Account, Passkey, RateLimitCounter, SignInCode
+from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 
 
 class Command(BaseCommand):
-    """Deletes all that the site knows of voters."""
+    """Deletes all voter accounts, sessions and audit logs from the site's database."""
 
     help = (
         "Once everything is destroyed: delete accounts of voters, their codes and all sessions. "
@@ -19,9 +21,18 @@ class Command(BaseCommand):
     )
 
     def handle(self, **_: object) -> None:
-        """Delete, and write the database anew, so that nothing stays in its free pages."""
+        """Delete the rows, then vacuum the database so that nothing remains in its free pages."""
         with transaction.atomic():
-            for model in (Help, Look, Report, Passkey, Code, Trial, Session, Account):
+            for model in (
+                HelpDeskAction,
+                AttendanceLookup,
+                IntegrityReport,
+                Passkey,
+                SignInCode,
+                RateLimitCounter,
+                Session,
+                Account,
+            ):
                 model.objects.all().delete()
             get_user_model().objects.filter(is_staff=False).delete()
         with connection.cursor() as cursor:

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""The Django command `make_officer`, which creates or resets an election officer's account."""
+
 from __future__ import annotations
 
 import io
@@ -11,7 +13,7 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-DUTIES = {
+ROLE_PERMISSIONS = {
     "bureau": "see_turnout",
     "supervision": "see_turnout",
     "help-desk": "help_voters",
@@ -26,24 +28,24 @@ class Command(BaseCommand):
     help = "Make an account of the election office, and print its password once; it is good for the first sign-in."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Take name and role."""
+        """Declare the officer's name and the options `--role` and `--password-alone`."""
         parser.add_argument("name")
-        parser.add_argument("--role", choices=DUTIES, required=True)
+        parser.add_argument("--role", choices=ROLE_PERMISSIONS, required=True)
         parser.add_argument(
             "--password-alone", action="store_true", help="no authenticator: for demonstrations"
         )
 
     @transaction.atomic
     def handle(self, *, name: str, role: str, password_alone: bool, **_: object) -> None:
-        """Make the account anew, with its one duty."""
-        officer, made = User.objects.get_or_create(username=name, defaults={"is_staff": True})
-        if not made and not officer.is_staff:
+        """Create or reset the account with its role's permission, and print its password and TOTP QR code."""
+        officer, created = User.objects.get_or_create(username=name, defaults={"is_staff": True})
+        if not created and not officer.is_staff:
             raise CommandError(f"{name} is a voter. An officer needs a name of their own.")
         password = secrets.token_urlsafe(12)
         officer.set_password(password)
         officer.last_login = None
         officer.save()
-        officer.user_permissions.set([Permission.objects.get(codename=DUTIES[role])])
+        officer.user_permissions.set([Permission.objects.get(codename=ROLE_PERMISSIONS[role])])
         TOTPDevice.objects.filter(user=officer).delete()
         self.stdout.write(f"Password of {name}, for the first sign-in: {password}")
         if not password_alone:

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""The Django command `load_accounts`, which imports voter accounts from a spreadsheet."""
+
 from __future__ import annotations
 
 from argparse import ArgumentParser
@@ -10,12 +12,12 @@ from django.core.management.base import BaseCommand, CommandError
 from evote.errors import EvoteError
 from evote.notices import gathered
 from evote.office.setup.folder import voter_ids
-from voting_site.accounts.account_import import Refused, Roll, hold, read_table
+from voting_site.accounts.account_import import ImportRefused, RollIndex, read_table, sync_accounts
 from voting_site.accounts.models import Account
 
 
 class Command(BaseCommand):
-    """Makes the voters' accounts what a table says."""
+    """Creates, updates and removes voter accounts to match a spreadsheet."""
 
     requires_system_checks = ()  # they would load the whole site
     help = (
@@ -25,7 +27,7 @@ class Command(BaseCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Take the file, and what it is."""
+        """Declare the file argument and the options `--add` and `--all`."""
         parser.add_argument("file", type=Path)
         whole = parser.add_mutually_exclusive_group()
         whole.add_argument("--add", action="store_true", help="who is not in the file keeps their account")
@@ -34,13 +36,13 @@ class Command(BaseCommand):
         )
 
     def handle(self, *, file: Path, add: bool, all: bool, **_: object) -> None:
-        """Load all, or nothing."""
+        """Import the accounts atomically, and report voters on the roll who have none."""
         try:
-            roll = Roll(voter for folder in settings.ELECTIONS for voter in voter_ids(folder))
+            roll = RollIndex(voter for folder in settings.ELECTIONS for voter in voter_ids(folder))
             with gathered() as noticed:
                 table = read_table(file, roll)
-            changed, gone = hold(table, partial=add, complete=all)
-        except (Refused, EvoteError) as error:
+            changed, gone = sync_accounts(table, partial=add, complete=all)
+        except (ImportRefused, EvoteError) as error:
             raise CommandError(f"{error} Nothing was loaded.") from error
         accounts = set(Account.objects.exclude(identifier=None).values_list("user__username", flat=True))
         self.stdout.write(f"{len(accounts)} accounts.")

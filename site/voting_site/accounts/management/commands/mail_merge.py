@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""The Django command `mail_merge`, which exports voter identifiers for printed letters."""
+
 from __future__ import annotations
 
 from argparse import ArgumentParser
@@ -21,7 +23,7 @@ class Command(BaseCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Take the file."""
+        """Declare the output file and the CSV format options."""
         parser.add_argument("file", type=Path)
         parser.add_argument(
             "--excel", action="store_true", help="with semicolons and --mark, for a spreadsheet in French"
@@ -31,7 +33,7 @@ class Command(BaseCommand):
         )
 
     def handle(self, *, file: Path, excel: bool, mark: bool, **_: object) -> None:
-        """Write all accounts; nobody else on this machine can read the file."""
+        """Write every voter's id, name and identifier to a CSV file that only its owner can read."""
         accounts = (
             Account.objects.exclude(identifier=None).select_related("user").order_by("user__last_name", "pk")
         )
