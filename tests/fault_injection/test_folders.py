@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from evote.languages import translations
-from evote.office import office as dealing
+from evote.office.ceremony import dealing
 from evote.phrases import Phrase
 from evote.storage.leftovers import is_leftover
 from evote.verify.audit import audit_record

@@ -174,32 +174,37 @@ def test_a21_key_record_with_invalid_commitments_fails_public_verification() -> 
     refused(keys.replace(groups=(keys.groups[0], lower)), "KEY-8")
 
 
-def test_drill_verification_rejects_each_tampered_field() -> None:
+def test_drill_verification_rejects_each_tampered_field_and_names_its_position() -> None:
     deal, _, drill = dealt()
     keys = deal.record
     verify_drill(keys, Drill.from_bytes(drill.to_bytes()))
 
-    def wrong(changed: Drill, check: str) -> None:
+    def wrong(changed: Drill, check: str, position: str = "") -> None:
         with pytest.raises(EvoteError) as caught:
             verify_drill(keys, changed)
-        assert caught.value.check == check
+        assert (caught.value.check, caught.value.subject) == (check, position)
 
     wrong(drill.replace(keys=b"k" * 32), "DRL-1")
     wrong(drill.replace(contributions=drill.contributions[1:]), "DRL-1")
     wrong(drill.replace(contributions=drill.contributions[::-1]), "DRL-1")
     wrong(drill.replace(shares=drill.shares[:-1]), "DRL-3")
     first = drill.contributions[0].replace(value=b"v" * 32)
-    wrong(drill.replace(contributions=(first, *drill.contributions[1:])), "DRL-3")
+    wrong(drill.replace(contributions=(first, *drill.contributions[1:])), "DRL-3", "1.1")  # first to differ
     n = keys.public_key.n
     negative = keys.public_key.number_bytes(n - keys.public_key.read_number(drill.roots[0]))
     wrong(drill.replace(roots=(negative, *drill.roots[1:])), "DRL-4")
-    elsewhere = (drill.shares[0].replace(keys=b"k" * 32), *drill.shares[1:])
-    wrong(drill.replace(shares=elsewhere), "DRL-3")
+    for index, position in ((0, "1.1"), (3, "2.2")):
+        for field in ("keys", "seed"):
+            shares = list(drill.shares)
+            shares[index] = shares[index].replace(**{field: b"k" * 32})
+            wrong(drill.replace(shares=shares), "DRL-3", position)
+    copied = drill.shares[-1].replace(values=(drill.shares[0].values[0], *drill.shares[-1].values[1:]))
+    wrong(drill.replace(shares=(*drill.shares[:-1], copied)), "DEC-3", "2.4")
     foreign = drill.contributions[0].replace(keys=b"k" * 32)
     wrong(drill.replace(contributions=(foreign, *drill.contributions[1:])), "DRL-1")
 
 
-def test_a20_drill_with_wrong_key_share_raises_faulty_trustee() -> None:
+def test_a20_drill_with_wrong_key_share_names_only_that_trustee() -> None:
     deal, shares, drill = dealt()
     liar = dataclasses.replace(shares["roux"], secret=shares["roux"].secret + 1)
     posted = list(drill.shares)
@@ -207,7 +212,11 @@ def test_a20_drill_with_wrong_key_share_raises_faulty_trustee() -> None:
     posted[place] = make_drill_shares(deal.record, liar, drill.contributions)
     with pytest.raises(FaultyTrustee) as caught:
         finish_drill(deal.record, drill.contributions, posted)
-    assert (caught.value.check, caught.value.subject) == ("DEC-3", "2.3") or caught.value.check == "DEC-4"
+    assert caught.value.check in ("DEC-3", "DEC-4")
+    assert caught.value.subject == "2.3"
+    named = {trustee.id for trustee in deal.record.trustees if trustee.name in str(caught.value)}
+    assert named == {trustee for trustee, share in shares.items() if share.position == liar.position}
+    assert "roux" in named  # with his substitute, who holds the same share
 
 
 def test_dealt_secrets_are_hidden_from_repr_and_commitments_match_public_key() -> None:

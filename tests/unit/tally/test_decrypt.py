@@ -6,7 +6,6 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import StateError
-from evote.office.count.decryption_shares import machine_in_use
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import find_invalid_shares
 from evote.record.amendment_changes import HoursChange
@@ -91,31 +90,6 @@ def test_decryption_share_for_sum_without_ballots_is_invalid(world, closing, tmp
     empty = closing.sums[share.unit].replace(ballots=0)
     invalid = find_invalid_shares(world.election, {**closing.sums, share.unit: empty}, [share])
     assert [error.check for error in invalid.values()] == ["SHR-1"]
-
-
-@pytest.mark.parametrize(
-    ("office", "mode", "common", "machine"),
-    [
-        (False, "REAL", False, "own"),
-        (False, "REAL", True, "common"),
-        (True, "REAL", True, "common"),
-        (True, "TEST", False, "common"),
-    ],
-)
-def test_machine_in_use_is_common_in_office_folder_or_when_declared(
-    tmp_path, office, mode, common, machine
-) -> None:
-    """SHR-7: the office's own machine serves several trustees."""
-    if office:
-        (tmp_path / "private").mkdir()
-    assert machine_in_use(tmp_path, mode, common=common) == machine
-
-
-def test_real_decryption_on_office_machine_requires_common_flag(tmp_path) -> None:
-    (tmp_path / "private").mkdir()
-    with pytest.raises(StateError) as refused:
-        machine_in_use(tmp_path, "REAL", common=False)
-    assert refused.value.check == "SHR-7"
 
 
 def test_decryption_share_signature_covers_machine_field(closing, world, tmp_path) -> None:

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""The count of an election folder: its stages, repeated runs, an unwritable log and ties."""
+
 from __future__ import annotations
 
 import shutil

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""SHR-5: the files that record which closing root a key share has decrypted for."""
+
 from __future__ import annotations
 
 from pathlib import Path
@@ -7,6 +9,7 @@ import pytest
 
 from evote.errors import StateError, StorageError
 from evote.office.count.share_usage import FileShareUsageLog, ShareUsage, state_folder
+from evote.storage import MemoryStorage, StoragePath, read_files
 
 KEYS, ELECTION, ROOT = b"k" * 32, b"e" * 32, b"r" * 32
 
@@ -88,6 +91,16 @@ def test_share_usage_log_is_separate_for_each_key_and_trustee(tmp_path, monkeypa
         memory.bind(keys, bytes([number]) * 32, ROOT)
     assert len(list((tmp_path / "state" / "served").glob("*.json"))) == 3
     assert len(list((tmp_path / "usb").glob("*.served"))) == 3
+
+
+def test_share_usage_log_of_share_in_memory_is_kept_only_beside_it(tmp_path) -> None:
+    drive = StoragePath(MemoryStorage())
+    FileShareUsageLog.of_share_file(drive / "roux.share", "roux", KEYS).bind(KEYS, ELECTION, ROOT)
+    with pytest.raises(StateError) as caught:
+        FileShareUsageLog.of_share_file(drive / "roux.share", "roux", KEYS).bind(KEYS, ELECTION, b"x" * 32)
+    assert caught.value.check == "SHR-5"
+    assert list(read_files(drive)) == [f"roux.share.{KEYS.hex()[:16]}.served"]
+    assert list(tmp_path.iterdir()) == []  # it holds the state folder
 
 
 def test_share_usage_log_accepts_only_one_of_concurrent_closing_roots(tmp_path) -> None:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import shutil
+from inspect import signature
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,8 @@ from evote.manifest import DrawingSubject, verify_drawing
 from evote.manifest.lots import MAX_ATTEMPTS, MAX_PARTICIPANTS, DrawingSecret
 from evote.office.lots import commit_reveal
 from evote.office.lots.commit_reveal import DrawingTable
+from evote.storage import MemoryStorage, StoragePath
+from evote.storage.files import make_folder
 from support.forgery import refused
 from support.kills import deaths
 
@@ -22,9 +25,12 @@ SUBJECT = DrawingSubject.make(
 
 
 @pytest.fixture
-def table(tmp_path: Path) -> DrawingTable:
-    (tmp_path / "election" / "private").mkdir(parents=True)
-    return DrawingTable(tmp_path / "election", SUBJECT)
+def table(request: pytest.FixtureRequest, tmp_path: Path) -> DrawingTable:
+    """A drawing at an office: on the disk for the tests that name `tmp_path`, otherwise in memory."""
+    on_disk = "tmp_path" in signature(request.function).parameters
+    folder = tmp_path / "election" if on_disk else StoragePath(MemoryStorage())
+    make_folder(folder / "private")
+    return DrawingTable(folder, SUBJECT)
 
 
 def commit(table: DrawingTable, *names: str) -> DrawingTable:
@@ -337,7 +343,7 @@ def test_interrupted_drawing_commitment_is_retried_with_same_salt(
         raise PowerCut
 
     with monkeypatch.context() as patch:
-        patch.setattr(commit_reveal.DrawingFiles, "put", cut)
+        patch.setattr(commit_reveal.DrawingFiles, "write_step", cut)
         with pytest.raises(PowerCut):
             commit(table, "Bea")
     salt = table._files.salt(1, "Bea")
