@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the election office does, from the draft to the minutes."""
+"""`Office`: the organiser's API for one election, from the draft to the archive."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ Codes = Mapping[str, str]
 
 
 class Settings(TypedDict, total=False):
-    """The optional attributes of an `Office`."""
+    """The optional keyword arguments of `Office.create` and `Office.open`; see the attributes of `Office`."""
 
     actor: str
     signed: bool
@@ -83,17 +83,18 @@ class Settings(TypedDict, total=False):
 
 @dataclass(frozen=True, slots=True)
 class Office(Generic[LocationT_co]):
-    """An election folder, as its office works on it. It keeps nothing open and prints nothing.
+    """The organiser's interface to one election, kept in a folder or any `Storage`. It keeps no file open.
 
     Call an interrupted step again to finish it. Where the bureau signs, `seal`, `open_vote` and `close_vote` first
     propose their act and raise a `StateError` (ACT-8) that names who must sign; call them again after `Trustee.sign`.
     Long steps take `progress`, which is called with (what, done, total). Reasons and remarks are published.
 
     Attributes:
-        folder: The election folder.
+        folder: The election's location: a `Path` if it is on a disk, else a `StoragePath`.
         actor: Who acts; published in the log of operations.
         signed: Whether the bureau signs its acts in mode TEST too. In mode REAL it always does.
-        workers: How many cores verify a record; None for all. The key ceremony and decryption use all.
+        workers: How many cores verify a record; None for all. Outside a disk it is always one. The key
+            ceremony and decryption use all.
         clock: Returns the time in POSIX seconds; it dates every act and operation.
     """
 
@@ -115,7 +116,10 @@ class Office(Generic[LocationT_co]):
     def create(cls, folder: LocationLike, draft: Draft, **settings: Unpack[Settings]) -> Office[Location]: ...
     @classmethod
     def create(cls, folder: Any, draft: Draft, **settings: Unpack[Settings]) -> Office[Location]:
-        """Create the folder of a new election. `settings` are `actor`, `signed`, `workers` and `clock`."""
+        """Create a new election in a folder or `Storage`, and return its office.
+
+        Raises `StateError` if an election is already there (BOX-12), and `ParameterError` for an invalid draft (MAN).
+        """
         office = cls(folder, **settings)
         verify_type("draft", draft, Draft)
         verify_election(draft)
@@ -130,7 +134,10 @@ class Office(Generic[LocationT_co]):
     def open(cls, folder: LocationLike, **settings: Unpack[Settings]) -> Office[Location]: ...
     @classmethod
     def open(cls, folder: Any, **settings: Unpack[Settings]) -> Office[Location]:
-        """Continue with an existing election. By default, a bureau that signed the seal goes on signing."""
+        """Return the office of an existing election; raise `StateError` if there is none (BOX-12).
+
+        `signed` defaults to whether the bureau signed the seal.
+        """
         found = ElectionFolder(as_location(folder))
         require_posix(found.path)
         repair_acts(found.path)
@@ -142,7 +149,7 @@ class Office(Generic[LocationT_co]):
 
     @property
     def draft(self) -> Draft:
-        """The current draft."""
+        """The editable manifest, as it is now stored."""
         return read_draft(self.folder)
 
     @property
@@ -152,15 +159,15 @@ class Office(Generic[LocationT_co]):
 
     @property
     def record(self) -> LocationT_co:
-        """The folder to publish."""
+        """The folder of public files, which anybody can verify and which is to be published."""
         return cast("LocationT_co", ElectionFolder(self.folder).record.path)
 
     def agenda(self) -> Agenda:
-        """Say what is done, what comes next, and whom the election waits for (BOX-18)."""
+        """Return the election's status: the steps completed, the next step, and who must take it (BOX-18)."""
         return read_agenda(self.folder, signed=self.signed, clock=self.clock)
 
     def revise(self, draft: Draft) -> None:
-        """Replace the draft, until the vote opens. A sealed election must then be sealed again."""
+        """Replace the draft manifest, which is possible until the vote opens. If sealed, seal again afterwards."""
         verify_lists_editable(self.folder)
         if not is_file(self.folder / DRAFT_FILE):
             private_folder(self.folder)  # refuses a mistyped path
@@ -168,11 +175,15 @@ class Office(Generic[LocationT_co]):
         write_draft(self.folder, draft)
 
     def use_stores(self, register: str, box: str, spare: Path | str = "") -> None:
-        """Use two database URLs instead of SQLite files; `spare` is a folder for a copy of the slot key (BOX-2)."""
+        """Keep the voters and the ballots in two databases, given by URL, instead of the default SQLite ones.
+
+        Call it before importing the roll. A storage other than a folder or memory has no default, and needs this call.
+        `spare` is a folder on another disk for a copy of the key that encrypts the stored ballots (BOX-2).
+        """
         configure_stores(self.folder, register, box, str(spare))
 
     def import_roll(self, table: Table) -> Roll:
-        """Replace the roll with a table: the path, bytes or text of a CSV or `.xlsx` file, or rows as dictionaries.
+        """Replace the electoral roll with a table: the path, bytes or text of a CSV or `.xlsx` file, or dictionaries.
 
         The columns are `voter_id`, `name` and, if there are several, `contests`. A bad row imports nothing (BOX-1);
         errors count the header as line 1.
@@ -187,13 +198,13 @@ class Office(Generic[LocationT_co]):
         removing: Callable[[Phrase], bool] | None = None,
         add: bool | None = None,
     ) -> ImportedLists:
-        """Import the lists of the contests that a table names (MAN-16).
+        """Import candidate lists from a table, for the contests that it names (MAN-16).
 
         Args:
-            namesakes: Decides whether a repeated name means two people.
-            removing: Is told who would be taken off a ballot, and decides whether to go on. Without it they are taken
-                off, and named in the result and in a logged warning.
-            add: Whether lists that the table does not have stay. By default they do in a second round only.
+            namesakes: Called for a repeated name; returns whether these are two different people.
+            removing: Called with the candidates who would be removed from a ballot; returns whether to go on. Without
+                it they are removed, and named in the result and in a logged warning.
+            add: Whether to keep the lists that the table omits; by default only in a second round.
         """
         data = table_bytes(table, MAX_LISTS_BYTES)
         return import_lists(
@@ -203,28 +214,29 @@ class Office(Generic[LocationT_co]):
     def declare_no_candidates(
         self, contest: str, *, removing: Callable[[Phrase], bool] | None = None
     ) -> tuple[str, ...]:
-        """Record that nobody stands in a contest, and return who left its ballot; `removing` is as in `import_lists`.
+        """Record that a contest has no candidates, and return the names removed from its ballot.
 
         The contest keeps its roll and takes no ballot; its seats stay vacant. Importing lists for it undoes this.
+        `removing` is as in `import_lists`.
         """
         return declare_no_candidates(self.folder, contest, removing=removing)
 
     def attach_text(
-        self, question: str, file: LocationLike | None = None, *, details: Sequence[str] | None = None
+        self, question: str, file: Location | str | None = None, *, details: Sequence[str] | None = None
     ) -> Question:
-        """Give `contest.question` the text that is voted on: a file to link to, paragraphs to show, or both."""
+        """Attach the text that is voted on to `contest.question`: a file to link to, paragraphs to show, or both."""
         return attach_text(self.folder, question, file, details=details)
 
-    def add_profession(self, contest: str, list_id: str, file: LocationLike) -> Profession:
-        """Attach a list's statement to voters (profession de foi); the seal covers its digest."""
+    def add_profession(self, contest: str, list_id: str, file: Location | str) -> Profession:
+        """Attach a campaign statement (profession de foi) to a candidate list; the seal covers its digest."""
         return bind_profession(self.folder, contest, list_id, file)
 
     def drawing(self, contest: str) -> DrawingTable:
-        """Return the drawing by secrets that is due: all `commit`, then `announce`, then all `reveal`."""
+        """Return a contest's pending drawing of lots, to be held by commit and reveal; see `DrawingTable`."""
         return drawing_tables(self.folder, [contest])[0]
 
     def finish_drawing(self, contest: str) -> Drawing:
-        """Derive the order from the revealed secrets, and apply it."""
+        """Finish a contest's drawing of lots: derive the order from the revealed secrets, and apply it."""
         drawing = self.drawing(contest).finish()
         apply_drawing(self.folder, drawing)
         return drawing
@@ -232,7 +244,7 @@ class Office(Generic[LocationT_co]):
     def draw_by_hand(
         self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
     ) -> Drawing:
-        """Record list ids as drawn from a hat: their order before the sealing, or a tie at the count."""
+        """Record an order of list ids drawn from a hat: the ballot order before sealing, or a tie-break at the count."""
         drawing = self.drawing(contest).draw_by_hand(order, witnesses, remark)
         apply_drawing(self.folder, drawing)
         return drawing
@@ -273,7 +285,10 @@ class Office(Generic[LocationT_co]):
         return paths
 
     def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
-        """Show that every required quorum can open the key; absent trustees have called `Trustee.drill`."""
+        """Run a test decryption, which shows that every required quorum of trustees can use the key.
+
+        The trustees in `present` take part now; any others must have called `Trustee.drill`.
+        """
         trustees, done = list(present), 0
         for trustee in trustees * 2:  # the drill has two rounds
             _, posted = trustee.drill()
@@ -284,22 +299,25 @@ class Office(Generic[LocationT_co]):
         )
 
     def check_list(self) -> CheckList:
-        """Check the whole set-up, item by item, and change nothing."""
+        """Run every check that precedes sealing, without changing anything, and return the results."""
         return CheckList(check_set_up(self.folder, clock=self.clock))
 
     def seal(self, *, reason: str = "") -> PublicElection:
-        """Check the set-up and seal it. Sealing again after a change needs a reason."""
+        """Check the set-up, freeze the manifest and keys, start the public log, and return the sealed election.
+
+        Sealing again after a change needs a `reason`. Errors are as in `evote.office.seal_election`.
+        """
         return seal_election(
             self.folder, reason=reason, actor=self.actor, signed=self.signed, clock=self.clock
         )
 
     def open_vote(self) -> Opening:
-        """Open the vote; from now on `BallotBox` takes ballots."""
+        """Open the vote, after which `BallotBox` accepts ballots; see `BallotBox.open_vote`."""
         with BallotBox.open(self.folder, clock=self.clock) as box:
             return box.open_vote(actor=self.actor, signed=self.signed)
 
     def close_vote(self) -> Closing:
-        """Close the vote and publish all ballots."""
+        """Close the vote and publish all encrypted ballots; see `BallotBox.close_vote`."""
         with BallotBox.open(self.folder, clock=self.clock) as box:
             return box.close_vote(actor=self.actor, signed=self.signed)
 
@@ -312,45 +330,49 @@ class Office(Generic[LocationT_co]):
         return self._propose(amendment_changes.HoursChange.make(closes=new, grace_ends=until), reason)
 
     def suspend(self, *contests: str, reason: str) -> Amendment:
-        """Propose to stop taking ballots in some contests, or in all. `amend` applies it."""
+        """Propose to stop accepting ballots in the named contests, or in all. `amend` applies the proposal."""
         return self._propose(amendment_changes.SuspendChange.make(contests=self._in_order(contests)), reason)
 
     def resume(self, *contests: str, reason: str) -> Amendment:
-        """Propose to take ballots again. `amend` applies it."""
+        """Propose to accept ballots again in the named contests, or in all. `amend` applies the proposal."""
         return self._propose(amendment_changes.ResumeChange.make(contests=self._in_order(contests)), reason)
 
     def accept_software(self, *, reason: str) -> Amendment:
-        """Propose the software installed here instead of the sealed one. `amend` applies it."""
+        """Propose to replace the sealed software version with the installed one. `amend` applies the proposal."""
         return self._propose(amendment_changes.SoftwareChange.make(software=software()), reason)
 
     def replace_reference_key(self, cause: amendment_changes.Cause, *, reason: str) -> Amendment:
-        """Propose a new key for ballot references, the old one being `lost` or `stolen`. `amend` applies it."""
+        """Propose a new key for signing receipts, the old one being `lost` or `stolen`. `amend` applies the proposal."""
         return amendments.propose_reference_key(self.folder, cause=cause, reason=reason, now=self.clock())
 
     def _propose(self, change: amendment_changes.Change, reason: str) -> Amendment:
         return amendments.propose_change(self.folder, change, reason=reason, now=self.clock())
 
     def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:
+        """Return these contest ids once each, in the manifest's order; raise `ParameterError` for an unknown one."""
         manifest = self.election.manifest
         named = {manifest.contest(contest_id).id for contest_id in contests}
         return tuple(contest.id for contest in manifest.contests if contest.id in named)
 
     def amend(self) -> Amendment:
-        """Put the proposed amendment into force; where the bureau signs, once a quorum has signed it."""
+        """Put the proposed amendment into force. Where the bureau signs, a quorum must have signed it first (ACT-8)."""
         return amendments.apply_amendment(self.folder, actor=self.actor, now=self.clock(), signed=self.signed)
 
     def withdraw(self, act: str, *, reason: str = "") -> None:
-        """Withdraw a proposal that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
+        """Withdraw a proposed act that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
         private_folder(self.folder)  # refuses a mistyped path
         repair_acts(self.folder)
         withdraw_act(self.folder, act, actor=self.actor, reason=reason, now=self.clock())
 
     def export(self, stick: LocationLike) -> Exported:
-        """Copy what trustees need on their own machines; nothing secret is copied."""
+        """Copy the public files that trustees need on their own machines to `stick`: a USB drive or any storage."""
         return export_election(self.folder, as_location(stick))
 
     def collect(self, stick: LocationLike, *, new_key: bool = False) -> Collected:
-        """Check and take in what trustees made on such a copy; with `new_key`, a key dealt there replaces ours."""
+        """Verify and import the files that trustees added to an exported copy.
+
+        With `new_key`, a key that was dealt on the copy replaces the election's.
+        """
         return collect_posts(
             self.folder, as_location(stick), new_key=new_key, actor=self.actor, clock=self.clock
         )
@@ -358,11 +380,11 @@ class Office(Generic[LocationT_co]):
     def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
         """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
         repair_acts(self.folder)
-        with options_with_cache(workers_for(self.folder, self.workers)) as means:
-            return start_tally(self.folder, progress, means, actor=self.actor, clock=self.clock)
+        with options_with_cache(workers_for(self.folder, self.workers)) as options:
+            return start_tally(self.folder, progress, options, actor=self.actor, clock=self.clock)
 
     def count(self, *, remarks: str | None = None, progress: Progress = no_progress) -> Outcome[LocationT_co]:
-        """Open the sums that a quorum has decrypted, allocate the seats, adopt the minutes and end the log.
+        """Combine the trustees' decryption shares, allocate the seats, adopt the minutes and end the log.
 
         Where the bureau signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes before
         the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
@@ -373,11 +395,11 @@ class Office(Generic[LocationT_co]):
         """
         repair_acts(self.folder)
         remarks = Remarks(self.folder).validated_change(remarks)
-        with options_with_cache(workers_for(self.folder, self.workers)) as means:
+        with options_with_cache(workers_for(self.folder, self.workers)) as options:
             outcome = finish_tally(
                 self.folder,
                 progress,
-                means,
+                options,
                 actor=self.actor,
                 signed=self.signed,
                 remarks=remarks,
@@ -386,14 +408,14 @@ class Office(Generic[LocationT_co]):
         return cast("Outcome[LocationT_co]", outcome)
 
     def verify(self, *, until: Stage = "end", progress: Progress = no_progress) -> Report:
-        """Audit the record from its files alone, as anybody can; `until` is as in `audit_record`."""
+        """Verify the public record as anybody can, and return the report; `until` is as in `audit_record`."""
         with local_engine(workers_for(self.folder, self.workers)) as engine:
             return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
 
     def write_minutes(
-        self, file: LocationLike, *, language: Language | None = None, progress: Progress = no_progress
+        self, file: Location | str, *, language: Language | None = None, progress: Progress = no_progress
     ) -> Report:
-        """Verify the record and write its minutes as `.html` or `.pdf`; if it does not verify, they say so."""
+        """Verify the record and write its minutes as `.html` or `.pdf`; they are marked if verification fails."""
         from evote.documents.render import write_minutes
 
         return write_minutes(self.folder, as_location(file), language, self.workers, progress)
@@ -415,9 +437,16 @@ class Office(Generic[LocationT_co]):
     def archive(
         self, out: LocationLike, keepers: Codes, *, reason: str = "", progress: Progress = no_progress
     ) -> Archived:
-        """Write the bundle to keep, as a folder or `.tar` file. Return its contents and whether the record verifies.
+        """Write the election's archive, and return its contents and whether the record passed verification.
 
-        `keepers` maps at least two names to secret codes, each of which opens the sealed roll in the bundle.
+        Args:
+            out: A new folder in any storage, or a `.tar` file, which needs a disk.
+            keepers: At least two names, each with a secret code that decrypts the roll in the archive.
+            reason: Why the roll is exported; written to the log of operations.
+
+        Raises:
+            StateError: The count is not finished (ARC-4).
+            ParameterError: There are fewer than two keepers (ARC-2), or a code is weak (KEY-9).
         """
         from evote.documents.render import render_documents
         from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive
@@ -433,11 +462,12 @@ class Office(Generic[LocationT_co]):
         documents, verified = render_documents(self.folder, self.workers, progress)
         locks = tuple(RollKeeper(name, code) for name, code in keepers.items())
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
-        order = ArchiveSettings(self.actor, reason or "archive", self.clock(), locks, cost, documents)
-        return Archived(make_archive(self.folder, as_location(out), order), verified)
+        settings = ArchiveSettings(self.actor, reason or "archive", self.clock(), locks, cost, documents)
+        return Archived(make_archive(self.folder, as_location(out), settings), verified)
 
 
 def _seconds(moment: datetime | int) -> int:
+    """Convert a time to POSIX seconds; raise `ParameterError` for a datetime without a time zone."""
     if isinstance(moment, int):
         return moment
     if moment.tzinfo is None:

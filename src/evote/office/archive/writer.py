@@ -110,7 +110,7 @@ class ArchiveSettings:
 
 
 def make_archive(
-    directory: Location, out: Location, order: ArchiveSettings, *, places: StoreLocations | None = None
+    directory: Location, out: Location, settings: ArchiveSettings, *, places: StoreLocations | None = None
 ) -> Archive:
     """Write the archive of an ended election, and return its list of contents.
 
@@ -124,23 +124,23 @@ def make_archive(
     """
     if exists(out):
         raise WrongFile("{path} already exists; choose another name.", path=printable(out), check="ARC-4")
-    if not order.locks:
+    if not settings.locks:
         raise ParameterError("Specify who can open the sealed roll.", check="ARC-2")
     try:
         make_folder(out.parent)
     except OSError as error:
         raise _cannot_write(error) from None
-    with BoxContext.open(directory, places, lambda: order.now) as context:
+    with BoxContext.open(directory, places, lambda: settings.now) as context:
         if not context.record.has(layout.SEAL) or context.phase != Phase.TALLIED:
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
-        sealed = _encrypt_roll(context, order)
+        sealed = _encrypt_roll(context, settings)
         closed = context.record.read(layout.CLOSE, Closing).time
         sink = (
             _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
             if suffix_of(out) == ".tar"
             else _FolderSink(out)
         )
-        return _write_archive(context, sink, {**_unencrypted_files(context, order), **sealed}, order)
+        return _write_archive(context, sink, {**_unencrypted_files(context, settings), **sealed}, settings)
 
 
 def pack_record(directory: Location, out: Location) -> None:
@@ -166,21 +166,21 @@ def _regular_files(top: Location) -> Iterator[tuple[str, Location]]:
             yield name_below(top, entry.path), entry.path
 
 
-def _encrypt_roll(context: BoxContext, order: ArchiveSettings) -> dict[str, bytes]:
+def _encrypt_roll(context: BoxContext, settings: ArchiveSettings) -> dict[str, bytes]:
     """Encrypt the attendance list under a new key, and that key under each keeper's code; return both files."""
     election, key = context.election.id, secrets.token_bytes(_KEY_BYTES)
     locks = []
-    for keeper in order.locks:
-        box = seal(key, keeper.code, SealedRoll.associated(election, "key"), cost=order.cost)
+    for keeper in settings.locks:
+        box = seal(key, keeper.code, SealedRoll.associated(election, "key"), cost=settings.cost)
         locks.append(RollLock.make(holder=keeper.holder, sealed=SealedSecret.of(box)))
-    roll = export_attendance(context, actor=order.actor, reason=order.reason)
+    roll = export_attendance(context, actor=settings.actor, reason=settings.reason)
     return {
         ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
         ROLL_DATA: encrypt_with_key(key, roll, SealedRoll.associated(election, "list")),
     }
 
 
-def _unencrypted_files(context: BoxContext, order: ArchiveSettings) -> dict[str, Location | bytes]:
+def _unencrypted_files(context: BoxContext, settings: ArchiveSettings) -> dict[str, Location | bytes]:
     """Return the archive's unencrypted files, as source paths or bytes, by their name in the archive."""
     directory, found = context.directory, dict[str, Location | bytes]()
     tops = {"record": "record", "private/events": "operations"}
@@ -197,7 +197,7 @@ def _unencrypted_files(context: BoxContext, order: ArchiveSettings) -> dict[str,
             statement = files.read_valid(directory, trustee.id, name)
             if statement is not None:
                 found[f"statements/{trustee.id}/{name}"] = statement.to_bytes()
-    found |= {f"documents/{name}": data for name, data in order.documents.items()}
+    found |= {f"documents/{name}": data for name, data in settings.documents.items()}
     found[ARCHIVE_README] = _README.encode()
     return found
 
@@ -264,7 +264,7 @@ def _write_archive(
     context: BoxContext,
     sink: _FolderSink | _TarSink,
     files: Mapping[str, Location | bytes],
-    order: ArchiveSettings,
+    settings: ArchiveSettings,
 ) -> Archive:
     """Write the files and then their signed list of contents to the archive, and return that list."""
     listed = []
@@ -277,7 +277,7 @@ def _write_archive(
         archive = Archive.make(
             election=context.election.id,
             closed=context.record.read(layout.CLOSE, Closing).time,
-            made=int(order.now),
+            made=int(settings.now),
             files=tuple(listed),
             signer=name,
             signature=b"",

@@ -89,7 +89,9 @@ def in_drawn_order(question: Question, drawing: Drawing) -> Question:
     return question.replace(options=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
 
 
-def bind_profession(directory: LocationLike, contest_id: str, list_id: str, file: LocationLike) -> Profession:
+def bind_profession(
+    directory: LocationLike, contest_id: str, list_id: str, file: Location | str
+) -> Profession:
     """Attach a campaign statement (profession de foi) to a list: copy the file and add its digest to the draft.
 
     The file is untrusted, and at most 64 MiB long.
@@ -121,7 +123,7 @@ def bind_profession(directory: LocationLike, contest_id: str, list_id: str, file
 def attach_text(
     directory: LocationLike,
     question: str,
-    file: LocationLike | None = None,
+    file: Location | str | None = None,
     *,
     details: Sequence[str] | None = None,
 ) -> Question:
