@@ -110,7 +110,9 @@ def _read_settings(folder: Path) -> dict[str, Any]:
         raise SettingError(f"{file}: {error}.") from None
     for name, value in values.items():
         if name not in NAMES:
-            suggestion = "".join(f" Did you mean {one}?" for one in get_close_matches(name.upper(), NAMES, 1))
+            suggestion = "".join(
+                f" Did you mean {close_name}?" for close_name in get_close_matches(name.upper(), NAMES, 1)
+            )
             raise SettingError(f"{file}: there is no setting {name}.{suggestion}")
         if name in ("KIOSK", "WITHOUT_TLS") and not isinstance(value, bool):
             raise SettingError(f"{file}: {name} must be true or false, without quotation marks.")

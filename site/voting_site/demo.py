@@ -104,7 +104,7 @@ def make_election(
 
 def make_from_draft(folder: Path, draft: Draft, crowd: Plan) -> None:
     """Create the demonstration from a draft that is due to open; the four named voters may vote in every contest."""
-    contests = ";".join(one.id for one in draft.contests)
+    contests = ";".join(contest.id for contest in draft.contests)
     rows = [row | {"contests": contests} for row in csv.DictReader(io.StringIO(VOTERS))]
     voters = "\n".join([HEADER, *(",".join(row.values()) for row in rows), ""])
     make_election(folder / "election", draft.parameters, voters, crowd=crowd, draft=draft)

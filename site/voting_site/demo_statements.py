@@ -42,8 +42,10 @@ def _pdf_string(text: str) -> bytes:
 def bind_professions(folder: Path, draft: Draft) -> None:
     """Attach a generated statement to every list, pair and candidate of a draft."""
     with tempfile.TemporaryDirectory() as temporary:
-        for name, question in (each for contest in draft.contests for each in contest.by_name.items()):
-            for one in (option for option in question.options if option.candidates):
-                file = Path(temporary) / f"{one.id}.pdf"
-                file.write_bytes(one_page_pdf(one.name, question.title, "Profession de foi – démonstration"))
-                bind_profession(folder, name, one.id, file)
+        for name, question in (item for contest in draft.contests for item in contest.by_name.items()):
+            for candidate_option in (option for option in question.options if option.candidates):
+                file = Path(temporary) / f"{candidate_option.id}.pdf"
+                file.write_bytes(
+                    one_page_pdf(candidate_option.name, question.title, "Profession de foi – démonstration")
+                )
+                bind_profession(folder, name, candidate_option.id, file)

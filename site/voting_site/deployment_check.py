@@ -120,7 +120,10 @@ def verify_served(address: str, election: str, session: str = "") -> int:
             raise SiteAltered(f"{path} lets a browser run programs of others.")
         return found
 
-    apis = {one["election"]: one["api"] for one in json.loads(PageResources(get("/proof/").text).settings)}
+    apis = {
+        settings["election"]: settings["api"]
+        for settings in json.loads(PageResources(get("/proof/").text).settings)
+    }
     if election not in apis:
         raise SiteAltered("The site shows another election.")
     sealed = _approved_software(lambda name: fetch(f"{apis[election]}/{name}"), election)

@@ -78,4 +78,4 @@ class IntegrityReport(models.Model):
     @property
     def unchecked(self) -> bool:
         """Whether the check could not be made."""
-        return any(one["kind"] == UNCHECKED for one in self.findings)
+        return any(finding["kind"] == UNCHECKED for finding in self.findings)

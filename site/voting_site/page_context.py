@@ -71,7 +71,7 @@ def overall_status() -> VoteStatus:
     """Return the status of the whole event: that of an open election if there is one, and of the earliest."""
     return min(
         map(vote_status_of, served_elections()),
-        key=lambda one: (PHASES.index(one.phase), one.opens, one.closes),
+        key=lambda contest: (PHASES.index(contest.phase), contest.opens, contest.closes),
     )
 
 
@@ -160,15 +160,23 @@ def mark_connected(
 @cache
 def event_subject() -> Subject:
     """Return whether the served elections are about lists, candidates, questions or a mix."""
-    return subject_of(one for served in served_elections() for one in served.box.public.manifest.contests)
+    return subject_of(
+        contest for served in served_elections() for contest in served.box.public.manifest.contests
+    )
 
 
 def event_topics() -> list[str]:
     """Return the home page's list of what is voted on: the body that each contest elects, or else its questions."""
     titles: list[str] = []
-    for contest in (one for served in served_elections() for one in served.box.public.manifest.contests):
+    for contest in (
+        contest for served in served_elections() for contest in served.box.public.manifest.contests
+    ):
         first, *others = contest.questions
-        titles += [contest.body] if first.seats and not others else [one.title for one in contest.questions]
+        titles += (
+            [contest.body]
+            if first.seats and not others
+            else [question.title for question in contest.questions]
+        )
     return list(dict.fromkeys(titles))
 
 

@@ -30,7 +30,7 @@ def _service_options(service: str) -> dict[str, str]:
     before = os.environ.get("PGSERVICE")
     os.environ["PGSERVICE"] = service
     try:
-        found = {one.keyword.decode(): one.val.decode() for one in pq.Conninfo.get_defaults() if one.val}
+        found = {text.keyword.decode(): text.val.decode() for text in pq.Conninfo.get_defaults() if text.val}
     finally:
         del os.environ["PGSERVICE"]
         if before is not None:

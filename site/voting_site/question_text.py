@@ -40,7 +40,7 @@ class QuestionText:
     @cached_property
     def kind(self) -> Kind:
         """What the question's options are: lists, names, pairs, answers, grades or other choices."""
-        rule, sizes = self.question.result, {len(one.candidates) for one in self.question.options}
+        rule, sizes = self.question.result, {len(option.candidates) for option in self.question.options}
         if isinstance(rule, CountsRule) and rule.grades:
             return "grades"
         if isinstance(rule, SeatsRule):
@@ -103,7 +103,7 @@ class QuestionText:
 @register.filter
 def question_texts(contest: AnyContest) -> list[QuestionText]:
     """Return a `QuestionText` for each question of a contest."""
-    return [QuestionText(contest, one) for one in contest.questions]
+    return [QuestionText(contest, question) for question in contest.questions]
 
 
 @register.filter
@@ -136,17 +136,17 @@ def file_kind(file: str) -> str:
 @register.filter
 def candidate_names(option: Option) -> str:
     """Return an option's candidates joined by commas, or an empty string if its name already lists them all."""
-    names = [one.name for one in option.candidates]
+    names = [candidate.name for candidate in option.candidates]
     return "" if all(name in option.name for name in names) else ", ".join(names)
 
 
 def subject_of(contests: Iterable[AnyContest]) -> Subject:
     """Classify some contests as being about "lists", "candidates", "questions" or "both"."""
-    questions = [one for contest in contests for one in question_texts(contest)]
-    if all(one.kind == "lists" for one in questions):
+    questions = [text for contest in contests for text in question_texts(contest)]
+    if all(text.kind == "lists" for text in questions):
         return "lists"
     people = {
-        not one.question.options or any(option.candidates for option in one.question.options)
-        for one in questions
+        not path.question.options or any(option.candidates for option in path.question.options)
+        for path in questions
     }
     return "both" if len(people) > 1 else "candidates" if True in people else "questions"

@@ -23,7 +23,7 @@ def test_library_messages_used_by_desk_are_in_french_catalogue() -> None:
     used = {
         one.args[0].value
         for one in calls
-        if getattr(one.func, "id", "") in ("Phrase", "ModelFaults", "VerificationError")
+        if getattr(one.func, "id", "") in ("Phrase", "FaultsWithHeadings", "VerificationError")
         and isinstance(one.args[0], ast.Constant)
     }
     assert len(used) > 8

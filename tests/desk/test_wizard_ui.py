@@ -53,7 +53,7 @@ def test_wizard_waits_for_confirmation_of_read_aloud_output_before_next_step(
     talk.say(shape, "")
     WebWizardUI(talk).begin_step("b", ASKED, "TEST", ["a", "b", "c"])
     assert kinds == ["continue"] * (shape != "text")
-    assert talk.way == [("done", "a"), ("now", "b"), ("", "c")]
+    assert talk.step_states == [("done", "a"), ("now", "b"), ("", "c")]
 
 
 def test_wizard_shows_full_digest_in_groups_of_four(talk: WizardThread) -> None:
@@ -108,7 +108,7 @@ def test_downloaded_key_share_is_deleted_once_trustee_continues(talk: WizardThre
     kinds, pages = answering(talk, {"download": ""}, {}), WebWizardUI(talk)
     (share := pages.ask_path(ASKED, "share") / "a.share").touch()
     pages.deliver_share(ASKED, share)
-    assert (kinds, share.exists()) == (["place", "download"], False)
+    assert (kinds, share.exists()) == (["folder", "download"], False)
 
 
 def test_wizard_asks_for_known_key_share_file_only_after_failure(at: Laptop, talk: WizardThread) -> None:

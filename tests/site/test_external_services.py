@@ -38,7 +38,7 @@ def test_external_call_over_concurrency_limit_waits_unless_service_is_slow(
     monkeypatch: pytest.MonkeyPatch, clock: SimpleNamespace, answer: Event, healthy: bool
 ) -> None:
     service, begun, queued, patience = ExternalService(at_once=1, seconds=DEADLINE), Event(), Event(), []
-    wait_for = service._turns.wait_for
+    wait_for = service._condition.wait_for
 
     def queue(has_turn: object, seconds: float) -> bool:
         patience.append(seconds)
@@ -46,11 +46,11 @@ def test_external_call_over_concurrency_limit_waits_unless_service_is_slow(
         return wait_for(has_turn, DEADLINE if seconds > 0 else 0)
 
     with ThreadPoolExecutor(2) as hands:
-        hands.submit(service.ask, lambda: begun.set() or answer.wait())
+        hands.submit(service.call, lambda: begun.set() or answer.wait())
         begun.wait()
-        monkeypatch.setattr(service._turns, "wait_for", queue)
+        monkeypatch.setattr(service._condition, "wait_for", queue)
         clock.now = 1.5 if healthy else 2
-        second = hands.submit(service.ask, int)
+        second = hands.submit(service.call, int)
         queued.wait()
         early = wait([second], 0 if healthy else DEADLINE).done
         answer.set()
@@ -66,18 +66,18 @@ def test_hanging_external_calls_are_capped_and_service_is_retried_later(
     assert not service.is_unresponsive
     for _ in range(100):
         with pytest.raises(TimeoutError):
-            service.ask(lambda: made.release() or answer.wait())
+            service.call(lambda: made.release() or answer.wait())
     assert all(made.acquire(timeout=DEADLINE) for _ in range(40))
     assert not made.acquire(blocking=False)
     service._seconds, clock.now = DEADLINE, 29.9
     assert service.is_unresponsive
     with pytest.raises(TimeoutError):
-        service.ask(int, "0")
+        service.call(int, "0")
     clock.now = 30
     assert not service.is_unresponsive
-    assert service.ask(int, "1") == 1
+    assert service.call(int, "1") == 1
     clock.now = 0  # an answer has ended the rest
-    assert service.ask(int, "2") == 2
+    assert service.call(int, "2") == 2
 
 
 def test_postgresql_service_file_timeouts_override_defaults(

@@ -99,7 +99,7 @@ class Room:
         fields = [one["name"] for one in form.select("[type=password]")]
         self.at.reply(".button", **dict.fromkeys(fields, WRONG_CODE if wrong else HOLDERS[who]))
 
-    def _place(self, who: str, *_: object) -> None:
+    def _folder(self, who: str, *_: object) -> None:
         stick = f"[name=stick][value$='/{who.split(maxsplit=1)[0].upper()}']"
         self.at.reply("[name=download]" if who == DOWNLOADER else stick)
 

@@ -174,7 +174,7 @@ def _own_state() -> Iterator[None]:
         downloads.lists_pdf,
     )
     services = {name: ExternalService(at_once=40, seconds=600) for name in ("_texts", "_mails")}
-    pools = {"_codes": dict.fromkeys(services.values(), _senders), "_others": _senders}
+    pools = {"_code_pools": dict.fromkeys(services.values(), _senders), "_notice_pool": _senders}
     with ExitStack() as stack:
         stack.enter_context(patch.object(ballot_boxes, "ProofProcesses", ThreadPoolExecutor))
         stack.enter_context(patch.multiple(messaging, **services, **pools))

@@ -74,7 +74,7 @@ def creation_options(request: HttpRequest) -> HttpResponse:
     handle = salted_hmac("passkey", account.user.get_username(), algorithm="sha256").digest()
     options, state = _server().register_begin(
         PublicKeyCredentialUserEntity(id=handle, name=name, display_name=name),
-        credentials=[AttestedCredentialData(bytes(one.data)) for one in account.passkeys.all()],
+        credentials=[AttestedCredentialData(bytes(passkey.data)) for passkey in account.passkeys.all()],
         resident_key_requirement=ResidentKeyRequirement.REQUIRED,
         user_verification=VERIFIED,
     )

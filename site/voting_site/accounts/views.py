@@ -180,7 +180,7 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
     An automatic sign-out after inactivity keeps the stored encrypted ballots that are not acknowledged yet.
     """
     logout_url = request.session.get(LOGOUT_URL_KEY)
-    reason = next((one for one in SIGNED_OUT_URLS if one in request.POST), "signed-out")
+    reason = next((key for key in SIGNED_OUT_URLS if key in request.POST), "signed-out")
     if reason == "everywhere":
         if not isinstance(request.user, User) or request.user.is_staff:
             reason = "here"  # this session had ended, so it can end no others

@@ -84,7 +84,7 @@ def _site_files(folder: Path, options: SetupOptions) -> dict[str, bytes]:
     emblem = f"emblem{options.emblem.suffix.lower()}" if options.emblem else ""
     name, _, port = host.partition(":")
     settings = vars(options) | {
-        "elections": [str(one.absolute()) for one in options.elections],
+        "elections": [str(election.absolute()) for election in options.elections],
         "desk": "elections" if options.desk else "",
         "host": host,
         "emblem": emblem,

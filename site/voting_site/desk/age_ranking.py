@@ -33,18 +33,20 @@ def is_age(text: str) -> bool:
 
 def age_ranks(old: Question, everybody: Sequence[CandidateAge]) -> list[int]:
     """Rank the candidates who have a valid age, from 1 for the oldest; the caller reports the others."""
-    people = dict(enumerate((one for one in everybody if is_age(one.age)), 1))
-    saved = {one.name: one.age_rank for each in old.options for one in each.candidates}
-    ranks = {line: whole_number(one.age) or 0 for line, one in people.items()}
+    people = dict(enumerate((candidate for candidate in everybody if is_age(candidate.age)), 1))
+    saved = {candidate.name: candidate.age_rank for option in old.options for candidate in option.candidates}
+    ranks = {line: whole_number(candidate.age) or 0 for line, candidate in people.items()}
     staying = {
-        line for line, one in people.items() if OLDEST in old.tie_rule and saved.get(one.name) == ranks[line]
+        line
+        for line, candidate in people.items()
+        if OLDEST in old.tie_rule and saved.get(candidate.name) == ranks[line]
     }
     if staying and not all(ranks.values()):
         raise _date_among_ranks(next(people[line] for line in ranks if not ranks[line]), saved)
     # Somebody may have withdrawn, or be new and have the number of the next younger.
-    keys = [(ranks[line], not staying or one.name in saved) for line, one in people.items()]
+    keys = [(ranks[line], not staying or candidate.name in saved) for line, candidate in people.items()]
     last = max(saved.values(), default=0) + (len(people) - len(staying) if staying else 0)
-    if len(set(keys)) == len(keys) and all(1 <= one <= last for one in ranks.values()):
+    if len(set(keys)) == len(keys) and all(1 <= rank <= last for rank in ranks.values()):
         order = {key: rank for rank, key in enumerate(sorted(keys), 1)}
         return [order[key] for key in keys]
     return _ranked_afresh(old, people, len(everybody) - len(people))
@@ -65,7 +67,7 @@ def _ranked_afresh(old: Question, people: Mapping[int, CandidateAge], others: in
     faults = FaultsByLine("{reason}", "", "")
     by_age = old.replace(result=old.result.replace(tie_rule=[OLDEST]))
     with suppress(ParameterError):  # they are named below
-        ages = Ages({line: one.age for line, one in people.items()}, faults)
+        ages = Ages({line: candidate.age for line, candidate in people.items()}, faults)
         ranks = ages.ranks(old.title, by_age, list(people), others)
         return [ranks[line] for line in people]
     form_errors = []

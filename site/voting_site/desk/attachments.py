@@ -32,7 +32,7 @@ def is_stored(folder: Path, name: str) -> bool:
 
 def attachment_entry(folder: Path, name: str, old: Iterable[Profession | None]) -> Profession | None:
     """Return the manifest entry (name and digest) of a stored attachment, or None. One in `old` is reused as it is."""
-    if known := next((one for one in old if one and one.file == name), None):
+    if known := next((attachment for attachment in old if attachment and attachment.file == name), None):
         return known
     if not name or not is_stored(folder, name):
         return None

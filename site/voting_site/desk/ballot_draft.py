@@ -40,12 +40,14 @@ def with_ballots(
     folder: Path, draft: Draft, ballots: Sequence[BallotForm], names: SpecialNames | None = None
 ) -> Draft:
     """Return the draft with the contests of the ballot form; raise a FormError that lists every invalid field."""
-    known = {one.id: one for one in draft.contests}
-    if any(one.like not in known or not one.parts for one in ballots):
+    known = {contest.id: contest for contest in draft.contests}
+    if any(ballot.like not in known or not ballot.parts for ballot in ballots):
         raise _changed_elsewhere()
     reader = _ContestParser(folder, names or SpecialNames())
-    read = collect_errors(*(partial(reader.contest, known[one.like], one) for one in ballots))
-    taken = {one.was for one in ballots} | {one.id for one in draft.counting.units if one.id != one.contest}
+    read = collect_errors(*(partial(reader.contest, known[ballot.like], ballot) for ballot in ballots))
+    taken = {ballot.was for ballot in ballots} | {
+        unit.id for unit in draft.counting.units if unit.id != unit.contest
+    }
     contests, units = [], list[object]()
     for ballot, contest in zip(ballots, read, strict=True):
         if ballot.was == contest.id:
@@ -74,14 +76,16 @@ def _link_substitutes(
     old: Draft, ballots: Sequence[BallotForm], contests: Sequence[AnyContest]
 ) -> list[AnyContest]:
     """Return the contests, with each contest for substitutes linked to the full members' contest of its college."""
-    rows, ids = list(zip(ballots, contests, strict=True)), {one.id for one in contests}
-    free = {one.id: plain_words(one.college) for ballot, one in rows if ballot.role == FULL}
+    rows, ids = list(zip(ballots, contests, strict=True)), {contest.id for contest in contests}
+    free = {contest.id: plain_words(contest.college) for ballot, contest in rows if ballot.role == FULL}
     found = []
     for ballot, contest in rows:
         full = contest.substitutes_of if not ballot.role and contest.substitutes_of in ids else None
         if ballot.role == SUBSTITUTES and free:
             before = old.pairs.get(ballot.was)
-            same = [one for one, college in free.items() if college == plain_words(contest.college)]
+            same = [
+                contest_id for contest_id, college in free.items() if college == plain_words(contest.college)
+            ]
             same = [before] if before in free and (before in same or not same) else same
             if len(same) > 1:
                 words = _(
@@ -112,8 +116,11 @@ class _ContestParser:
 
     def contest(self, old: AnyContest, ballot: BallotForm) -> AnyContest:
         """Return the contest `old` updated from its part of the form."""
-        before = {one.id: one for one in old.questions}
-        olds = [before.get(one.was) or _default_question(one) for one in ballot.parts]
+        before = {question.id: question for question in old.questions}
+        olds = [
+            before.get(question_form.was) or _default_question(question_form)
+            for question_form in ballot.parts
+        ]
         pairs = list(zip(olds, ballot.parts, strict=True))
         title, college, *read = collect_errors(
             partial(parse_text, ballot.title, f"{ballot.key}-title", missing=_("Give this ballot a title.")),
@@ -129,7 +136,7 @@ class _ContestParser:
             ),
         )
         named = {"title": title, "college": college, "body": title if old.body == old.title else old.body}
-        taken = {one.was for one in ballot.parts if ballot.was}
+        taken = {question_form.was for question_form in ballot.parts if ballot.was}
         questions = []
         for (heading, question), question_form in zip(read, ballot.parts, strict=True):
             is_known = ballot.was and question_form.was
@@ -192,7 +199,7 @@ class _ContestParser:
 def _paragraphs(question_form: QuestionForm) -> list[str] | None:
     found = list(filter(None, map(clean_line, question_form.details.splitlines())))
     if len(found) > _MAX_PARAGRAPHS or any(
-        len(one) > _MAX_PARAGRAPH_LENGTH or not is_visible(one) for one in found
+        len(paragraph) > _MAX_PARAGRAPH_LENGTH or not is_visible(paragraph) for paragraph in found
     ):
         words = _(
             "At most 100 paragraphs of 1,000 characters, none invisible. Attach a longer text as a PDF."
@@ -225,20 +232,20 @@ def _max_ticks(question_form: QuestionForm) -> int:
 
 
 def _counting_rules(old: Question, question_form: QuestionForm) -> dict[str, object]:
-    names = [one for one in ("majority", "quorum") if hasattr(old.result, one)]
+    names = [name for name in ("majority", "quorum") if hasattr(old.result, name)]
     fractions = collect_errors(
         *(
             partial(
                 thresholds.parse,
-                getattr(question_form, one),
-                getattr(question_form, f"other_{one}"),
-                f"{question_form.key}-other_{one}",
+                getattr(question_form, name),
+                getattr(question_form, f"other_{name}"),
+                f"{question_form.key}-other_{name}",
             )
-            for one in names
+            for name in names
         )
     )
     chosen = {
-        one: getattr(question_form, one) for one in ("method", "struck", "of") if hasattr(old.result, one)
+        name: getattr(question_form, name) for name in ("method", "struck", "of") if hasattr(old.result, name)
     }
     return chosen | dict(zip(names, fractions, strict=True))
 
@@ -250,5 +257,7 @@ def _with_abstention(question: Question, question_form: QuestionForm) -> Questio
         return question
     found = {*abstentions(question), *(question.ids[-1:] if question_form.abstention else ())}
     return question.replace(
-        result=rule.replace(abstentions=[one for one in question.ids if one in found] or None)
+        result=rule.replace(
+            abstentions=[option_id for option_id in question.ids if option_id in found] or None
+        )
     )

@@ -120,7 +120,7 @@ def assign_keys(ballots: list[BallotForm]) -> list[BallotForm]:
 
 def attachable_parts(ballots: list[BallotForm]) -> list[QuestionForm | OptionForm]:
     """Return the questions and options of the form, to each of which a file can be attached."""
-    questions = [question_form for one in ballots for question_form in one.parts]
+    questions = [question_form for ballot in ballots for question_form in ballot.parts]
     return [*questions, *(entry for question_form in questions for entry in question_form.parts)]
 
 
@@ -133,23 +133,25 @@ def question_kind(question: Question) -> Kind:
 
 
 def _candidate_lines(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[str]:
-    return (f"{one.name} ; {one.age_rank}" if ages else one.name for one in people)
+    return (f"{candidate.name} ; {candidate.age_rank}" if ages else candidate.name for candidate in people)
 
 
 def final_abstention(question: Question) -> Option | None:
     """Return a question's last answer if it is the one that the abstention checkbox adds, otherwise None."""
-    last = (one for one in question.options[-1:] if one.id in abstentions(question))
-    return next((one for one in last if one.name == "Abstention"), None)  # in both languages
+    last = (option for option in question.options[-1:] if option.id in abstentions(question))
+    return next((option for option in last if option.name == "Abstention"), None)  # in both languages
 
 
 def _option_form(option: Option, *, is_list: bool, ages: bool) -> OptionForm:
     entry = OptionForm(
-        was=option.id, name=option.name, statement="".join(one.file for one in option.professions)
+        was=option.id,
+        name=option.name,
+        statement="".join(profession.file for profession in option.professions),
     )
     if is_list:
         entry.people = "\n".join(_candidate_lines(option.candidates, ages=ages))
         entry.affiliation = "" if option.affiliation == option.name else option.affiliation
-        entry.unions = "\n".join(f"{one.name} ; {one.parts}" for one in option.unions)
+        entry.unions = "\n".join(f"{union.name} ; {union.parts}" for union in option.unions)
     return entry
 
 
@@ -157,9 +159,9 @@ def from_question(question: Question) -> QuestionForm:
     """Return the form fields for a question of the draft."""
     rule, kind, ages = question.result, question_kind(question), OLDEST in question.tie_rule
     abstention = final_abstention(question)
-    options = [one for one in question.options if one.id != PLACEHOLDER and one != abstention]
-    entries = [_option_form(one, is_list=kind == "lists", ages=ages) for one in options]
-    lines = (" + ".join(_candidate_lines(one.candidates, ages=ages)) or one.name for one in options)
+    options = [option for option in question.options if option.id != PLACEHOLDER and option != abstention]
+    entries = [_option_form(option, is_list=kind == "lists", ages=ages) for option in options]
+    lines = (" + ".join(_candidate_lines(option.candidates, ages=ages)) or option.name for option in options)
     majority, other_majority = thresholds.to_fields(getattr(rule, "majority", None))
     quorum, other_quorum = thresholds.to_fields(getattr(rule, "quorum", None))
     is_usual = question.most == min(question.seats, len(question.options) or 1)
@@ -172,7 +174,7 @@ def from_question(question: Question) -> QuestionForm:
         method=getattr(rule, "method", QuestionForm.method),
         struck=getattr(rule, "struck", ""),
         tie=OLDEST if ages else "lot",
-        tie_first=" ".join(one for one in question.tie_rule if one not in ("lot", OLDEST)),
+        tie_first=" ".join(step for step in question.tie_rule if step not in ("lot", OLDEST)),
         majority=majority,
         other_majority=other_majority,
         of=getattr(rule, "of", QuestionForm.of),
@@ -189,7 +191,10 @@ def from_question(question: Question) -> QuestionForm:
 
 def from_draft(draft: Draft) -> list[BallotForm]:
     """Return the ballot form filled in from a draft."""
-    return [_ballot_form(draft, one, list(map(from_question, one.questions))) for one in draft.contests]
+    return [
+        _ballot_form(draft, contest, list(map(from_question, contest.questions)))
+        for contest in draft.contests
+    ]
 
 
 def _ballot_form(draft: Draft, contest: AnyContest, questions: list[QuestionForm]) -> BallotForm:
@@ -218,13 +223,15 @@ def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:
     return [
         replace(
             _ballot_form(
-                draft, one, [emptied(from_question(one.questions[index])) for index in template.questions]
+                draft,
+                contest,
+                [emptied(from_question(contest.questions[index])) for index in template.questions],
             ),
             was="",
             title=str(title),
             college=_("All voters"),
         )
-        for one, title in zip(draft.contests, titles, strict=False)
+        for contest, title in zip(draft.contests, titles, strict=False)
     ]
 
 
@@ -233,7 +240,7 @@ def from_form(form: Mapping[str, Any]) -> list[BallotForm]:
 
     def read(kinds: tuple[Any, ...], prefix: str) -> list[Any]:
         kind, *inner = kinds
-        texts = [one.name for one in fields(kind) if one.name not in ("key", "parts")]
+        texts = [form_field.name for form_field in fields(kind) if form_field.name not in ("key", "parts")]
         found = []
         for key in (f"{prefix}{number}" for number in count()):
             if f"{key}-was" not in form:
@@ -271,10 +278,13 @@ def rearrange(ballots: list[BallotForm], command: str) -> str:
             part.statement = ""
             return key
     if action == "remove":
-        groups: list[list[Any]] = [ballots, *(one.parts for one in ballots)]
-        for parts in (*groups, *(question_form.parts for one in ballots for question_form in one.parts)):
+        groups: list[list[Any]] = [ballots, *(ballot.parts for ballot in ballots)]
+        for parts in (
+            *groups,
+            *(question_form.parts for ballot in ballots for question_form in ballot.parts),
+        ):
             if len(parts) > 1:
-                parts[:] = [one for one in parts if one.key != key]
+                parts[:] = [part for part in parts if part.key != key]
         return key.rpartition("-")[0]
     return ""
 

@@ -47,15 +47,22 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
     """Edit the ballots: handle uploads, editing buttons and saving. Return whether the draft was saved."""
     desk_election, draft, form = status.desk_election, status.desk_election.office.draft, request.POST
     ballots = ballot_form.assign_keys(ballot_form.from_form(form) if form else initial_form(status))
-    people = [each for one in draft.options for each in one.candidates]
-    invented = set() if _has_template_ballots(status) else {one.name for one in people if is_invented(one)}
+    people = [candidate for option in draft.options for candidate in option.candidates]
+    invented = (
+        set()
+        if _has_template_ballots(status)
+        else {candidate.name for candidate in people if is_invented(candidate)}
+    )
     names = SpecialNames(
         invented | sample_names() if draft.mode == "REAL" else (),
-        {one.name for one in people} if desk_election.is_second_round else (),
+        {candidate.name for candidate in people} if desk_election.is_second_round else (),
     )
     try:
         collect_errors(
-            *(partial(_attach, request, desk_election, one) for one in ballot_form.attachable_parts(ballots))
+            *(
+                partial(_attach, request, desk_election, part)
+                for part in ballot_form.attachable_parts(ballots)
+            )
         )
         if "table" in request.FILES or form.get("do") == "read":
             table = read_upload(request.FILES.get("table"), MAX_LISTS_BYTES, "table")
@@ -66,7 +73,10 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
             context["focus"] = ballot_form.rearrange(ballots, form["do"])
         elif form:
             *_files, changed = collect_errors(
-                *(partial(_verify_file, desk_election, one) for one in ballot_form.attachable_parts(ballots)),
+                *(
+                    partial(_verify_file, desk_election, part)
+                    for part in ballot_form.attachable_parts(ballots)
+                ),
                 partial(with_ballots, desk_election.folder, draft, ballots, names),
             )
             if changed != draft:
@@ -83,21 +93,21 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
 
 
 def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.BallotForm]) -> dict[str, Any]:
-    questions = [question_form for one in ballots for question_form in one.parts]
-    files = {one.statement for one in ballot_form.attachable_parts(ballots) if one.statement}
+    questions = [question_form for ballot in ballots for question_form in ballot.parts]
+    files = {part.statement for part in ballot_form.attachable_parts(ballots) if part.statement}
     alone = (
-        one
-        for each in draft.questions.values()
-        if ballot_form.question_kind(each) == "names"
-        for one in each.options
+        option
+        for question in draft.questions.values()
+        if ballot_form.question_kind(question) == "names"
+        for option in question.options
     )
     return {
         "ballots": ballots,
-        "has_people": any(one.has_people for one in questions),
-        "has_motions": not all(one.has_people for one in questions),
-        "of_lists": {one.id for one in draft.contests if one.ballot == "list"},
-        "pairs": status.notes.example == "order" or any(len(one.candidates) > 1 for one in alone),
-        "lost": {one for one in files if not is_stored(status.desk_election.folder, one)},
+        "has_people": any(question_form.has_people for question_form in questions),
+        "has_motions": not all(question_form.has_people for question_form in questions),
+        "of_lists": {contest.id for contest in draft.contests if contest.ballot == "list"},
+        "pairs": status.notes.example == "order" or any(len(option.candidates) > 1 for option in alone),
+        "lost": {file_name for file_name in files if not is_stored(status.desk_election.folder, file_name)},
         "fractions": thresholds.COMMON_FRACTIONS,
         "bases": thresholds.BASES,
         "second_round": status.desk_election.is_second_round,
@@ -124,44 +134,46 @@ def _verify_file(
 def _verify_imported_lists(ballots: list[ballot_form.BallotForm], names: SpecialNames) -> None:
     """Raise a FormError for imported lists that could not be saved as they are."""
     lists = [
-        (question_form, one)
+        (question_form, entry)
         for ballot in ballots
         for question_form in ballot.parts
-        for one in question_form.parts
-        if one.people
+        for entry in question_form.parts
+        if entry.people
     ]
-    collect_errors(*(partial(people_of_list, question_form, one, names) for question_form, one in lists))
+    collect_errors(*(partial(people_of_list, question_form, entry, names) for question_form, entry in lists))
 
 
 def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
     """Yield each candidate of a contest with the name of their list, if any. A lone candidate may be a bare option."""
-    for question in (one for one in contest.questions if one.seats):
-        for option in (one for one in question.options if one.id != PLACEHOLDER):
+    for question in (question for question in contest.questions if question.seats):
+        for option in (option for option in question.options if option.id != PLACEHOLDER):
             party = option.name if ballot_form.question_kind(question) == "lists" else ""
-            yield from ((one, party) for one in option.candidates or (option,))
+            yield from ((candidate, party) for candidate in option.candidates or (option,))
 
 
 def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
     """Return each ballot's title with the real candidates whom the new draft would remove from it."""
     staying = Counter(
-        (one.id, person(each.name)) for one in new.contests for each, _list in _candidates_of(one)
+        (contest.id, person(candidate.name))
+        for contest in new.contests
+        for candidate, _list in _candidates_of(contest)
     )
     found: dict[str, list[str]] = {}
     titles = titles_of(old)
     for contest in old.contests:
-        for one, party in _candidates_of(contest):
-            staying[key := (contest.id, person(one.name))] -= 1
-            if staying[key] < 0 and not (isinstance(one, Candidate) and is_invented(one)):
+        for candidate, party in _candidates_of(contest):
+            staying[key := (contest.id, person(candidate.name))] -= 1
+            if staying[key] < 0 and not (isinstance(candidate, Candidate) and is_invented(candidate)):
                 found.setdefault(titles[contest.id], []).append(
-                    f"{one.name} ({party})" if party else one.name
+                    f"{candidate.name} ({party})" if party else candidate.name
                 )
     return list(found.items())
 
 
 def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
     """Save the new draft, and import the voters again if the contests that the roll names have changed."""
-    others = [(one.id, one.title, one.college) for one in old.contests] != [
-        (one.id, one.title, one.college) for one in new.contests
+    others = [(contest.id, contest.title, contest.college) for contest in old.contests] != [
+        (contest.id, contest.title, contest.college) for contest in new.contests
     ]
     table = others and (
         voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)

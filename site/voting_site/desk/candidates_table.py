@@ -37,13 +37,20 @@ class ImportSummary:
 def fill_from_table(ballots: list[BallotForm], table: bytes, invented: Collection[str] = ()) -> ImportSummary:
     """Add a spreadsheet's candidates to the form, replacing the lists that it names and the `invented` sample names."""
     targets = [
-        (one, question_form) for one in ballots for question_form in one.parts if question_form.has_people
+        (ballot, question_form)
+        for ballot in ballots
+        for question_form in ballot.parts
+        if question_form.has_people
     ]
     if not targets:
         raise FormError(_("No question here has candidates."))
-    optional = {"contest": len(targets) == 1, "list": any(one.kind == "names" for _one, one in targets)}
+    optional = {
+        "contest": len(targets) == 1,
+        "list": any(question_form.kind == "names" for _ballot, question_form in targets),
+    }
     columns = [
-        replace(one, optional=True, filled=False) if optional.get(one.name) else one for one in COLUMNS
+        replace(column, optional=True, filled=False) if optional.get(column.name) else column
+        for column in COLUMNS
     ]
     faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
     found: dict[int, dict[str, list[tuple[int, str]]]] = {}
@@ -58,12 +65,14 @@ def fill_from_table(ballots: list[BallotForm], table: bytes, invented: Collectio
             continue
         name = row["name"] or row["list"] or (typed if targets[index][1].kind == "names" else "")
         lists = found.setdefault(index, {})
-        name = next((one for one in lists if one.casefold() == name.casefold()), name)
+        name = next((known_name for known_name in lists if known_name.casefold() == name.casefold()), name)
         lists.setdefault(name, []).append((whole_number(row["position"]) or line, typed))
     faults.refuse_if_any()
     summary = ImportSummary()
     for index, lists in found.items():
-        ordered = {name: [one for _position, one in sorted(people)] for name, people in lists.items()}
+        ordered = {
+            name: [candidate for _position, candidate in sorted(people)] for name, people in lists.items()
+        }
         question_form = targets[index][1]
         question_form.nobody = ""
         summary.names += _names(line for people in ordered.values() for line in people)
@@ -79,21 +88,21 @@ def _target_of(targets: list[tuple[BallotForm, QuestionForm]], cell: str) -> int
         return 0
     words = set(plain_words(cell))
     names = [
-        " ".join((one.title, one.college, question_form.title, one.was or one.like))
-        for one, question_form in targets
+        " ".join((ballot.title, ballot.college, question_form.title, ballot.was or ballot.like))
+        for ballot, question_form in targets
     ]
     exact = [
         index
-        for index, (one, _asked) in enumerate(targets)
-        if words in (set(plain_words(one.title)), set(plain_words(f"{one.title} {one.college}")))
+        for index, (ballot, _asked) in enumerate(targets)
+        if words in (set(plain_words(ballot.title)), set(plain_words(f"{ballot.title} {ballot.college}")))
     ]
     found = (
         exact
         if len(exact) == 1
-        else [index for index, one in enumerate(names) if words <= set(plain_words(one))]
+        else [index for index, title in enumerate(names) if words <= set(plain_words(title))]
     )
     if len(found) != 1:
-        raise UnknownName(Phrase("contest"), cell, [one.title for one, _asked in targets])
+        raise UnknownName(Phrase("contest"), cell, [ballot.title for ballot, _asked in targets])
     return found[0]
 
 
@@ -111,8 +120,8 @@ def _fill_names(
     read = set(map(person, _names(lines)))
     kept = []
     for line in question_form.lines.splitlines():
-        names = [one for one in _names([line]) if one not in invented]
-        absent = [one for one in names if person(one) not in read]
+        names = [name for name in _names([line]) if name not in invented]
+        absent = [name for name in names if person(name) not in read]
         if names and absent == names:
             kept.append(line)
             summary.kept += names
@@ -127,18 +136,20 @@ def _fill_lists(
     invented: Collection[str],
     summary: ImportSummary,
 ) -> None:
-    read = {person(one) for people in lists.values() for one in _names(people)}
+    read = {person(person_name) for people in lists.values() for person_name in _names(people)}
     given = {tuple(plain_words(name)) or (name,): name for name in lists}
     entries = []
     for entry in question_form.parts:
-        people = [one for one in _names(entry.people.splitlines()) if one not in invented]
+        people = [
+            person_name for person_name in _names(entry.people.splitlines()) if person_name not in invented
+        ]
         if (name := given.pop(tuple(plain_words(entry.name)) or (entry.name,), None)) is not None:
-            summary.dropped += [one for one in people if person(one) not in read]
+            summary.dropped += [person_name for person_name in people if person(person_name) not in read]
             entries.append(replace(entry, name=name, people="\n".join(lists[name])))
         elif people:
             summary.kept.append(entry.name)
             entries.append(entry)
-    known = {one.name for one in entries}
+    known = {known_entry.name for known_entry in entries}
     new = [
         OptionForm(name=name, people="\n".join(people)) for name, people in lists.items() if name not in known
     ]
@@ -162,11 +173,12 @@ def template_csv(ballots: list[BallotForm]) -> bytes:
     """Return a CSV template of candidates for the organiser to fill in."""
     rows = [list(map(str, CANDIDATE_HEADINGS.values()))]
     for ballot in ballots:
-        kinds = {one.kind for one in ballot.parts}
+        kinds = {question_form.kind for question_form in ballot.parts}
         lists = (_("List A"), _("List A"), _("List B")) if "lists" in kinds else ("", "") * ("names" in kinds)
-        is_shared = sum(one.title == ballot.title for one in ballots) > 1
+        is_shared = sum(other.title == ballot.title for other in ballots) > 1
         title = f"{ballot.title} – {ballot.college}" if is_shared else ballot.title
         rows += [
-            [title, one, *_sample_name(index), f"31/05/{1970 + index}"] for index, one in enumerate(lists)
+            [title, list_name, *_sample_name(index), f"31/05/{1970 + index}"]
+            for index, list_name in enumerate(lists)
         ]
     return write_table(rows, separator=";", mark=True)

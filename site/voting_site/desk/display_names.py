@@ -18,7 +18,7 @@ _LIST_PLACEHOLDERS: Final = frozenset({"order", "lists", "items"})
 def with_names(content: Any, election: Election) -> Any:
     """Replace contest and list ids with titles in one or more library messages; return other values unchanged."""
     if isinstance(content, list | tuple):
-        return [with_names(one, election) for one in content]
+        return [with_names(item, election) for item in content]
     phrase = getattr(content, "phrase", content)
     if not isinstance(phrase, Phrase):
         return content
@@ -27,14 +27,14 @@ def with_names(content: Any, election: Election) -> Any:
         for name, question in contest.by_name.items():
             contests[name] = question.title if len(contest.questions) > 1 else contests[contest.id]
     lists: dict[str, str] = {}
-    for one in election.options:  # an id that means two lists stays
-        lists[one.id] = one.name if lists.get(one.id, one.name) == one.name else one.id
+    for option in election.options:  # an id that means two lists stays
+        lists[option.id] = option.name if lists.get(option.id, option.name) == option.name else option.id
 
     def named(key: str, text: str) -> str:
         names = contests if key in _CONTEST_PLACEHOLDERS else lists if key in _LIST_PLACEHOLDERS else {}
         ids = text.removesuffix(": ").split(", ")
-        if not all(one in names for one in ids):
+        if not all(item_id in names for item_id in ids):
             return text
-        return ", ".join(names[one] for one in ids) + ": " * text.endswith(": ")
+        return ", ".join(names[item_id] for item_id in ids) + ": " * text.endswith(": ")
 
     return phrase.reworded(named)

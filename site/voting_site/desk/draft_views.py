@@ -71,9 +71,9 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
     (title, organiser), kind = collect_errors(partial(_names, form), partial(_chosen_template, form))
     template = TEMPLATES[kind]
     draft = first_draft(template, title, real="trial" not in form).replace(title=organiser or title)
-    for one in map(ElectionStatus, list_elections()):  # left behind by the browser's Back button
-        if not one.load_error and one.notes.to_do == list(STEPS) and one.election.event == title:
-            discard(one.desk_election.folder)
+    for status in map(ElectionStatus, list_elections()):  # left behind by the browser's Back button
+        if not status.load_error and status.notes.to_do == list(STEPS) and status.election.event == title:
+            discard(status.desk_election.folder)
     names = {"organiser": organiser, "number_name": template.number_name}
     return create(draft, example=kind, to_do=list(STEPS), zone=zone, **names)
 
@@ -157,7 +157,7 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
             table = None
         return False
     finally:
-        context["colleges"] = list(dict.fromkeys(one.college for one in draft.contests))
+        context["colleges"] = list(dict.fromkeys(contest.college for contest in draft.contests))
         context |= (
             _pending_table_context(desk_election, table, draft) if table else _roll_context(desk_election)
         )
@@ -171,14 +171,20 @@ def _pending_table_context(
         return {"table": table, "leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
     cells = [
         (
-            one,
+            row_error,
             [
-                (name, title, "".join(each for each in one.row.get(name, "") if is_visible(f"a{each}a")))
+                (
+                    name,
+                    title,
+                    "".join(
+                        character for character in row_error.row.get(name, "") if is_visible(f"a{character}a")
+                    ),
+                )
                 for name, title in VOTER_HEADINGS.items()
-                if name in (*one.row, one.column)
+                if name in (*row_error.row, row_error.column)
             ],
         )
-        for one in faults[:_MAX_ERRORS_SHOWN]
+        for row_error in faults[:_MAX_ERRORS_SHOWN]
     ]
     return {"table": table, "faults": cells, "count": len(faults), "right": len(table.rows) - len(faults)}
 
@@ -208,10 +214,10 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
             if "bureau" in status.notes.to_do
             else trustees_page.from_policy(policy)
         )
-    roles = dict.fromkeys((*trustees_page.ROLES, *(one.role for _group, one in policy.members)))
+    roles = dict.fromkeys((*trustees_page.ROLES, *(member.role for _group, member in policy.members)))
     context |= {
         "bureau": bureau,
-        "roles": [(one, role_name(one)) for one in roles],
+        "roles": [(role, role_name(role)) for role in roles],
         "own_rule": not trustees_page.is_expressible(policy) and describe_quorum(policy),
     }
     if "more" in request.POST:
@@ -268,7 +274,7 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 def preview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Preview a ballot as voters will see it, using the voting site's own templates."""
     contests = status.election.contests
-    contest = next((one for one in contests if one.id == request.GET.get("ballot")), contests[0])
+    contest = next((contest for contest in contests if contest.id == request.GET.get("ballot")), contests[0])
     return render_page(
         request,
         "preview",
@@ -283,7 +289,7 @@ def preview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 @election_view
 def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpResponse:
     """Download a candidate statement or a motion's text that the preview links to."""
-    if not any(file == each.file for each in status.election.attachments):
+    if not any(file == attachment.file for attachment in status.election.attachments):
         raise Http404
     path = ElectionFolder(status.desk_election.folder).professions / file
     return download(read_bounded(path, MAX_PROFESSION_BYTES), file)

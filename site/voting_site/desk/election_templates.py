@@ -108,7 +108,7 @@ def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:
     """Return a valid draft from a template; the setup steps then replace its sample contents."""
     template = example.template(int(time.time()))
     return template.replace(
-        languages=sorted(template.languages, key=lambda one: one != language()),  # first that of the titles
+        languages=sorted(template.languages, key=lambda code: code != language()),  # first that of the titles
         event=title,
         title=title,
         origin=new_origin(title),
@@ -119,8 +119,11 @@ def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:
 
 def titles_of(election: Election) -> dict[str, str]:
     """Return each contest's title by its id; with its college, if another has that title."""
-    times = Counter(one.title for one in election.contests)
-    return {one.id: one.title + f" ({one.college})" * (times[one.title] > 1) for one in election.contests}
+    times = Counter(contest.title for contest in election.contests)
+    return {
+        contest.id: contest.title + f" ({contest.college})" * (times[contest.title] > 1)
+        for contest in election.contests
+    }
 
 
 def as_real(draft: Draft) -> Draft:

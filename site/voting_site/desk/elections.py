@@ -147,9 +147,9 @@ class DeskElection:
         """The desk's metadata about the election; the defaults if it was created on the command line."""
         found, defaults = read_json(self.desk_path("notes.json")), DeskNotes()
         found = found if isinstance(found, dict) else {}
-        names = (one.name for one in fields(DeskNotes))
+        names = (notes_field.name for notes_field in fields(DeskNotes))
         return DeskNotes(
-            **{one: found[one] for one in names if type(found.get(one)) is type(getattr(defaults, one))}
+            **{name: found[name] for name in names if type(found.get(name)) is type(getattr(defaults, name))}
         )
 
     def update_notes(self, **changes: Any) -> None:
@@ -159,7 +159,7 @@ class DeskElection:
     def mark_step(self, step: str, *, done: bool) -> None:
         """Record whether a setup step is finished."""
         left = {*self.notes.to_do, step} - ({step} if done else set())
-        self.update_notes(to_do=[one for one in STEPS if one in left])
+        self.update_notes(to_do=[step for step in STEPS if step in left])
 
     def secret(self, purpose: str) -> bytes:
         """Derive 32 secret bytes from the service's key, so that nothing more need be stored."""
@@ -190,7 +190,9 @@ def slug(text: str, most: int = 40) -> str:
 def claim_unique_name(name: str, taken: set[str]) -> str:
     """Return `name`, with a number appended if it is in `taken`, and add the result to `taken`."""
     found = next(
-        one for number in count(1) if (one := f"{name}-{number}" if number > 1 else name) not in taken
+        candidate
+        for number in count(1)
+        if (candidate := f"{name}-{number}" if number > 1 else name) not in taken
     )
     taken.add(found)
     return found
@@ -208,8 +210,8 @@ def online() -> dict[str, str]:
 
 
 def _elections_in(folder: Path) -> Iterator[DeskElection]:
-    found = (DeskElection(one) for one in (folder, *paths_in(folder, "[!.]*")) if is_folder(one))
-    return (one for one in found if _is_readable_election(one))
+    found = (DeskElection(path) for path in (folder, *paths_in(folder, "[!.]*")) if is_folder(path))
+    return (desk_election for desk_election in found if _is_readable_election(desk_election))
 
 
 def _is_readable_election(desk_election: DeskElection) -> bool:
@@ -223,21 +225,21 @@ def list_elections() -> list[DeskElection]:
     """Return the elections in the desk's folder, then the trustees' copies on USB drives."""
     if (whole := DeskElection(settings.DESK)).exists:
         return [whole]
-    copies = (one for drive in mounted_drives() for one in _elections_in(drive.folder) if one.is_copy)
+    copies = (copy for drive in mounted_drives() for copy in _elections_in(drive.folder) if copy.is_copy)
     return [*_elections_in(settings.DESK), *copies]
 
 
 def find_election(name: str) -> DeskElection:
     """Return the desk's election with this URL name, or raise Http404."""
-    for one in list_elections():
-        if one.name == name:
-            return one
+    for desk_election in list_elections():
+        if desk_election.name == name:
+            return desk_election
     raise Http404
 
 
 def free_folder(title: str) -> Path:
     """Return an unused folder path for a new election with this title."""
-    taken = {one.name for one in paths_in(settings.DESK)}
+    taken = {path.name for path in paths_in(settings.DESK)}
     folder: Path = settings.DESK / claim_unique_name(
         slug(title).removesuffix("-rehearsal") or "election", taken
     )

@@ -37,8 +37,8 @@ class FormError(Exception):
     def combine(form_errors: Sequence[FormError]) -> FormError:
         """Merge several errors into the first, whose `all` then lists one for each field and subject."""
         by_field: dict[tuple[str, str], FormError] = {}
-        for one in (each for form_error in form_errors for each in form_error.all):
-            by_field.setdefault((one.field_id or str(one), one.subject), one)
+        for error in (error for form_error in form_errors for error in form_error.all):
+            by_field.setdefault((error.field_id or str(error), error.subject), error)
         form_errors[0].all = list(by_field.values())
         return form_errors[0]
 

@@ -97,7 +97,7 @@ def start(desk_election: DeskElection) -> None:
 
 def stop(desk_election: DeskElection | None = None) -> None:
     """Stop the local site; if an election is given, only if the site serves that one."""
-    for served in [one for one in _sites if desk_election in (None, one)]:
+    for served in [running for running in _sites if desk_election in (None, running)]:
         _sites.pop(served).stop()
 
 

@@ -15,14 +15,23 @@ from voting_site.desk.elections import DeskElection
 from voting_site.desk.form_errors import FormError
 
 _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
-    "rename": lambda one: (one.election.event, one.election.mode, one.notes.organiser),
-    "ballots": lambda one: [
-        each.replace(accept_small=True).model_dump_json() for each in one.election.contests
+    "rename": lambda desk_election: (
+        desk_election.election.event,
+        desk_election.election.mode,
+        desk_election.notes.organiser,
+    ),
+    "ballots": lambda desk_election: [
+        contest.replace(accept_small=True).model_dump_json() for contest in desk_election.election.contests
     ],
-    "hours": lambda one: (one.election.timetable, one.notes.zone),
-    "electors": lambda one: voter_import.pending_table(one) or voter_import.imported_table(one),
-    "bureau": lambda one: one.election.policy,
-    "review": lambda one: (one.election.to_bytes(), voter_import.imported_table(one)),
+    "hours": lambda desk_election: (desk_election.election.timetable, desk_election.notes.zone),
+    "electors": lambda desk_election: (
+        voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
+    ),
+    "bureau": lambda desk_election: desk_election.election.policy,
+    "review": lambda desk_election: (
+        desk_election.election.to_bytes(),
+        voter_import.imported_table(desk_election),
+    ),
 }
 """For each editing page, a function that returns the stored state that the page shows."""
 

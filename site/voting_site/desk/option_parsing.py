@@ -61,20 +61,24 @@ class ParsedOption:
 
 def _read_options(question_form: QuestionForm, old: Question, names: SpecialNames) -> list[ParsedOption]:
     """Parse the options of a question; raise a FormError that lists every invalid field."""
-    entries = [one for one in question_form.parts if one.name.strip() or one.people.strip()]
+    entries = [entry for entry in question_form.parts if entry.name.strip() or entry.people.strip()]
     lines = list(filter(str.strip, question_form.lines.splitlines()))
     if question_form.nobody:
         if lines or (question_form.kind == "lists" and entries):
             raise FormError(_("Remove the candidates, or untick this box."), f"{question_form.key}-nobody")
         return []
     if question_form.kind == "lists":
-        named = [(clean_line(one.name), f"{one.key}-name") for one in entries if clean_line(one.name)]
+        named = [
+            (clean_line(named_entry.name), f"{named_entry.key}-name")
+            for named_entry in entries
+            if clean_line(named_entry.name)
+        ]
         *typed, _none = collect_errors(
-            *(partial(_parse_list, question_form, one, names) for one in entries),
+            *(partial(_parse_list, question_form, entry, names) for entry in entries),
             partial(_verify_distinct, named),
         )
     else:
-        typed = collect_errors(*(partial(_parse_line, question_form, old, one, names) for one in lines))
+        typed = collect_errors(*(partial(_parse_line, question_form, old, line, names) for line in lines))
     first = f"{question_form.key}-0-name" if question_form.kind == "lists" else f"{question_form.key}-lines"
     if len(typed) < (1 if question_form.has_people else 2):
         raise FormError(
@@ -83,16 +87,16 @@ def _read_options(question_form: QuestionForm, old: Question, names: SpecialName
         )
     if question_form.abstention:
         was = final_abstention(old)
-        entry = next((OptionForm(was=one.id) for one in [was] if one), OptionForm())
+        entry = next((OptionForm(was=option.id) for option in [was] if option), OptionForm())
         typed.append(ParsedOption(was.name if was else _("Abstention"), [], entry, first))
-    _verify_distinct([(one.name, one.field_id) for one in typed])
+    _verify_distinct([(parsed.name, parsed.field_id) for parsed in typed])
     return typed
 
 
 def _verify_distinct(named: Sequence[tuple[str, str]]) -> None:
     """Raise a FormError for each name that repeats an earlier one, given pairs of name and field id."""
     keys = [name.casefold() for name, _place in named]
-    again = [one for index, one in enumerate(named) if keys[index] in keys[:index]]
+    again = [pair for index, pair in enumerate(named) if keys[index] in keys[:index]]
     if again:
         raise FormError.combine(
             [
@@ -106,7 +110,10 @@ def _parse_line(question_form: QuestionForm, old: Question, line: str, names: Sp
     field_id = f"{question_form.key}-lines"
     people = candidates_in(line) if question_form.kind == "names" else [(clean_line(line), "")]
     typed = tuple(name for name, _age in people)
-    known = {tuple(each.name for each in one.candidates) or (one.name,): one for one in old.options}
+    known = {
+        tuple(candidate.name for candidate in option.candidates) or (option.name,): option
+        for option in old.options
+    }
     was = known.get(typed)
     name = parse_text(
         was.name if was else f" {_('and')} ".join(typed), field_id, missing=_("A line has no name.")
@@ -119,7 +126,7 @@ def _parse_line(question_form: QuestionForm, old: Question, line: str, names: Sp
     if question_form.kind != "names" or (was and not was.candidates and question_form.tie != OLDEST):
         people = []
     entry = (
-        next((one for one in question_form.parts if one.was == was.id), OptionForm(was=was.id))
+        next((entry for entry in question_form.parts if entry.was == was.id), OptionForm(was=was.id))
         if was
         else OptionForm()
     )
@@ -153,7 +160,7 @@ def people_of_list(
 
 
 def _people_in(text: str) -> list[tuple[str, str]]:
-    return [one for line in text.splitlines() for one in candidates_in(line)]
+    return [candidate for line in text.splitlines() for candidate in candidates_in(line)]
 
 
 def _verify_length(
@@ -218,7 +225,7 @@ def _parse_unions(entry: OptionForm) -> list[Partner]:
         if not (clean_line(name) and 1 <= parts <= MAX_PARTS) or len(found) == _MAX_UNIONS:
             raise FormError(_("Write each union and its share on a line, as in “Alpha ; 70”."), field_id)
         found.append(Partner.make(name=parse_text(name, field_id, missing=""), parts=parts))
-    if len(found) == 1 or len({one.name for one in found}) < len(found):
+    if len(found) == 1 or len({union.name for union in found}) < len(found):
         raise FormError(_("A joint list has two unions or more, each named once."), field_id)
     return found
 
@@ -230,21 +237,21 @@ def make_options(
     typed, ranked = collect_errors(
         partial(_read_options, question_form, old, names), partial(_ranks, old, question_form)
     )
-    known, ranks = {one.id: one for one in old.options}, iter(ranked)
-    taken = {"blank", *(one.entry.was for one in typed)}
+    known, ranks = {option.id: option for option in old.options}, iter(ranked)
+    taken = {"blank", *(parsed.entry.was for parsed in typed)}
     options = []
-    for one in typed:
-        was = known.get(one.entry.was) or Option.make(
-            id=claim_unique_name(slug(one.name) or "option", taken), name=one.name
+    for parsed in typed:
+        was = known.get(parsed.entry.was) or Option.make(
+            id=claim_unique_name(slug(parsed.name) or "option", taken), name=parsed.name
         )
-        file = attachment_entry(folder, one.entry.statement, was.professions)
+        file = attachment_entry(folder, parsed.entry.statement, was.professions)
         changed = {
-            "name": one.name,
-            "candidates": [Candidate.make(name=name, age_rank=next(ranks)) for name, _age in one.people],
+            "name": parsed.name,
+            "candidates": [Candidate.make(name=name, age_rank=next(ranks)) for name, _age in parsed.people],
             "professions": [file] if file else [],
         }
         kind = CandidateList if isinstance(was, CandidateList) else Option
-        options.append(kind.make(**dict(was) | changed | one.list_fields))
+        options.append(kind.make(**dict(was) | changed | parsed.list_fields))
     return options
 
 
@@ -252,14 +259,19 @@ def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
     """Return the age ranks of a question's candidates, in the order of the page."""
 
     def people_on(page: QuestionForm) -> object:
-        return page.lines, [one.people for one in page.parts], page.tie
+        return page.lines, [entry.people for entry in page.parts], page.tie
 
     if people_on(question_form) == people_on(from_question(old)):
-        return [each.age_rank for one in old.options for each in one.candidates]
+        return [candidate.age_rank for option in old.options for candidate in option.candidates]
     if question_form.tie != OLDEST or not question_form.has_people:
         return count(1)
-    lists = {f"{one.key}-people": one.people for one in question_form.parts}
+    lists = {f"{entry.key}-people": entry.people for entry in question_form.parts}
     fields = lists if question_form.kind == "lists" else {f"{question_form.key}-lines": question_form.lines}
     return age_ranks(
-        old, [CandidateAge(field_id, *one) for field_id, text in fields.items() for one in _people_in(text)]
+        old,
+        [
+            CandidateAge(field_id, *candidate)
+            for field_id, text in fields.items()
+            for candidate in _people_in(text)
+        ],
     )

@@ -51,9 +51,9 @@ def rehearse(wizard: WizardThread) -> DeskElection:
         hold_ceremony(rehearsal.folder)
         rehearsal.office.seal()
         rehearsal.office.open_vote()
-    crowd = [one["voter_id"] for one in table.rows.values()][MANUAL_VOTERS:]
+    crowd = [row["voter_id"] for row in table.rows.values()][MANUAL_VOTERS:]
     contested = draft.replace(
-        contests=[one for one in draft.contests if one.has_candidates] or draft.contests
+        contests=[contest for contest in draft.contests if contest.has_candidates] or draft.contests
     )
     choices = plan_answers(contested, _SYNTHETIC_VOTERS, random.Random()).choices.values()  # noqa: S311 - a crowd
     with wizard.working(_("Made-up voters are voting")) as progress:
@@ -76,13 +76,15 @@ def _rehearsal_draft(draft: Draft) -> Draft:
         title=draft.title,
         languages=draft.languages,
         timetable=Timetable.make(opens=now - 60, closes=now + _WEEK),
-        contests=[one.replace(accept_small=True, sections=one.sections[:1]) for one in draft.contests],
+        contests=[
+            contest.replace(accept_small=True, sections=contest.sections[:1]) for contest in draft.contests
+        ],
         policy=draft.policy,
     )
 
 
 def _sample_voters(draft: Draft) -> voter_import.VoterTable:
-    contests = ";".join(one.id for one in draft.contests)
+    contests = ";".join(contest.id for contest in draft.contests)
     rows = {}
     for number, person in enumerate(made_up(101, MANUAL_VOTERS + _SYNTHETIC_VOTERS), 101):
         first, last = person.name.split()

@@ -45,22 +45,24 @@ _MIN_PERCENTAGE: Final = 10
 def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
     """Show the whole draft for review before the bureau meets. Return whether the organiser confirmed it."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
-    left = [one for one in status.notes.to_do if one != "review"]
+    left = [step_name for step_name in status.notes.to_do if step_name != "review"]
     weights = {} if left else weights_of(desk_election)
-    rare = sorted({one for each in weights.values() for one in rare_weights(each, draft.counting.minimum)})
+    rare = sorted(
+        {weight for counts in weights.values() for weight in rare_weights(counts, draft.counting.minimum)}
+    )
     small = {frozenset({True}): "publish", frozenset({False}): "withhold"}.get(
-        frozenset(one.accept_small for one in draft.contests), ""
+        frozenset(contest.accept_small for contest in draft.contests), ""
     )
     # Until the organiser has answered, «publish» is only the example's value.
     must_choose = small == "publish" and "review" in status.notes.to_do and not status.is_test
     context |= {
         "left": left,
         "voters": count_roll(desk_election.folder),
-        "people": [(one.name, role_name(one.role)) for _group, one in draft.policy.members],
+        "people": [(member.name, role_name(member.role)) for _group, member in draft.policy.members],
         "quorum": describe_quorum(draft.policy),
         "small": request.POST.get("small", "" if must_choose else small),
         "minimum": draft.counting.minimum,
-        "weighted": any(len(one) > 1 for one in weights.values()),
+        "weighted": any(len(counts) > 1 for counts in weights.values()),
         "rare": ", ".join(map(str, rare)),
         "no_account": voter_import.sign_in_warning(desk_election),
     }
@@ -91,12 +93,12 @@ def _save_small_count_choice(
 ) -> None:
     """Save whether results with very few ballots are published; refuse to withhold them if the roll is too small."""
     contests = [
-        one.replace(accept_small=answer == "publish") if answer in ("publish", "withhold") else one
-        for one in draft.contests
+        contest.replace(accept_small=answer == "publish") if answer in ("publish", "withhold") else contest
+        for contest in draft.contests
     ]
     minimum, titles = draft.counting.minimum, titles_of(draft)
-    for one in (one for one in contests if one.has_candidates and not one.accept_small):
-        voters = weights.get(one.id)
+    for contest in (limited for limited in contests if limited.has_candidates and not limited.accept_small):
+        voters = weights.get(contest.id)
         if voters and rare_weights(voters, minimum):
             words = _(
                 "In “%(ballot)s”, fewer than %(minimum)s electors share some weights, so their votes cannot be kept "
@@ -109,7 +111,7 @@ def _save_small_count_choice(
             )
         else:
             continue
-        raise FormError(words % {"ballot": titles[one.id], "minimum": minimum}, "small")
+        raise FormError(words % {"ballot": titles[contest.id], "minimum": minimum}, "small")
     if (changed := draft.replace(contests=contests)) != draft:
         desk_election.office.revise(changed)
 
@@ -138,18 +140,18 @@ def _blocking_errors(desk_election: DeskElection, draft: Draft, *, long_lists_st
                 as_sentence, candidate_faults({title: question}, draft.mode, second_round=long_lists_stay)
             )
     for substitutes, full in draft.pairs.items():
-        for one, other in spelled_differently(draft.contest(full), draft.contest(substitutes)):
+        for spelling, other in spelled_differently(draft.contest(full), draft.contest(substitutes)):
             yield _(
                 "“%(one)s” stands as full member, and “%(other)s” as substitute. If this is one person, write the name "
                 "in the same way; if not, add a second first name."
-            ) % {"one": one, "other": other}
+            ) % {"one": spelling, "other": other}
 
 
 def _warnings(desk_election: DeskElection, draft: Draft, *, long_lists_stay: bool) -> Iterator[str]:
     questions = _by_title(draft)
     for title, question in questions.items():
         people = sum(
-            len(one.candidates) if question_kind(question) == "lists" else 1 for one in question.options
+            len(option.candidates) if question_kind(question) == "lists" else 1 for option in question.options
         )
         if 0 < people < question.seats and PLACEHOLDER not in question.ids:
             yield ngettext(
@@ -158,20 +160,22 @@ def _warnings(desk_election: DeskElection, draft: Draft, *, long_lists_stay: boo
                 people,
             ) % {"ballot": title, "seats": question.seats, "people": people}
         if long_lists_stay:
-            yield from (as_sentence(say_too_long(title, question, one)) for one in too_long(question))
+            yield from (as_sentence(say_too_long(title, question, option)) for option in too_long(question))
         yield from _joint_list_warnings(title, question)
         yield from _motion_warnings(title, question)
     yield from map(as_sentence, namesakes(questions))
     faults = set(map(as_sentence, barred(desk_election.folder, draft)))
     yield from (
-        one for one in map(as_sentence, already_elected(desk_election.folder, draft)) if one not in faults
+        warning
+        for warning in map(as_sentence, already_elected(desk_election.folder, draft))
+        if warning not in faults
     )
     yield from map(as_sentence, missing_fonts(printed_texts(draft)))
 
 
 def _joint_list_warnings(title: str, question: Question) -> Iterator[str]:
     for option in question.options:
-        parts = [one.parts for one in option.unions]
+        parts = [union.parts for union in option.unions]
         if max(parts, default=0) >= _MIN_PERCENTAGE and sum(parts) != 100:
             yield _(
                 "In “%(ballot)s”, the shares of the joint list “%(list)s” add up to %(total)s, not 100. They will be "
@@ -180,7 +184,7 @@ def _joint_list_warnings(title: str, question: Question) -> Iterator[str]:
 
 
 def _motion_warnings(title: str, question: Question) -> Iterator[str]:
-    answers = [one.name for one in question.options if one.id not in abstentions(question)]
+    answers = [option.name for option in question.options if option.id not in abstentions(question)]
     if isinstance(question.result, AnswerRule) and len(answers) == 2 and motion_answers(question) is None:
         yield _(
             "In “%(ballot)s”, “%(one)s” and “%(other)s” are not recognised as for and against, so the result will "

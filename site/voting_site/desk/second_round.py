@@ -21,18 +21,18 @@ def vacant_seats(desk_election: DeskElection) -> int:
     public = record.election()
     if desk_election.notes.rehearsal or desk_election.is_second_round:
         return 0
-    contests = (read_contest_result(record, public, one) for one in public.manifest.contests)
-    return sum(each.outcome.vacant for one in contests for each in one.questions)
+    contests = (read_contest_result(record, public, contest) for contest in public.manifest.contests)
+    return sum(question.outcome.vacant for contest in contests for question in contest.questions)
 
 
 def _with_origin(origin: str) -> DeskElection | None:
     """Return the desk's latest copy of the election with this log origin, or None."""
     found = []
-    for one in list_elections():
+    for desk_election in list_elections():
         with suppress(EvoteError, OSError):  # the list of elections names an unreadable one
-            if not one.is_copy and one.election.origin == origin:
-                found.append((one.notes.journey, one))
-    return max(found, key=lambda one: one[0])[1] if found else None
+            if not desk_election.is_copy and desk_election.election.origin == origin:
+                found.append((desk_election.notes.journey, desk_election))
+    return max(found, key=lambda pair: pair[0])[1] if found else None
 
 
 def second_round_of(first: DeskElection) -> DeskElection | None:

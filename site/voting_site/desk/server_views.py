@@ -94,10 +94,10 @@ def _put_online(status: ElectionStatus) -> None:
 def _blocking_elections(coming: DeskElection) -> Iterator[DeskElection]:
     """Yield the served real elections that are not counted yet and so must stay online, except `coming` itself."""
     folders = [settings.DESK / online()["folder"]] if online() else settings.ELECTIONS
-    for one in map(DeskElection, folders):
-        same = one == coming or (one.notes.id and one.notes.id == coming.notes.id)
-        if not same and one.election.mode == "REAL" and one.office.agenda().phase != Phase.TALLIED:
-            yield one
+    for served in map(DeskElection, folders):
+        same = served == coming or (served.notes.id and served.notes.id == coming.notes.id)
+        if not same and served.election.mode == "REAL" and served.office.agenda().phase != Phase.TALLIED:
+            yield served
 
 
 def _stop_voting(status: ElectionStatus) -> None:
@@ -115,8 +115,8 @@ def _stop_voting(status: ElectionStatus) -> None:
 def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Download the voters' secret identifiers as CSV, for printed letters."""
     rows = [
-        (voter, one["last_name"], one["first_name"], one["identifier"])
-        for voter, one in voter_import.accounts_of(status.desk_election).items()
+        (voter, account["last_name"], account["first_name"], account["identifier"])
+        for voter, account in voter_import.accounts_of(status.desk_election).items()
     ]
     header = (_("Number"), _("Last name"), _("First name"), _("Voter ID"))
     return download(write_table([header, *rows], separator=";", mark=True), "identifiers.csv", "text/csv")
@@ -131,7 +131,7 @@ def invite(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     if table is None or not status.is_online:
         return redirect(desk_election.url)
     accounts = voter_import.accounts_of(desk_election)
-    reachable = {voter: one for voter, one in accounts.items() if one["email"]}
+    reachable = {voter: account for voter, account in accounts.items() if account["email"]}
     file, end = (
         desk_file(f"invited-{desk_election.office.election.id.hex()[:12]}.json"),
         time.monotonic() + _MAIL_BATCH_SECONDS,
@@ -147,9 +147,9 @@ def invite(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             state["sent" if sent else "failed"].append(voter)
             write_json(file, state)
     failed = [
-        f"{accounts[one]['first_name']} {accounts[one]['last_name']}"
-        for one in state["failed"]
-        if one in accounts
+        f"{accounts[failed_voter]['first_name']} {accounts[failed_voter]['last_name']}"
+        for failed_voter in state["failed"]
+        if failed_voter in accounts
     ]
     counts = {
         "sent": len(state["sent"]),

@@ -65,7 +65,7 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
             except DISPLAYED_ERRORS as error:
                 context["form_error"] = as_form_error(error)
         unfinished = desk_election.notes.to_do
-        steps = [(one, title, one not in unfinished) for one, title in TITLES.items()]
+        steps = [(step_name, title, step_name not in unfinished) for step_name, title in TITLES.items()]
         frame = {
             "steps": steps,
             "step": name,

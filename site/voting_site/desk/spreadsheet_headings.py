@@ -36,7 +36,9 @@ def with_headings(fault: BadLine, headings: Mapping[str, object]) -> BadLine:
         return fault
     phrase = fault.phrase
     named = {
-        key: ", ".join(str(headings.get(one.partition(" / ")[0], one)) for one in str(value).split(", "))
+        key: ", ".join(
+            str(headings.get(column.partition(" / ")[0], column)) for column in str(value).split(", ")
+        )
         for key, value in phrase.values.items()
         if key in ("column", "columns")
     }

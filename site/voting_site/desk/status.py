@@ -128,8 +128,8 @@ class ElectionStatus:
     def stages(self) -> list[tuple[str, object]]:
         """The names of all stages, each with its CSS class: "done", "now" or ""."""
         return [
-            ("done" if index < self.stage else "now" * (index == self.stage), one)
-            for index, one in enumerate(STAGES)
+            ("done" if index < self.stage else "now" * (index == self.stage), stage)
+            for index, stage in enumerate(STAGES)
         ]
 
     @property

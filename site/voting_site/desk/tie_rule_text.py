@@ -19,4 +19,4 @@ _STEPS: Final = {
 
 def ties_in_words(steps: Iterable[str]) -> str:
     """Say where a seat goes by each step of a tie rule, in their order."""
-    return f", {_('then')} ".join(str(_STEPS[one]) for one in steps if one in _STEPS)
+    return f", {_('then')} ".join(str(_STEPS[step]) for step in steps if step in _STEPS)

@@ -26,11 +26,11 @@ _YEAR = 366 * 86_400
 def zones() -> list[tuple[str, str]]:
     """Return the time zones to choose from as pairs of key and city, sorted by city."""
     named = (
-        (one, one.rpartition("/")[2].replace("_", " "))
-        for one in available_timezones()
-        if one.startswith(_REGIONS)
+        (key, key.rpartition("/")[2].replace("_", " "))
+        for key in available_timezones()
+        if key.startswith(_REGIONS)
     )
-    return [*sorted(named, key=lambda one: one[::-1]), ("UTC", "UTC")]
+    return [*sorted(named, key=lambda zone: zone[::-1]), ("UTC", "UTC")]
 
 
 def to_fields(draft: Draft) -> dict[str, str]:
@@ -55,7 +55,7 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with other hours. The grace period keeps its length, and ballots are published daily."""
     zone, old = zone_of(form.get("zone", "")), draft.timetable
     opens, closes = collect_errors(
-        *(partial(_parse_time, form, one, zone, getattr(old, one)) for one in ("opens", "closes"))
+        *(partial(_parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
     )
     if closes <= opens:
         raise FormError(_("The vote must close after it opens."), "closes_day")

@@ -129,7 +129,9 @@ def receive(file: IO[bytes], password: str) -> DeskElection:
         if not locked:
             raise FormError(_("Another election is arriving. Try again in a moment."))
         header, metadata, wrapped_key = _read_header(file)
-        known = [one for one in list_elections() if one.notes.id == metadata["id"]]
+        known = [
+            desk_election for desk_election in list_elections() if desk_election.notes.id == metadata["id"]
+        ]
         _verify_later(known, metadata["journey"])
         key = _decrypt_key(wrapped_key, password_of(known[0]) if known else password)
         arriving = DeskElection(desk_file("arriving"))
@@ -138,7 +140,7 @@ def receive(file: IO[bytes], password: str) -> DeskElection:
         _unpack(file, key, header, arriving.folder)
         arriving.update_notes(id=metadata["id"], journey=metadata["journey"], away=False)
         name = f"{slug(arriving.election.event) or 'election'}-{metadata['journey']}"
-        folder = settings.DESK / claim_unique_name(name, {one.name for one in paths_in(settings.DESK)})
+        folder = settings.DESK / claim_unique_name(name, {path.name for path in paths_in(settings.DESK)})
         os.sync()
         arriving.folder.rename(folder)
         sync_folder(settings.DESK)
@@ -171,7 +173,7 @@ def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], SealedBox]:
         )
         numbers = (metadata["journey"], wrapped_key.memory_kib, wrapped_key.passes, wrapped_key.lanes)
         if re.fullmatch("[0-9a-f]{32}", metadata["id"]) and all(
-            type(one) is int and 0 < one < 1 << 30 for one in numbers
+            type(number) is int and 0 < number < 1 << 30 for number in numbers
         ):
             return header, metadata, wrapped_key
     except (ValueError, LookupError, TypeError, RecursionError):
@@ -181,7 +183,9 @@ def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], SealedBox]:
 
 def _verify_later(known: list[DeskElection], journey: int) -> None:
     """Raise a FormError unless the incoming transfer is newer than every copy on this desk."""
-    latest = max((one.notes for one in known), key=lambda one: one.journey, default=None)
+    latest = max(
+        (desk_election.notes for desk_election in known), key=lambda notes: notes.journey, default=None
+    )
     if latest and not (
         (latest.away or settings.DESK_IS_LOCAL) and journey > latest.journey + (not latest.away)
     ):
@@ -224,18 +228,18 @@ def _unpack(file: IO[bytes], key: bytes, header: bytes, folder: Path) -> None:
 
 def superseded(found: list[DeskElection]) -> list[DeskElection]:
     """Return the elections of which this desk has received a newer copy in another folder."""
-    notes = {one: one.notes for one in found}
-    latest = {one.id: one.journey for one in sorted(notes.values(), key=lambda one: one.journey)}
+    notes = {desk_election: desk_election.notes for desk_election in found}
+    latest = {copy.id: copy.journey for copy in sorted(notes.values(), key=lambda copy: copy.journey)}
     return [
-        one
-        for one, election_notes in notes.items()
+        desk_election
+        for desk_election, election_notes in notes.items()
         if election_notes.id and election_notes.journey < latest[election_notes.id]
     ]
 
 
 def remove_superseded(desk_election: DeskElection) -> None:
     """Remove a superseded election's folder, unless work has continued there or it contains share files."""
-    if desk_election.notes.away and not any(is_file(one) for one in desk_election.folder.rglob("*.share")):
+    if desk_election.notes.away and not any(is_file(path) for path in desk_election.folder.rglob("*.share")):
         discard(desk_election.folder)
 
 

@@ -41,15 +41,15 @@ class BureauForm:
 def empty_form(example: str) -> BureauForm:
     """Return the empty bureau form for a template; only list elections have delegates."""
     other = "delegate" if example in ("works-council", "lists") else "trustee"
-    return BureauForm([("", one) for one in (*_OFFICERS, other, other, other)])
+    return BureauForm([("", role) for role in (*_OFFICERS, other, other, other)])
 
 
 def from_policy(policy: KeyPolicy) -> BureauForm:
     """Return the bureau form filled in from a key policy."""
     people = [
-        (one.name, one.role)
+        (member.name, member.role)
         for group in policy.groups
-        for one in sorted(group.members, key=lambda one: (one.index, one.role == "substitute"))
+        for member in sorted(group.members, key=lambda member: (member.index, member.role == "substitute"))
     ]
     rule = "any" if len(policy.groups) == 1 else "officer"
     return BureauForm(list(people), rule, str(policy.groups[-1].threshold), policy.accept_disjoint_quorums)
@@ -65,22 +65,29 @@ def from_form(form: Mapping[str, Any]) -> BureauForm:
 def is_expressible(policy: KeyPolicy) -> bool:
     """Tell whether the bureau form can represent a key policy."""
     first, *others = policy.groups
-    officers = first.threshold == 1 and {one.role for one in first.members} <= {*_OFFICERS, "substitute"}
+    officers = first.threshold == 1 and {member.role for member in first.members} <= {
+        *_OFFICERS,
+        "substitute",
+    }
     return not others or (len(others) == 1 and officers)
 
 
 def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
     """Validate the bureau form and return its key policy. Trustees keep their ids; an unchanged form returns `old`."""
     bureau.needed = bureau.needed.strip()
-    if [one for one in bureau.people if one[0].strip()] == (before := from_policy(old)).people and (
-        (bureau.rule, bureau.needed, bureau.rivals) == (before.rule, before.needed, before.rivals)
-    ):
+    if [trustee for trustee in bureau.people if trustee[0].strip()] == (
+        before := from_policy(old)
+    ).people and ((bureau.rule, bureau.needed, bureau.rivals) == (before.rule, before.needed, before.rivals)):
         return old
     collect_errors(
-        *(partial(_verify_name, bureau, row) for row, one in enumerate(bureau.people) if one[0].strip())
+        *(
+            partial(_verify_name, bureau, row)
+            for row, trustee in enumerate(bureau.people)
+            if trustee[0].strip()
+        )
     )
     officers, others = _members(bureau, old)
-    size = max((one.index for one in others), default=0)
+    size = max((trustee.index for trustee in others), default=0)
     if not bureau.needed and size:
         bureau.needed = str(size // 2 + 1)
     if size < 2:
@@ -104,12 +111,12 @@ def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
 
 def _verify_name(bureau: BureauForm, row: int) -> None:
     name = parse_text(bureau.people[row][0], f"name-{row}", missing="")
-    if any(person(one) == person(name) for one, _role in bureau.people[:row] if one.strip()):
+    if any(person(earlier) == person(name) for earlier, _role in bureau.people[:row] if earlier.strip()):
         raise FormError(_("%(name)s appears twice.") % {"name": name}, f"name-{row}")
 
 
 def _members(bureau: BureauForm, old: KeyPolicy) -> tuple[list[Member], list[Member]]:
-    ids = {one.name: one.id for _group, one in old.members}
+    ids = {member.name: member.id for _group, member in old.members}
     taken = set(ids.values())
     officers: list[Member] = []
     others: list[Member] = []
@@ -129,7 +136,7 @@ def _members(bureau: BureauForm, old: KeyPolicy) -> tuple[list[Member], list[Mem
             )
         member = ids.get(name) or claim_unique_name(slug(name) or "holder", taken)
         group.append(Member.make(index=index, id=member, name=name, role=role))
-    roles = {one.role for one in (*officers, *others)}
+    roles = {member.role for member in (*officers, *others)}
     if "secretary-holds" in old.shape_rules and not roles >= {*_OFFICERS}:
         raise FormError(_("The bureau needs a president and a secretary."), "name-0")
     return officers, others

@@ -32,9 +32,9 @@ def mounted_drives() -> list[UsbDrive]:
     if not settings.DESK_IS_LOCAL:
         return []
     if settings.USB_DRIVES_FOLDER:
-        found = [one for one in settings.USB_DRIVES_FOLDER.glob("[!.]*") if one.is_dir()]
+        found = [path for path in settings.USB_DRIVES_FOLDER.glob("[!.]*") if path.is_dir()]
     else:
         found = [
-            one for pattern in _MOUNT_PATTERNS for one in Path("/").glob(pattern) if os.path.ismount(one)
+            path for pattern in _MOUNT_PATTERNS for path in Path("/").glob(pattern) if os.path.ismount(path)
         ]
-    return [UsbDrive(one) for one in sorted(found) if os.access(one, os.R_OK | os.X_OK)]
+    return [UsbDrive(path) for path in sorted(found) if os.access(path, os.R_OK | os.X_OK)]

@@ -56,7 +56,7 @@ def as_output(text: str) -> SafeString:
 @register.filter
 def field_errors(form_error: object, field_id: str) -> str:
     """Return the messages of a FormError that concern one field, joined by spaces."""
-    return " ".join(str(one) for one in getattr(form_error, "all", ()) if one.field_id == field_id)
+    return " ".join(str(error) for error in getattr(form_error, "all", ()) if error.field_id == field_id)
 
 
 @register.filter
@@ -98,7 +98,7 @@ def election_view(view: View) -> View:
         desk_election = None
         try:
             desk_election = next(
-                (one for one in list(wizards) if one.name == name and running_wizard(one)), None
+                (active for active in list(wizards) if active.name == name and running_wizard(active)), None
             )
             if desk_election is None:
                 complete_if_needed(desk_election := find_election(name))

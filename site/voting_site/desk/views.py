@@ -54,36 +54,46 @@ _VOTERS_SHOWN: Final = 200
 def index(request: HttpRequest) -> HttpResponse:
     """List the desk's elections, each with its next step."""
     found = list_elections()
-    if [one.folder for one in found] == [settings.DESK]:
+    if [desk_election.folder for desk_election in found] == [settings.DESK]:
         return redirect(found[0].url)
-    readable = [one for one in map(ElectionStatus, found) if not one.load_error]
-    superseded = transfer_file.superseded([one.desk_election for one in readable])
-    listed = [one for one in readable if one.desk_election not in superseded and not one.notes.rehearsal]
-    own = {one.election.origin for one in listed if not one.desk_election.is_copy}
-    listed = [one for one in listed if not (one.desk_election.is_copy and one.election.origin in own)]
+    readable = [status for status in map(ElectionStatus, found) if not status.load_error]
+    superseded = transfer_file.superseded([status.desk_election for status in readable])
+    listed = [
+        status for status in readable if status.desk_election not in superseded and not status.notes.rehearsal
+    ]
+    own = {status.election.origin for status in listed if not status.desk_election.is_copy}
+    listed = [
+        status for status in listed if not (status.desk_election.is_copy and status.election.origin in own)
+    ]
     past = [
-        one
-        for one in listed
-        if not one.desk_election.is_copy and one.stage == len(STAGES) - 1 and not one.next.button
+        status
+        for status in listed
+        if not status.desk_election.is_copy and status.stage == len(STAGES) - 1 and not status.next.button
     ]
     unreadable = [
-        one
-        for one in map(ElectionStatus, set(found) - {one.desk_election for one in readable})
-        if one.load_error
+        status
+        for status in map(ElectionStatus, set(found) - {status.desk_election for status in readable})
+        if status.load_error
     ]
     remove_superseded_folders()
     return render_page(
-        request, "index", current=[one for one in listed if one not in past], past=past, unreadable=unreadable
+        request,
+        "index",
+        current=[status for status in listed if status not in past],
+        past=past,
+        unreadable=unreadable,
     )
 
 
 def remove_superseded_folders() -> None:
     """Remove the folders of elections that a newer copy has replaced; on a server, once no worker can be using them."""
-    for one in transfer_file.superseded(
-        [one for one in list_elections() if not ElectionStatus(one).load_error]
+    for desk_election in transfer_file.superseded(
+        [share_file for share_file in list_elections() if not ElectionStatus(share_file).load_error]
     ):
         if not settings.DESK_IS_LOCAL:
-            served = one.folder in settings.ELECTIONS or one.folder.name == online().get("folder")
+            served = desk_election.folder in settings.ELECTIONS or desk_election.folder.name == online().get(
+                "folder"
+            )
             if (
                 served
                 or time.time() - (settings.DESK / ONLINE_FILE if online() else settings.DESK).stat().st_mtime
@@ -91,7 +101,7 @@ def remove_superseded_folders() -> None:
             ):
                 continue
         with suppress(EvoteError, OSError):  # another request was quicker
-            transfer_file.remove_superseded(one)
+            transfer_file.remove_superseded(desk_election)
 
 
 @require_GET
@@ -112,7 +122,9 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     if context["documents"]:
         record = ElectionFolder(desk_election.folder).record
         public = record.election()
-        context["results"] = [contest_context(record, public, one) for one in public.manifest.contests]
+        context["results"] = [
+            contest_context(record, public, contest) for contest in public.manifest.contests
+        ]
         context["audience"] = audience_context(record, public)
         context["vacant"] = vacant = second_round.vacant_seats(desk_election)
         context["second_round"] = vacant and second_round.second_round_of(desk_election)
@@ -128,7 +140,7 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         context["turnout"] = _turnout(desk_election)
     if settings.DESK_IS_LOCAL:
         context["left_together"] = ", ".join(
-            one.header.name for one in unclaimed_share_files(desk_election.folder).values()
+            column.header.name for column in unclaimed_share_files(desk_election.folder).values()
         )
     if site := local_test_site.site_of(desk_election):
         voters = list(voter_import.accounts_of(desk_election).values())
@@ -146,9 +158,9 @@ def _turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
         voted, manifest = box.turnout(), box.public.manifest
     titles = titles_of(manifest)
     return [
-        (titles[one.id], voted[one.id], manifest.voters_of(one.id))
-        for one in manifest.contests
-        if one.has_candidates
+        (titles[contest.id], voted[contest.id], manifest.voters_of(contest.id))
+        for contest in manifest.contests
+        if contest.has_candidates
     ]
 
 

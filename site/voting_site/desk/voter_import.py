@@ -52,7 +52,7 @@ COLUMNS: Final = (
         optional=True,
     ),
     replace(_NAME, also=("surname", *_NAME.also)),
-    *(replace(one, filled=False) for one in _OTHERS),
+    *(replace(cell, filled=False) for cell in _OTHERS),
     Column("contests", ("contest", "ballot", "scrutin", "scrutins", "college", "collège"), optional=True),
     Column(
         "email",
@@ -86,7 +86,7 @@ class VoterTable:
     @property
     def are_doctors(self) -> bool:
         """Whether most numbers have the 11 digits of the national register of health professionals (RPPS)."""
-        return 2 * sum(bool(_RPPS.fullmatch(one["voter_id"])) for one in self.rows.values()) > len(self.rows)
+        return 2 * sum(bool(_RPPS.fullmatch(row["voter_id"])) for row in self.rows.values()) > len(self.rows)
 
 
 @dataclass(frozen=True)
@@ -101,7 +101,7 @@ class RowError:
     @property
     def is_total(self) -> bool:
         """Whether the row is a line of totals under the table."""
-        return any(_words(one) in ({"total"}, {"totaux"}) for one in self.row.values())
+        return any(_words(cell) in ({"total"}, {"totaux"}) for cell in self.row.values())
 
 
 def read_table(name: str, data: bytes) -> VoterTable:
@@ -124,7 +124,7 @@ def read_table(name: str, data: bytes) -> VoterTable:
             for column, index in header.places.items()
         }
         try:
-            header.read(["x" if _cell_error(one) else one for one in cells], 1)
+            header.read(["x" if _cell_error(key) else key for key in cells], 1)
         except BadLine:
             row["doubt"] = " ; ".join(cells)[:300]
         found.rows[str(line)] = {"voter_id": str(number)} | row
@@ -160,10 +160,10 @@ def imported_table(desk_election: DeskElection) -> VoterTable | None:
 
 def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
     """Apply the corrected and removed rows of a submitted form to a voter table."""
-    for line in [one for one in table.rows if f"{one}-name" in form]:
+    for line in [column for column in table.rows if f"{column}-name" in form]:
         row = table.rows[line]
         row.pop("doubt", None)
-        row |= {one.name: _tidied(form[key]) for one in COLUMNS if (key := f"{line}-{one.name}") in form}
+        row |= {item.name: _tidied(form[key]) for item in COLUMNS if (key := f"{line}-{item.name}") in form}
         if f"{line}-remove" in form:
             del table.rows[line]
 
@@ -180,7 +180,7 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
     if not table.rows or any(faults) or (not agreed and removed_voters(desk_election, table)):
         return False
     weights = weights_of(desk_election)
-    desk_election.office.import_roll([roll_row(one, election) for one in table.rows.values()])
+    desk_election.office.import_roll([roll_row(row, election) for row in table.rows.values()])
     withdraw_consent(desk_election, weights)
     write_json(desk_election.desk_path(IMPORTED_FILE), vars(table))
     remove_file(desk_election.desk_path(_PENDING_FILE))
@@ -197,11 +197,11 @@ def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
     """Return the names of the imported voters whom a new table no longer has, by name or by number."""
     before = imported_table(desk_election) or VoterTable("")
     has_numbers = not (table.numbered or before.numbered)
-    numbers = {one["voter_id"] for one in table.rows.values()} if has_numbers else set()
-    known = {one["voter_id"] for one in before.rows.values()} if has_numbers else set()
-    names = Counter(person(full_name(one)) for one in table.rows.values() if one["voter_id"] not in known)
+    numbers = {row["voter_id"] for row in table.rows.values()} if has_numbers else set()
+    known = {row["voter_id"] for row in before.rows.values()} if has_numbers else set()
+    names = Counter(person(full_name(row)) for row in table.rows.values() if row["voter_id"] not in known)
     gone = []
-    for row in (one for one in before.rows.values() if one["voter_id"] not in numbers):
+    for row in (row for row in before.rows.values() if row["voter_id"] not in numbers):
         names[key := person(full_name(row))] -= 1
         gone += [full_name(row)] * (names[key] < 0)
     return gone
@@ -221,10 +221,10 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
         return
     before, after, voters = first.election, second.election, set(voter_ids(second.folder))
     table.rows = {line: row for line, row in table.rows.items() if row["voter_id"] in voters}
-    ids = {one.id for one in after.contests}
-    for row in (one for one in table.rows.values() if one.get("contests")):
+    ids = {contest.id for contest in after.contests}
+    for row in (row for row in table.rows.values() if row.get("contests")):
         items = contest_ids(row["contests"], before).split(";")
-        kept = [one for one in items if roll_import.id_from(one.partition(":")[0]) in ids]
+        kept = [heading for heading in items if roll_import.id_from(heading.partition(":")[0]) in ids]
         if named_contests(row["contests"], after) != kept:
             row["contests"] = ";".join(kept)
     write_json(second.desk_path(IMPORTED_FILE), vars(table))
@@ -233,7 +233,7 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
 def sign_in_warning(desk_election: DeskElection) -> str:
     """Return a warning if the desk has no address for some electors on the roll, as after a terminal's import."""
     table, voters = imported_table(desk_election) or VoterTable(""), set(voter_ids(desk_election.folder))
-    without = len(voters - {one["voter_id"] for one in table.rows.values()})
+    without = len(voters - {row["voter_id"] for row in table.rows.values()})
     if not without:
         return ""
     advice = _(
@@ -254,11 +254,11 @@ def sign_in_warning(desk_election: DeskElection) -> str:
 def row_errors(table: VoterTable, election: Election, *, second_round: bool = False) -> Iterator[RowError]:
     """Yield the first error of every invalid row of a voter table."""
     doctors, lines = table.are_doctors, dict[object, str]()
-    several = len({_words(one.get("contests", "")) for one in table.rows.values()} - {frozenset()}) > 1
+    several = len({_words(row.get("contests", "")) for row in table.rows.values()} - {frozenset()}) > 1
     needs_college = len(election.contests) > 1 or second_round  # which may be for one college
     for line, row in table.rows.items():
         try:
-            for column in (one for one in VOTER_HEADINGS if one in row):
+            for column in (contest for contest in VOTER_HEADINGS if contest in row):
                 if damage := _cell_error(row[column]):
                     raise FormError(as_sentence(damage.phrase), column)
             if "doubt" in row:
@@ -333,9 +333,9 @@ def roll_row(row: Row, election: Election) -> Row:
 
 def contest_ids(cell: str, election: Election) -> str:
     """Return the contests of a row's cell, joined by semicolons. With one college, everybody gets every contest."""
-    colleges = list(dict.fromkeys(one.college for one in election.contests))
+    colleges = list(dict.fromkeys(contest.college for contest in election.contests))
     if (named := named_contests(cell, election)) or len(colleges) == 1:
-        return ";".join(named or (one.id for one in election.contests))
+        return ";".join(named or (contest.id for contest in election.contests))
     words = _("Say which college this person belongs to: %(colleges)s.")
     raise FormError(words % {"colleges": ", ".join(colleges)}, "contests")
 
@@ -345,11 +345,11 @@ def named_contests(cell: str, election: Election) -> list[str]:
     found = []
     for item in filter(str.strip, cell.split(";")):
         words, name = _words(item), roll_import.id_from(item.partition(":")[0])
-        colleges = [one for one in election.contests if _words(one.college) == words]
-        titled = [one.id for one in election.contests if _words(one.title) == words]
-        if len({one.college for one in colleges}) == 1:
-            found += [one.id for one in colleges]
-        elif any(one.id == name for one in election.contests):
+        colleges = [contest for contest in election.contests if _words(contest.college) == words]
+        titled = [contest.id for contest in election.contests if _words(contest.title) == words]
+        if len({contest.college for contest in colleges}) == 1:
+            found += [word.id for word in colleges]
+        elif any(contest.id == name for contest in election.contests):
             found.append(item.strip())
         elif len(titled) == 1:
             found += titled
@@ -361,7 +361,7 @@ def named_contests(cell: str, election: Election) -> list[str]:
 @lru_cache(maxsize=1024)
 def _words(text: str) -> frozenset[str]:
     """Return a name's words without plurals, and without the word «college»."""
-    return frozenset(one.removesuffix("s") for one in plain_words(text)) - {"college"}
+    return frozenset(item.removesuffix("s") for item in plain_words(text)) - {"college"}
 
 
 def table_warnings(table: VoterTable) -> Iterator[str]:
@@ -391,7 +391,7 @@ def voters_per_contest(table: VoterTable, election: Election) -> list[tuple[str,
         for row in table.rows.values()
         for item in contest_ids(row.get("contests", ""), election).split(";")
     )
-    voters = Counter(roll_import.id_from(one.partition(":")[0]) for one in items)
+    voters = Counter(roll_import.id_from(college.partition(":")[0]) for college in items)
     return [(title, voters[name]) for name, title in titles_of(election).items()]
 
 
@@ -427,12 +427,12 @@ def number_name(desk_election: DeskElection) -> str:
 
 def template_csv(election: Election) -> bytes:
     """Return a CSV template of voters for the organiser to fill in."""
-    colleges = list(dict.fromkeys(one.college for one in election.contests))
+    colleges = list(dict.fromkeys(contest.college for contest in election.contests))
     rows = [
         [_("Number"), _("Last name"), _("First name"), _("Email"), _("College")],
         *(
-            [str(1001 + index), _("Example"), "A.", "a@example.org", one]
-            for index, one in enumerate(colleges)
+            [str(1001 + index), _("Example"), "A.", "a@example.org", slot]
+            for index, slot in enumerate(colleges)
         ),
     ]
     return write_table([row[: 4 + (len(colleges) > 1)] for row in rows], separator=";", mark=True)

@@ -15,7 +15,7 @@ def weights_of(desk_election: DeskElection) -> dict[str, Counter[int]]:
     found: dict[str, Counter[int]] = {}
     if count_roll(desk_election.folder):
         with BoxContext.open(desk_election.folder) as context:
-            for slot in (one for voter in context.register.voters() for one in voter.slots):
+            for slot in (counts for voter in context.register.voters() for counts in voter.slots):
                 found.setdefault(slot.contest, Counter())[slot.weight] += 1
     return found
 
@@ -28,11 +28,11 @@ def rare_weights(voters: Counter[int], minimum: int) -> list[int]:
 def withdraw_consent(desk_election: DeskElection, before: dict[str, Counter[int]]) -> None:
     """If an import changed unequal weights, stop publishing small counts until the review confirms it again."""
     changed = {
-        name for name, one in weights_of(desk_election).items() if len(one) > 1 and one != before.get(name)
+        name for name, step in weights_of(desk_election).items() if len(step) > 1 and step != before.get(name)
     }
     if changed:
         draft = desk_election.office.draft
         desk_election.mark_step("review", done=False)
         desk_election.office.revise(
-            draft.replace(contests=[one.replace(accept_small=False) for one in draft.contests])
+            draft.replace(contests=[contest.replace(accept_small=False) for contest in draft.contests])
         )

@@ -98,7 +98,7 @@ class WizardThread:
         """The session's steps, each with its CSS class: "done", "now" or ""."""
         now = self.steps.index(self.title)
         return [
-            ("done" if index < now else "now" * (index == now), one) for index, one in enumerate(self.steps)
+            ("done" if index < now else "now" * (index == now), line) for index, line in enumerate(self.steps)
         ]
 
     def start(self, session: Callable[[], object]) -> None:

@@ -58,7 +58,7 @@ class WebWizardUI(WizardUI):
     def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
         wizard = self._wizard
         wizard.who = ""
-        if any(one.shape in _SHAPES_TO_ACKNOWLEDGE for one in wizard.lines):
+        if any(failure.shape in _SHAPES_TO_ACKNOWLEDGE for failure in wizard.lines):
             wizard.ask("continue")
         wizard.title, wizard.does, wizard.steps, wizard.earlier = title, description, list(steps), []
 
@@ -88,7 +88,7 @@ class WebWizardUI(WizardUI):
     def show_report(self, report: Report) -> None:
         for step in report.steps:
             self.show_check(Phrase(step.title), "", right=not step.failures)
-            self.show_list([one.phrase for one in step.shortened])
+            self.show_list([report.phrase for report in step.shortened])
         for remark in report.remarks:
             self.show_text(Phrase("Note: {note}", note=remark))
         self.show_text(Phrase("VERIFIED") if report.verified else Phrase("NOT VERIFIED"))
@@ -205,7 +205,8 @@ class WebWizardUI(WizardUI):
             raise GoBack
         if "stick" in answer:
             return next(
-                (one.folder for one in mounted_drives() if printable(one.folder) == answer["stick"]), None
+                (drive.folder for drive in mounted_drives() if printable(drive.folder) == answer["stick"]),
+                None,
             )
         typed = str(answer.get("path", "")).strip().strip("\"'") if "typed" in answer else ""
         return Path.home() / typed.removeprefix("~/") if typed and "\0" not in typed else None

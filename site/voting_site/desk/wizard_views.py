@@ -147,7 +147,7 @@ def session(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     wizard.language, question = language(), wizard.question
     context = {
         "lines": list(wizard.lines),
-        "drives": [(printable(one.folder), one.label) for one in mounted_drives()],
+        "drives": [(printable(drive.folder), drive.label) for drive in mounted_drives()],
     }
     if question and question.kind == "observations":
         context["observations"] = question.details["read"]()

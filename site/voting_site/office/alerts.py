@@ -98,7 +98,7 @@ def _mail(report: IntegrityReport) -> bool:
     subjects, bodies = [], []
     for code, _name in settings.LANGUAGES:
         with override(code):
-            kinds = dict.fromkeys(one["kind"] for one in report.findings)
+            kinds = dict.fromkeys(finding["kind"] for finding in report.findings)
             grave = not kinds.keys() <= {UNCHECKED, NOTICE}
             subjects.append(_("Alert on the voting site") if grave else _("A check needs attention"))
             context = {

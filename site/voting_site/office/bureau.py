@@ -78,9 +78,9 @@ def _election_context(request: HttpRequest, served: ServedElection) -> dict[str,
         "timeline": _timeline(served),
         "check": integrity_scheduler.last_check(served),
         "found": [
-            (one.time, found[language()])
-            for one in _with_findings(served)[:HISTORY_LENGTH]
-            for found in one.findings
+            (counts.time, found[language()])
+            for counts in _with_findings(served)[:HISTORY_LENGTH]
+            for found in counts.findings
         ],
         "checking": integrity_scheduler.is_checking(served),
         "next_check": from_timestamp(due) if due else None,

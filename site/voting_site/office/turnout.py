@@ -31,7 +31,9 @@ class Turnout:
 def by_contest(served: ServedElection) -> list[Turnout]:
     """Return the turnout of each contest."""
     manifest, voted = served.box.public.manifest, served.box.turnout()
-    return [Turnout(one, voted[one.id], manifest.voters_of(one.id)) for one in manifest.contests]
+    return [
+        Turnout(contest, voted[contest.id], manifest.voters_of(contest.id)) for contest in manifest.contests
+    ]
 
 
 def by_hour(served: ServedElection, day: str, contest: str) -> dict[str, Any] | None:
@@ -52,7 +54,9 @@ def by_hour(served: ServedElection, day: str, contest: str) -> dict[str, Any] | 
     days: dict[str, list[tuple[datetime, int]]] = {}
     for hour in range(first, last + 1, HOUR):
         local = localtime(from_timestamp(hour))
-        days.setdefault(f"{local:%Y-%m-%d}", []).append((local, sum(one.get(hour, 0) for one in chosen)))
+        days.setdefault(f"{local:%Y-%m-%d}", []).append(
+            (local, sum(status.get(hour, 0) for status in chosen))
+        )
     day = day if day in days else max(days)
     return {
         "days": [(name, hours[0][0]) for name, hours in days.items()],

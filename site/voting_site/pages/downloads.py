@@ -46,7 +46,7 @@ def lists_pdf(served: ServedElection, contest: str, language: Language, amendmen
 def profession(request: HttpRequest, election: str, file: str) -> FileResponse:
     """Serve a sealed attachment (a candidate statement or a motion's text); only a PDF is shown inline."""
     served = election_or_404(election)
-    if all(one.file != file for one in served.box.public.manifest.attachments):
+    if all(attachment.file != file for attachment in served.box.public.manifest.attachments):
         raise Http404
     content = (served.folder / "record" / "professions" / file).open("rb")
     if file_kind(file) == "PDF":

@@ -45,9 +45,13 @@ def page_settings(served: ServedElection) -> dict[str, object]:
 def _withheld(served: ServedElection) -> list[str] | None:
     """Return the ids of the contests with too few ballots to be opened (SUM-2); None if that cannot be read."""
     election = served.box.public
-    at_risk = (one for one in election.manifest.contests if not one.accept_small)
+    at_risk = (contest for contest in election.manifest.contests if not contest.accept_small)
     try:
-        return [one.id for one in at_risk if read_contest_result(served.record, election, one).is_withheld]
+        return [
+            sentence.id
+            for sentence in at_risk
+            if read_contest_result(served.record, election, sentence).is_withheld
+        ]
     except EvoteError:  # ballots can still be checked
         return None
 

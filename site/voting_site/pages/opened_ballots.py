@@ -32,7 +32,12 @@ def mark_opened(request: HttpRequest, voter_contest: VoterContest) -> None:
 def opened_urls(request: HttpRequest, voter_contests: Iterable[VoterContest]) -> list[str]:
     """Return the URLs of the ballots that the voter has opened."""
     _remember(
-        request, [one for one in voter_contests if one.state == "in progress" and not _is_near_closing(one)]
+        request,
+        [
+            contest
+            for contest in voter_contests
+            if contest.state == "in progress" and not _is_near_closing(contest)
+        ],
     )
     return list(request.session.get(_OPENED_KEY, ()))
 
@@ -40,7 +45,7 @@ def opened_urls(request: HttpRequest, voter_contests: Iterable[VoterContest]) ->
 def _remember(request: HttpRequest, voter_contests: list[VoterContest]) -> None:
     if voter_contests:  # sorted: the order in which somebody votes is not kept
         request.session[_OPENED_KEY] = sorted(
-            {*request.session.get(_OPENED_KEY, ()), *(one.url for one in voter_contests)}
+            {*request.session.get(_OPENED_KEY, ()), *(contest.url for contest in voter_contests)}
         )
 
 

@@ -48,7 +48,7 @@ SHADES = ("first", "second", "third", "fourth")
 
 
 def _translated(sentences: Iterable[Phrase]) -> list[str]:
-    return [say_in(language(), one) for one in sentences]
+    return [say_in(language(), candidate) for candidate in sentences]
 
 
 @dataclass(frozen=True)
@@ -80,7 +80,7 @@ class OptionResult:
     @property
     def mean(self) -> Fraction:
         """The mean of the votes of a list's candidates (SEA-13)."""
-        return Fraction(sum(one.votes for one in self.names), len(self.names))
+        return Fraction(sum(option.votes for option in self.names), len(self.names))
 
 
 @dataclass(frozen=True)
@@ -161,20 +161,23 @@ class DisplayedResult:
             shades = cycle(SHADES)
             return [
                 OptionResult(
-                    one,
+                    option,
                     won.votes,
-                    self._share(one, won.votes),
+                    self._share(option, won.votes),
                     won.seats > 0,
                     won,
                     next(shades) if won.seats else "",
                     self._candidate_results(index),
                 )
-                for index, (one, won) in enumerate(self.reading.lists)
+                for index, (option, won) in enumerate(self.reading.lists)
             ]
         question = self.reading.question
         marked = (*winning_options(question, self.outcome), *self.outcome.median)
         both = zip(question.options, self.outcome.votes, strict=True)
-        rows = [OptionResult(one, votes, self._share(one, votes), one.id in marked) for one, votes in both]
+        rows = [
+            OptionResult(candidate, votes, self._share(candidate, votes), candidate.id in marked)
+            for candidate, votes in both
+        ]
         return sorted(rows, key=lambda row: (-row.votes, not row.wins)) if question.seats else rows
 
     @cached_property
@@ -213,8 +216,8 @@ class DisplayedResult:
         ballots, elected = self.outcome.votes[index], self.reading.elected_places(index)
         both = zip(self.reading.question.options[index].candidates, self.reading.struck(index), strict=True)
         return tuple(
-            CandidateResult(one.name, struck, ballots - struck, position in elected)
-            for position, (one, struck) in enumerate(both)
+            CandidateResult(threshold.name, struck, ballots - struck, position in elected)
+            for position, (threshold, struck) in enumerate(both)
         )
 
 
@@ -228,7 +231,7 @@ def contest_context(
     )
     outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
     outcomes[contest.id] = reading.outcome
-    quorums = [each for one in contest.questions for each in decision_thresholds(one)]
+    quorums = [contest_id for question in contest.questions for contest_id in decision_thresholds(question)]
     return {
         "anchor": contest.id + suffix,
         "contest": contest,
@@ -244,20 +247,23 @@ def contest_context(
 
 def _same_college(manifest: Manifest, contest: AnyContest) -> list[AnyContest]:
     """Return the other contests in which somebody who is elected here could hold a second seat."""
-    paired = {one for pair in manifest.pairs.items() if contest.id in pair for one in pair}
+    paired = {other for pair in manifest.pairs.items() if contest.id in pair for other in pair}
     return [
-        one
-        for one in manifest.contests
-        if one is not contest
-        and shares_seats(one)
-        and (one.id in paired or (one.body, one.college) == (contest.body, contest.college))
+        voter_contest
+        for voter_contest in manifest.contests
+        if voter_contest is not contest
+        and shares_seats(voter_contest)
+        and (
+            voter_contest.id in paired
+            or (voter_contest.body, voter_contest.college) == (contest.body, contest.college)
+        )
     ]
 
 
 def _outcomes(
     record: RecordFolder, election: PublicElection, contests: Iterable[AnyContest]
 ) -> dict[str, AnyOutcome]:
-    return {one.id: read_contest_result(record, election, one).outcome for one in contests}
+    return {contest.id: read_contest_result(record, election, contest).outcome for contest in contests}
 
 
 def audience_context(record: RecordFolder, election: PublicElection) -> dict[str, Any]:
@@ -269,13 +275,13 @@ def audience_context(record: RecordFolder, election: PublicElection) -> dict[str
     title, basis = _translated([audience_title(), describe_audience_basis(manifest, audience)])
     unions = [
         {
-            "audience": one,
-            "votes": number(int(one.votes)) if one.votes.denominator == 1 else hundredths(one.votes),
-            "count": ceil(one.votes),  # for the plural
-            "share": say_in(language(), percent_in_words(one.share)),
-            "weight": say_in(language(), percent_in_words(one.weight)),
+            "audience": union,
+            "votes": number(int(union.votes)) if union.votes.denominator == 1 else hundredths(union.votes),
+            "count": ceil(union.votes),  # for the plural
+            "share": say_in(language(), percent_in_words(union.share)),
+            "weight": say_in(language(), percent_in_words(union.weight)),
         }
-        for one in audience.unions
+        for union in audience.unions
         if audience.valid
     ]
     return {"title": title, "basis": basis, "unions": unions}

@@ -37,8 +37,8 @@ def results(request: HttpRequest) -> HttpResponse:
         {
             "served": served,
             "contests": [
-                contest_context(served.record, served.box.public, one, f"-{served.name}")
-                for one in served.box.public.manifest.contests
+                contest_context(served.record, served.box.public, contest, f"-{served.name}")
+                for contest in served.box.public.manifest.contests
             ],
             "audience": audience_context(served.record, served.box.public),
             "files": [(name, words) for name, words in FILES.items() if (served.published / name).is_file()],

@@ -56,7 +56,7 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     """Show the signed-in voter's contests and whether they have voted in each."""
     own = list(voter_contests(request))
     context = {
-        "done": sum(one.state == "voted" for one in own),
+        "done": sum(voter_contest.state == "voted" for voter_contest in own),
         "all": len(own),
         "opened": opened_urls(request, own),
         "without_candidates": list(_without_candidates(request)),
@@ -76,7 +76,7 @@ def _without_candidates(request: HttpRequest) -> Iterator[AnyContest]:
 @login_required
 def vote(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     """Show a contest's voting page. Choice, review, encryption and receipt then happen in the browser."""
-    others = {(one.served.name, one.contest.id): one for one in voter_contests(request)}
+    others = {(option.served.name, option.contest.id): option for option in voter_contests(request)}
     voter_contest = others.pop((election, contest), None)
     if voter_contest is None:
         raise Http404
@@ -98,8 +98,8 @@ def vote(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     }
     context = {
         "voter_contest": voter_contest,
-        "next": next((one for one in others.values() if one.open), None),
-        "last": all(one.state == "voted" for one in others.values()),
+        "next": next((voter_contest for voter_contest in others.values() if voter_contest.open), None),
+        "last": all(voter_contest.state == "voted" for voter_contest in others.values()),
         "opened": opened_urls(request, [voter_contest, *others.values()]),
         "settings": settings,
     }

@@ -37,7 +37,10 @@ class Command(BaseCommand):
         accounts = (
             Account.objects.exclude(identifier=None).select_related("user").order_by("user__last_name", "pk")
         )
-        rows = [(one.user.get_username(), one.user.get_full_name(), one.identifier) for one in accounts]
+        rows = [
+            (account.user.get_username(), account.user.get_full_name(), account.identifier)
+            for account in accounts
+        ]
         table = write_table(
             [("voter", "name", "identifier"), *rows], separator=";" if excel else ",", mark=mark or excel
         )
