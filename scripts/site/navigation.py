@@ -20,7 +20,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/fr/proces-verbaux docs/fr/archive docs/compliance/README
         """,
         "Integrators": """
-            docs/tutorial/python docs/reference/commands docs/reference/python docs/how-to/embed
+            docs/tutorial/python docs/tutorial/core docs/reference/commands docs/reference/python docs/how-to/embed
             docs/how-to/django docs/how-to/voting-site docs/how-to/voting-site-pages
             docs/how-to/javascript clients/js/README
             docs/how-to/deploy docs/how-to/web-server docs/how-to/postgresql docs/how-to/upgrade

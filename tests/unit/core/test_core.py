@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import re
 import runpy
 import socket
 import subprocess
@@ -283,3 +284,14 @@ def test_log_proofs_fail_for_other_entry_history_or_origin() -> None:
         )
     for foreign in (replace(old, root=new.root), replace(new, size=7)):
         assert raised(errors.ParameterError, log.prove_inclusion, 0, foreign).check == "BRD-7"
+
+
+def test_core_tutorial_prints_what_it_shows(capsys) -> None:
+    page = (EXAMPLE.parents[1] / "docs" / "tutorial" / "core.md").read_text(encoding="utf-8")
+    steps, names = re.findall(r"(?s)```python\n(.*?)```\n\n```text\n(.*?)```", page), {}
+    assert len(steps) == page.count("```python")
+    assert len(steps[0][0].splitlines()) <= 10
+    for program, shown in steps:
+        with without_io():
+            exec(program, names)
+        assert capsys.readouterr().out == shown
