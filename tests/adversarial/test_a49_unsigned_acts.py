@@ -12,6 +12,7 @@ from dataclasses import replace
 import pytest
 
 from evote.board import Kind, LogWriter
+from evote.crypto.signed_notes import NoteSigner
 from evote.errors import InvalidSignature, StateError, VerificationError
 from evote.manifest.templates import bureau_policy
 from evote.office.act_signing import sign_act, verify_pending_act
@@ -221,16 +222,17 @@ def test_delegate_and_substitute_count_once_in_signing_quorum(tmp_path) -> None:
 def test_audit_rejects_bureau_act_changed_after_signing(rehearsal, tmp_path, name) -> None:
     world = rehearsal.copy(tmp_path / "w")
     act = world.record.read(name, ACTS[name])
+    other_key = NoteSigner.generate(world.reference_signer.name).note_key
     changed = {
-        layout.SEAL: lambda: act.replace(log_key=act.log_key.replace("+", "+", 1), reason=""),
+        layout.SEAL: lambda: act.replace(reference_key=other_key.to_text()),
         layout.OPEN: lambda: act.replace(time=act.time + 1),
         layout.CLOSE: lambda: act.replace(time=act.time + 1),
         layout.MINUTES: lambda: act.replace(remarks="Nothing was wrong."),
     }[name]()
-    if changed == act:
-        changed = act.replace(signatures=act.signatures[:2])
+    assert changed != act
     world.record.write(name, changed)
-    assert any(check == "ACT-8" or check.startswith("ACT-") for check, _ in findings(world))
+    # The register's signature on an opening or a closing breaks too; the bureau's must be refused by itself.
+    assert ("ACT-8", "garnier") in findings(world)
 
 
 def test_standalone_seal_and_opening_checks_reject_unsigned_acts(real) -> None:

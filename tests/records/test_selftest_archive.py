@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from evote.cli.verify.selftest_records import SENTENCES
@@ -19,6 +21,38 @@ def test_audit_gives_expected_verdict_on_packaged_selftest_record(name: str) -> 
     assert report.verified is one.right, report.failures
     if not one.right:
         assert report.failures[0].check in one.checks, report.failures
+
+
+def as_mapping(record: Path) -> dict[str, bytes]:
+    return {
+        path.relative_to(record).as_posix(): path.read_bytes() for path in record.rglob("*") if path.is_file()
+    }
+
+
+SAMPLE = ("under-way", "extra-file", "altered-tile", "withheld-profession", "copied-ballot", "dropped-event")
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(name, marks=() if name in SAMPLE else pytest.mark.e2e)
+        for name in SENTENCES
+        if name != "link"
+    ],
+)  # only a file system has links
+def test_selftest_record_gives_same_report_from_memory_as_from_disk(name: str) -> None:
+    folder, specimens = unpacked()
+    options = {"until": specimens[name].until, "election": specimens[name].election}
+    on_disk, in_memory = (
+        audit_record(record, **options) for record in (folder / name, as_mapping(folder / name))
+    )
+    assert (in_memory.failures, in_memory.notes, in_memory.stage) == (
+        on_disk.failures,
+        on_disk.notes,
+        on_disk.stage,
+    )
+    assert [step.count for step in in_memory.steps] == [step.count for step in on_disk.steps]
+    assert in_memory.verified is specimens[name].right
 
 
 def test_skipping_dkg_checks_lets_forged_selftest_records_pass(monkeypatch) -> None:

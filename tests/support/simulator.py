@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A whole election in a folder, in which every party can be told to lie.
+"""A whole election, in a folder or `in_memory()`, in which every party can be told to lie.
 
 The world plays the server itself, without the ballot box, so that it can publish what an honest server would not.
 Keys are dealt once a parameter set and shared by all worlds of a test run; they are toys.
@@ -77,6 +77,8 @@ from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.record.turnout import ContestTurnout, TurnoutCell, turnout_span
+from evote.storage import Location, MemoryStorage, StoragePath, copy_files
+from evote.storage.files import make_folder, read_bounded, remove_file, remove_tree, write_durably
 from evote.storage.key_files import save_key
 from evote.verify import verify_closing
 from evote.verify.parallel.duplicates import DuplicateFinder
@@ -92,6 +94,24 @@ Commitment = TypeVar("Commitment", bound=UnitCommitment)
 _chain_power = lru_cache(chain_power)  # a device would build it for each ballot
 
 
+def in_memory() -> StoragePath:
+    """Return a folder in a new memory storage, for a test that is not about the disk."""
+    return StoragePath(MemoryStorage()) / "election"
+
+
+def read_bytes(path: Location) -> bytes:
+    return read_bounded(path, 1 << 30)
+
+
+def write_bytes(path: Location, data: bytes) -> None:
+    """Write a file and its folders; on a disk in place and without syncing."""
+    if isinstance(path, Path):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(data)
+    else:
+        write_durably(path, data)
+
+
 def signed_by(
     act: SignedAct, keys: KeyRecord, shares: Mapping[str, KeyShare], trustees: Sequence[str]
 ) -> SignedAct:
@@ -101,7 +121,7 @@ def signed_by(
 
 
 def post_signatures(
-    folder: Path,
+    folder: Location,
     name: str,
     shares: Mapping[str, KeyShare],
     trustees: Sequence[str] = LAWFUL,
@@ -302,7 +322,7 @@ class World:
 
     def __init__(
         self,
-        folder: Path,
+        folder: Location,
         manifest: Manifest,
         signers: Sequence[str] = (),
         *,
@@ -321,7 +341,7 @@ class World:
         self.folder, self.signers = folder, tuple(signers)
         self.record = RecordFolder(folder / "record")
         self.private = folder / "private"
-        self.private.mkdir(parents=True)
+        make_folder(self.private)
         if keyed is None:
             deal, shares, drill = dealt(manifest.parameters, manifest.policy, manifest.mode)
             keyed = deal.record, shares, drill
@@ -358,9 +378,7 @@ class World:
 
     def write(self, name: str, data: bytes) -> None:
         """Write a file of the record."""
-        path = self.record.path / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(data)
+        write_bytes(self.record.path / name, data)
 
     def append(self, kind: Kind, data: bytes) -> None:
         """Append an entry."""
@@ -469,7 +487,7 @@ class World:
             turnout=turnout or one_cell_each(manifest, {one.unit: one.voters for one in found}, span),
         )
         self.append(Kind.CLOSE, self.record.write(layout.CLOSE, self._act(bare)))
-        self.write(layout.CLOSING_CHECKPOINT, (self.record.path / "checkpoint").read_bytes())
+        self.write(layout.CLOSING_CHECKPOINT, self.record.bytes_of("checkpoint"))
 
     def count_ballots(self) -> dict[str, People]:
         """Return the ballots of each unit as published, counted as this election seals its roll."""
@@ -517,9 +535,10 @@ class World:
         }
         return [(one.entry.kind, one.ballot or files[one.entry.digest]) for one in self.reader().items()]
 
-    def copy(self, folder: Path) -> Self:
+    def copy(self, folder: Location) -> Self:
         """Return the same world in another folder."""
-        shutil.copytree(self.folder, folder)
+        on_disk = isinstance(self.folder, Path) and isinstance(folder, Path)
+        (shutil.copytree if on_disk else copy_files)(self.folder, folder)
         other = object.__new__(type(self))
         other.__dict__.update(self.__dict__)
         other.folder, other.record, other.private = (
@@ -538,9 +557,9 @@ class World:
             closing_size: Size of the log right after `close`; its checkpoint is saved anew.
         """
         for name in ("tile", "ballots"):
-            shutil.rmtree(self.record.path / name)
+            remove_tree(self.record.path / name)
         for path in (self.record.path / "checkpoint", self.private / "log.json"):
-            path.unlink()
+            remove_file(path)
         with LogWriter.create(self.record.path, self.private, self.log_signer) as log:
             lines = [(Entry.of(kind, data), data if kind == Kind.BALLOT else b"") for kind, data in items]
             closing = [place for place, (kind, _) in enumerate(items, 1) if kind == Kind.CLOSE]
@@ -553,7 +572,7 @@ class World:
 
 
 def small_world(
-    folder: Path, *, votes: Mapping[str, Sequence[str]], signers: Sequence[str] = (), **options
+    folder: Location, *, votes: Mapping[str, Sequence[str]], signers: Sequence[str] = (), **options
 ) -> World:
     """Return an open election with published votes: unit id -> choices."""
     contests = options.pop("contests", None) or (contest("one"), contest("two", sections=("x", "y")))
@@ -588,7 +607,7 @@ def audit_ballots(
         return auditor, [(check, index) for index, check in sorted(found.items())]
 
 
-def draw_lots(folder: Path, subject: DrawingSubject, names: Sequence[str] = ("Ada", "Bea")) -> Drawing:
+def draw_lots(folder: Location, subject: DrawingSubject, names: Sequence[str] = ("Ada", "Bea")) -> Drawing:
     """Draw lots in an election folder, by secrets of several people."""
     table = DrawingTable(folder, subject)
     for name in names:
@@ -599,13 +618,13 @@ def draw_lots(folder: Path, subject: DrawingSubject, names: Sequence[str] = ("Ad
     return table.finish()
 
 
-def load_json(path: Path):
+def load_json(path: Location):
     """Read a JSON file as plain values."""
-    return json.loads(path.read_bytes())
+    return json.loads(read_bytes(path))
 
 
-def save_json(path: Path, value: object) -> bytes:
+def save_json(path: Location, value: object) -> bytes:
     """Write plain values as canonical JSON."""
     data = canonical_json(value)
-    path.write_bytes(data)
+    write_bytes(path, data)
     return data

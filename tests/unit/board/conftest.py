@@ -3,13 +3,15 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from evote.board import Entry, Kind, LogWriter
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
+from evote.storage import Location
+from evote.storage.files import walk_files
+from evote.storage.location import name_below
+from support.simulator import in_memory, read_bytes
 
 LOG = NoteSigner("vote.example/2024", SigningKey.from_seed(bytes(range(32))))
 
@@ -24,7 +26,7 @@ class Place:
     opening = (act(Kind.SEAL), act(Kind.OPEN))
     closing = tuple(map(act, (Kind.CLOSE, Kind.SUM, Kind.SHARE, Kind.RESULT, Kind.END)))
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Location) -> None:
         self.record = folder / "record"
         self.private = folder / "private"
         self.signer = LOG
@@ -46,13 +48,12 @@ class Place:
                 log.append(batch)
 
     def files(self) -> dict[str, bytes]:
-        return {
-            path.relative_to(self.record).as_posix(): path.read_bytes()
-            for path in self.record.rglob("*")
-            if path.is_file()
-        }
+        found = walk_files(self.record, leftovers=True)
+        return {name_below(self.record, entry.path): read_bytes(entry.path) for entry in found}
 
 
 @pytest.fixture
-def place(tmp_path: Path) -> Place:
-    return Place(tmp_path)
+def place(request: pytest.FixtureRequest) -> Place:
+    """A log on disk, or in memory if the test gives "memory" as an indirect parameter."""
+    is_in_memory = getattr(request, "param", "disk") == "memory"
+    return Place(in_memory() if is_in_memory else request.getfixturevalue("tmp_path"))

@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
 from evote.board.pending_acts import CLOSE, MINUTES, ActsFolder
 from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, UnitMarks
 from evote.record.turnout import ContestTurnout, TurnoutCell
+from support.simulator import in_memory
 
 HOUR = 3600
 
 
-def test_closing_proposal_over_one_megabyte_round_trips(tmp_path) -> None:
+def test_closing_proposal_over_one_megabyte_round_trips() -> None:
     """What the record may hold may wait: a thousand units, two hundred contests over a week of hours."""
     cells = tuple(TurnoutCell.make(start=one * HOUR, end=(one + 1) * HOUR, voters=40) for one in range(168))
     act = Closing.make(
@@ -21,13 +24,13 @@ def test_closing_proposal_over_one_megabyte_round_trips(tmp_path) -> None:
         ),
         turnout=tuple(ContestTurnout.make(contest=f"contest-{one}", cells=cells) for one in range(200)),
     )
-    folder = ActsFolder(tmp_path)
+    folder = ActsFolder(in_memory())
     folder.propose(CLOSE, act)
     assert len(act.to_bytes()) > 1 << 20
     assert folder.read_any(CLOSE) == act
 
 
-def test_minutes_proposal_with_longest_remarks_round_trips(tmp_path) -> None:
+def test_minutes_proposal_with_longest_remarks_round_trips() -> None:
     act = MinutesAct.make(
         election=bytes(32),
         time=0,
@@ -35,6 +38,6 @@ def test_minutes_proposal_with_longest_remarks_round_trips(tmp_path) -> None:
         remarks="é" * 100_000,
         signatures=(),
     )
-    folder = ActsFolder(tmp_path)
+    folder = ActsFolder(in_memory())
     folder.propose(MINUTES, act)
     assert folder.read_any(MINUTES) == act

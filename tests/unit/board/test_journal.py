@@ -12,9 +12,12 @@ from evote.board.operations_journal import Journal, read_chain
 from evote.errors import EncodingError, StateError
 from evote.record import layout
 from evote.record.events import Event
+from evote.storage.files import (
+    write_durably,
+)
 from support.forgery import refused
 from support.kills import SLOW, deaths
-from support.simulator import World, contest, draft, sealed_manifest
+from support.simulator import World, contest, draft, in_memory, sealed_manifest
 
 
 @pytest.fixture
@@ -138,7 +141,7 @@ def test_event_publication_recovers_from_kill_at_any_write(world, tmp_path, ever
 def test_half_written_journal_event_is_ignored_and_removed(journal) -> None:
     """EVT-3"""
     made = filled(journal, 2)
-    (journal.folder / ".3.json.0123.tmp").write_bytes(made[1].to_bytes()[:50])
+    write_durably(journal.folder / ".3.json.0123.tmp", made[1].to_bytes()[:50])
     assert list(journal.events()) == made
     assert journal.record("opened", actor="b", now=120).number == 3
     assert sorted(path.name for path in journal.folder.iterdir()) == ["1.json", "2.json", "3.json"]
@@ -152,8 +155,8 @@ def test_journal_events_are_published_to_log_once_and_in_order(world) -> None:
     assert logged(world) == [one.digest() for one in made]
 
 
-def test_journal_events_are_not_published_to_ended_log(tmp_path) -> None:
-    world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
+def test_journal_events_are_not_published_to_ended_log() -> None:
+    world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.open()
     world.close()
     world.tally()

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 
 import pytest
 
@@ -22,6 +21,17 @@ from evote.errors import (
     WrongFile,
 )
 from evote.record import log_tiles
+from evote.storage.files import (
+    make_folder,
+    remove_empty_folder,
+    remove_file,
+    remove_tree,
+    write_durably,
+)
+from support.simulator import read_bytes
+
+IN_MEMORY = pytest.mark.parametrize("place", ["memory"], indirect=True)
+IN_BOTH = pytest.mark.parametrize("place", ["memory", "disk"], indirect=True)
 
 
 @pytest.fixture
@@ -44,13 +54,14 @@ def refused(place) -> tuple[type[EvoteError], str]:
 
 
 def sign(place, size: int, root: bytes, name: str = "checkpoint") -> None:
-    (place.record / name).write_bytes(Checkpoint(place.key.name, size, root).sign(place.signer))
+    write_durably(place.record / name, Checkpoint(place.key.name, size, root).sign(place.signer))
 
 
 def leaves(place) -> list[bytes]:
     return [leaf_hash(entry.to_bytes()) for entry, _ in place.lines]
 
 
+@IN_BOTH
 def test_log_reader_verifies_valid_log_and_returns_all_entries(filled) -> None:
     log = reader(filled)
     log.verify_log()
@@ -62,17 +73,19 @@ def test_log_reader_verifies_valid_log_and_returns_all_entries(filled) -> None:
     assert log.checkpoint.root == root_of(leaves(filled))
 
 
+@IN_MEMORY
 def test_empty_log_verifies_unless_stray_tile_exists(place) -> None:
     place.fill()
     log = reader(place)
     log.verify_log()
     assert (list(log.items()), log.root_at(0), log.consistency_proof(0)) == ([], EMPTY_ROOT, [])
-    (place.record / "tile").mkdir()
+    make_folder(place.record / "tile")
     reader(place).verify_log()
-    (place.record / "tile" / "x").touch()
+    write_durably(place.record / "tile" / "x", b"")
     assert refused(place) == (BoardInconsistency, "BRD-14")
 
 
+@IN_MEMORY
 def test_log_reader_returns_valid_roots_and_merkle_proofs(filled) -> None:
     log, hashes = reader(filled), leaves(filled)
     for size in (0, 1, 2, 200, 255, 256, 257, 306, 307):
@@ -92,11 +105,12 @@ def test_log_reader_returns_valid_roots_and_merkle_proofs(filled) -> None:
             call()
 
 
+@IN_MEMORY
 def test_log_reader_rejects_root_or_proof_from_tampered_tile(filled) -> None:
     """A caller may ask for a root without having read the entries; the tiles may lie then."""
     path = filled.record / "tile/0/000"
-    data = path.read_bytes()
-    path.write_bytes(bytes(32) + data[32:])
+    data = read_bytes(path)
+    write_durably(path, bytes(32) + data[32:])
     for call in (lambda: reader(filled).root_at(1), lambda: reader(filled).inclusion_proof(1)):
         with pytest.raises(BoardInconsistency) as caught:
             call()
@@ -116,30 +130,32 @@ def test_log_reader_rejects_root_or_proof_from_tampered_tile(filled) -> None:
         ("checkpoint", None),
     ],
 )
+@IN_BOTH
 def test_log_reader_rejects_any_altered_or_missing_file(filled, path: str, check: str | None) -> None:
     target = filled.record / path
-    good = target.read_bytes()
+    good = read_bytes(target)
     for changed in (b"", good[:-1], good + b"\0", good[:-20] + bytes([good[-20] ^ 1]) + good[-19:], bytes(9)):
-        target.write_bytes(changed)
+        write_durably(target, changed)
         kind, found = refused(filled)
         assert issubclass(kind, (BoardInconsistency, EncodingError, InvalidSignature))
         assert found == check if check else found.startswith("BRD-")
-    target.unlink()
+    remove_file(target)
     assert refused(filled)[0] in {BoardInconsistency, WrongFile}
-    target.mkdir()
+    make_folder(target)
     assert refused(filled)[0] in {BoardInconsistency, WrongFile}
-    target.rmdir()
-    target.write_bytes(good)
+    remove_empty_folder(target)
+    write_durably(target, good)
     reader(filled).verify_log()
 
 
+@IN_MEMORY
 def test_log_reader_detects_change_to_any_byte(place) -> None:
     place.fill([*place.opening, *place.ballots(0, 1)])
     for path, good in place.files().items():
         for i in range(len(good)):
-            (place.record / path).write_bytes(good[:i] + bytes([good[i] ^ 0x80]) + good[i + 1 :])
+            write_durably(place.record / path, good[:i] + bytes([good[i] ^ 0x80]) + good[i + 1 :])
             assert refused(place)[1].startswith("BRD-")
-        (place.record / path).write_bytes(good)
+        write_durably(place.record / path, good)
     reader(place).verify_log()
 
 
@@ -150,10 +166,10 @@ def test_log_reader_detects_change_to_any_byte(place) -> None:
         "ballots/001.p/50", "ballots/.hidden", "tile/entries/000.p/7", "tile/0/000.p/x/y", "tile/0/x000/000", "tile/\udcff",
     ],
 )  # fmt: skip
+@IN_BOTH
 def test_log_reader_rejects_unknown_files(filled, path: str) -> None:
     target = filled.record / path
-    target.parent.mkdir(parents=True, exist_ok=True)
-    target.write_bytes(b"")
+    write_durably(target, b"")
     assert refused(filled) == (BoardInconsistency, "BRD-14")
 
 
@@ -172,8 +188,9 @@ def test_log_reader_rejects_symlinks_and_named_pipes(filled) -> None:
     assert refused(filled) == (BoardInconsistency, "BRD-14")
 
 
+@IN_MEMORY
 def test_listing_log_entries_detects_missing_ballot_bundle(filled) -> None:
-    (filled.record / "ballots/000").unlink()
+    remove_file(filled.record / "ballots/000")
     with pytest.raises(BoardInconsistency) as caught:
         list(reader(filled).entries())
     assert (caught.value.check, caught.value.subject) == ("BRD-14", "ballots/000")
@@ -181,7 +198,7 @@ def test_listing_log_entries_detects_missing_ballot_bundle(filled) -> None:
 
 def rebuild(place, lines) -> None:
     """Write a log that is right in itself, whatever its entries are: the server has the key."""
-    shutil.rmtree(place.record)
+    remove_tree(place.record)
     edge = log_tiles.TileEdge()
     store = {}
     for number, width in log_tiles.tile_widths(len(lines)):
@@ -194,11 +211,11 @@ def rebuild(place, lines) -> None:
         store.update({tile.path: tile.data for tile in edge.add(leaf_hash(line))})
     store.update({tile.path: tile.data for tile in edge.partial_tiles()})
     for path, data in store.items():
-        (place.record / path).parent.mkdir(parents=True, exist_ok=True)
-        (place.record / path).write_bytes(data)
+        write_durably(place.record / path, data)
     sign(place, len(lines), edge.root())
 
 
+@IN_MEMORY
 def test_log_reader_rejects_signed_log_with_misordered_or_malformed_entries(filled) -> None:
     good = [(entry.to_bytes(), ballot) for entry, ballot in filled.lines]
     rebuild(filled, good)
@@ -221,6 +238,7 @@ def test_log_reader_rejects_signed_log_with_misordered_or_malformed_entries(fill
         assert refused(filled) == (kind, check)
 
 
+@IN_MEMORY
 def test_log_reader_rejects_empty_ballot(place) -> None:
     place.fill(list(place.opening))
     empty = b"evote/ballot/v1 47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU\n"
@@ -228,12 +246,14 @@ def test_log_reader_rejects_empty_ballot(place) -> None:
     assert refused(place) == (BoardInconsistency, "BRD-12")
 
 
+@IN_MEMORY
 def test_log_reader_rejects_oversized_ballot_length(filled) -> None:
     path = filled.record / "ballots/000"
-    path.write_bytes(bytes(8) + b"\xff\xff\xff\xff" + bytes(100))
+    write_durably(path, bytes(8) + b"\xff\xff\xff\xff" + bytes(100))
     assert refused(filled) == (EncodingError, "BRD-12")
 
 
+@IN_MEMORY
 def test_log_reader_rejects_checkpoint_with_wrong_key_size_or_root(filled) -> None:
     with pytest.raises(InvalidSignature) as caught:
         LogReader(filled.record, NoteKey(filled.key.name, NoteSigner.generate("x").key.public))
@@ -250,6 +270,7 @@ def test_log_reader_rejects_checkpoint_with_wrong_key_size_or_root(filled) -> No
         LogReader(filled.record.parent, filled.key)
 
 
+@IN_MEMORY
 def test_a9_log_consistency_check_detects_truncation_fork_and_rewrite(filled) -> None:
     older = reader(filled).checkpoint
     at_100 = Checkpoint(older.origin, 100, reader(filled).root_at(100))
@@ -273,6 +294,7 @@ def test_a9_log_consistency_check_detects_truncation_fork_and_rewrite(filled) ->
     assert caught.value.check == "BRD-15"
 
 
+@IN_MEMORY
 def test_log_reader_returns_entry_kinds_as_written(filled) -> None:
     kinds = [entry.kind for _, entry in reader(filled).entries()]
     assert kinds.count(Kind.BALLOT) == 300
@@ -297,6 +319,7 @@ def prefix_of(place, size: int, **changes) -> LogPrefix:
 
 
 @pytest.mark.parametrize("size", PREFIXES)
+@IN_MEMORY
 def test_incremental_log_read_returns_only_entries_after_prefix(filled, size) -> None:
     bundles = list(reader(filled).bundles(prefix_of(filled, size)))
     entries = [entry for bundle in bundles for entry in bundle.entries]
@@ -313,35 +336,40 @@ def prefix_refused(place, prefix: LogPrefix) -> str:
 
 
 @pytest.mark.parametrize("size", PREFIXES)
+@IN_MEMORY
 def test_incremental_log_read_rejects_wrong_prefix_root(filled, size) -> None:
     assert prefix_refused(filled, prefix_of(filled, size, root=b"r" * 32)) == "BRD-3"
     other = prefix_of(filled, size).root
     assert prefix_refused(filled, prefix_of(filled, 300 if size != 300 else 303, root=other)) == "BRD-3"
 
 
+@IN_MEMORY
 def test_incremental_log_read_rejects_log_shorter_than_prefix(filled) -> None:
     sign(filled, 200, root_of(leaves(filled)[:200]))
     assert prefix_refused(filled, prefix_of(filled, 300)) == "BRD-15"
 
 
+@IN_MEMORY
 def test_incremental_log_read_rejects_ballots_after_closed_prefix(filled) -> None:
     """Ballots that follow a close are refused, though the close itself is not read again."""
     assert prefix_refused(filled, prefix_of(filled, 200, phase=Phase.CLOSED)) == "BRD-9"
 
 
+@IN_MEMORY
 def test_incremental_log_read_rejects_reordered_entries_in_prefix(filled) -> None:
     path = filled.record / "tile" / "entries" / "001.p" / "51"
-    data = path.read_bytes()
+    data = read_bytes(path)
     first = int.from_bytes(data[:2], "big")
     size = 2 + first
     swapped = data[size : 2 * size] + data[:size] + data[2 * size :]
-    path.write_bytes(swapped)
+    write_durably(path, swapped)
     assert prefix_refused(filled, prefix_of(filled, 300)) == "BRD-3"
 
 
+@IN_MEMORY
 def test_incremental_log_read_rejects_tampered_tile_in_prefix(filled) -> None:
     path = filled.record / "tile" / "0" / "001.p" / "51"
-    data = bytearray(path.read_bytes())
+    data = bytearray(read_bytes(path))
     data[0] ^= 1
-    path.write_bytes(bytes(data))
+    write_durably(path, bytes(data))
     assert prefix_refused(filled, prefix_of(filled, 300)) == "BRD-3"

@@ -35,6 +35,7 @@ from evote.storage.files import write_durably
 from evote.storage.key_files import load_key
 from evote.verify import audit_record
 from support.local_web import LocalWeb
+from support.ports import reserved_port
 from support.simulator import World, contest, draft, sealed_manifest
 from support.waiting import DEADLINE
 from support.witnesses import name_witnesses, reply
@@ -213,7 +214,7 @@ def test_witness_reporting_changing_sizes_is_asked_at_most_three_times(scene) ->
 
 
 def test_unreachable_witnesses_are_reported_and_do_not_block_log(tmp_path, local_web) -> None:
-    world = make_world(tmp_path, [local_web.nobody(), "http://[2001:db8::1]:9/", ""], 2)
+    world = make_world(tmp_path, [local_web.nobody(), f"http://127.0.0.1:{reserved_port()}/", ""], 2)
     result = cosign_published(world.record, world.election, world.private, seconds=1)
     assert result.cosigned.present == ()
     assert len(result.failures) == 2  # the third is asked by file

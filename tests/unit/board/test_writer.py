@@ -16,6 +16,10 @@ from evote.board.log_writer import LogLine
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, EvoteError, InvalidSignature, ParameterError, StateError, StorageError
 from evote.storage.key_files import save_key
+from support.simulator import in_memory
+
+IN_MEMORY = pytest.mark.parametrize("place", ["memory"], indirect=True)
+IN_BOTH = pytest.mark.parametrize("place", ["memory", "disk"], indirect=True)
 
 
 def verified(place) -> LogReader:
@@ -26,10 +30,10 @@ def verified(place) -> LogReader:
 
 @settings(max_examples=8, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.integers(1, 300), min_size=1, max_size=4))
-def test_log_files_do_not_depend_on_append_batch_sizes(tmp_path_factory, place, sizes: list[int]) -> None:
+def test_log_files_do_not_depend_on_append_batch_sizes(place, sizes: list[int]) -> None:
     """However the same entries arrive, the files are byte for byte the same."""
-    place = type(place)(tmp_path_factory.mktemp("log"))
-    once = type(place)(tmp_path_factory.mktemp("log"))
+    place = type(place)(in_memory())
+    once = type(place)(in_memory())
     total = sum(sizes)
     once.fill([*place.opening, *place.ballots(0, total)])
     with place.create() as log:
@@ -42,6 +46,7 @@ def test_log_files_do_not_depend_on_append_batch_sizes(tmp_path_factory, place, 
     assert place.files() == once.files()
 
 
+@IN_MEMORY
 def test_reopened_log_writer_keeps_size_phase_and_entries(place) -> None:
     place.fill(list(place.opening))
     with place.open() as log:
@@ -53,10 +58,11 @@ def test_reopened_log_writer_keeps_size_phase_and_entries(place) -> None:
         assert list(log.entries(0, 2)) == [entry for entry, _ in place.opening]
     with place.open() as log:
         assert log.phase == Phase.ENDED
-        assert log.signed_checkpoint() == (place.record / "checkpoint").read_bytes()
+        assert log.signed_checkpoint() == place.files()["checkpoint"]
     assert verified(place).checkpoint.size == 707
 
 
+@IN_MEMORY
 def test_log_append_does_not_scan_directory(place, monkeypatch: pytest.MonkeyPatch) -> None:
     """Else a log of n ballots takes n^2 steps."""
     with place.create() as log:
@@ -67,6 +73,7 @@ def test_log_append_does_not_scan_directory(place, monkeypatch: pytest.MonkeyPat
             assert verified(place).checkpoint == log.checkpoint
 
 
+@IN_BOTH
 def test_log_append_removes_leftovers_of_failed_append(place, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_: object) -> None:
         raise StorageError("The disk is full.")
@@ -81,6 +88,7 @@ def test_log_append_removes_leftovers_of_failed_append(place, monkeypatch: pytes
         assert verified(place).checkpoint == log.checkpoint
 
 
+@IN_MEMORY
 def test_log_writer_acts_returns_only_non_ballot_entries(place) -> None:
     lines = [*place.opening, *place.ballots(0, 600), *place.closing]
     place.fill(lines)
@@ -88,6 +96,7 @@ def test_log_writer_acts_returns_only_non_ballot_entries(place) -> None:
         assert list(log.acts()) == [entry for entry, _ in lines if entry.kind != Kind.BALLOT]
 
 
+@IN_MEMORY
 def test_log_writer_rejects_entries_out_of_order(place) -> None:
     with place.create() as log:
         before = place.files()
@@ -105,6 +114,7 @@ def test_log_writer_rejects_entries_out_of_order(place) -> None:
         assert caught.value.check == "BRD-9"
 
 
+@IN_MEMORY
 def test_log_writer_rejects_mismatched_empty_or_oversized_ballot(place) -> None:
     with place.create() as log:
         log.append(place.opening)
@@ -119,6 +129,7 @@ def test_log_writer_rejects_mismatched_empty_or_oversized_ballot(place) -> None:
     verified(place)
 
 
+@IN_MEMORY
 def test_log_append_at_given_index_is_idempotent(place) -> None:
     with place.create() as log:
         log.append(place.opening, at=0)
@@ -194,7 +205,7 @@ def test_killed_log_writer_releases_lock_and_leaves_usable_log(place) -> None:
     save_key(place.private / "log.key", place.signer)
     program = (
         "import os, sys, pathlib\n"
-        "from evote.board import writer, Entry, Kind\n"
+        "from evote.board import log_writer as writer, Entry, Kind\n"
         "from evote.crypto.signed_notes import NoteSigner\n"
         "private = pathlib.Path(sys.argv[2])\n"
         "from evote.storage.key_files import load_key\n"
@@ -210,6 +221,7 @@ def test_killed_log_writer_releases_lock_and_leaves_usable_log(place) -> None:
     assert verified(place).checkpoint.size == 3
 
 
+@IN_MEMORY
 def test_failed_log_write_raises_storage_error_and_log_stays_valid(
     place, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -301,6 +313,7 @@ def test_log_writer_rejects_damaged_state_or_wrong_key(place) -> None:
         place.open()
 
 
+@IN_BOTH
 def test_log_can_be_created_again_only_while_empty(place) -> None:
     place.create().close()
     with place.create() as log:
@@ -310,6 +323,7 @@ def test_log_can_be_created_again_only_while_empty(place) -> None:
     assert caught.value.check == "BRD-18"
 
 
+@IN_BOTH
 def test_log_lock_allows_only_one_writer(place) -> None:
     with place.create() as log:
         for attempt in (place.open, place.create):
@@ -348,6 +362,7 @@ def test_log_writer_with_unusable_state_folder_raises_storage_error(place) -> No
         LogWriter(place.record, place.private, place.signer)
 
 
+@IN_MEMORY
 def test_appended_log_entries_are_read_back(place) -> None:
     lines: list[LogLine] = [*place.opening, *place.ballots(0, 2)]
     place.fill(lines)

@@ -11,17 +11,30 @@ from evote.protocol.unit_tally import UnitTally
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.record.amendment_changes import HoursChange
+from evote.storage.files import (
+    write_durably,
+)
 from evote.verify import audit_record, verify_closing, verify_record
 from evote.verify.report import STAGES
 from evote.verify.signed_acts import verify_closing_act, verify_opening_act
-from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
+from support.simulator import (
+    CLOSES,
+    LAWFUL,
+    OPENS,
+    World,
+    contest,
+    draft,
+    in_memory,
+    sealed_manifest,
+    small_world,
+)
 
 VOTES = {"one-all": ["a", "b", "blank"], "two-x": ["c"], "two-y": ["a"]}
 
 
 @pytest.fixture(scope="module")
-def finished(tmp_path_factory) -> World:
-    made = small_world(tmp_path_factory.mktemp("audit") / "w", votes=VOTES)
+def finished() -> World:
+    made = small_world(in_memory(), votes=VOTES)
     made.close()
     made.tally()
     return made
@@ -52,8 +65,8 @@ def test_verify_closing_returns_one_sum_per_counting_unit(finished) -> None:
 
 
 @pytest.mark.parametrize("until", ["closed", "end"])
-def test_record_short_of_requested_stage_fails_verification(tmp_path, until) -> None:
-    world = small_world(tmp_path / "w", votes=VOTES)
+def test_record_short_of_requested_stage_fails_verification(until) -> None:
+    world = small_world(in_memory(), votes=VOTES)
     report = audit_record(world.record.path, until=until)
     assert (report.verified, [one.check for one in report.failures]) == (False, ["END-1"])
     assert report.stage == "open"
@@ -65,9 +78,9 @@ def test_record_short_of_requested_stage_fails_verification(tmp_path, until) -> 
 @pytest.mark.parametrize(
     ("name", "found"), [(layout.CLOSE, list(STAGES[1:])), (layout.sum_path("one-all"), ["end"])]
 )
-def test_audit_to_earlier_stage_checks_closing_but_skips_tally(finished, tmp_path, name, found) -> None:
+def test_audit_to_earlier_stage_checks_closing_but_skips_tally(finished, name, found) -> None:
     """REC-6: a wrong closing is found whatever is asked for."""
-    world = finished.copy(tmp_path / "w")
+    world = finished.copy(in_memory())
     assert audit_record(world.record.path, until="sealed").verified
     world.write(name, world.record.bytes_of(name)[:-1])
     assert [
@@ -75,17 +88,16 @@ def test_audit_to_earlier_stage_checks_closing_but_skips_tally(finished, tmp_pat
     ] == found
 
 
-def test_verify_record_raises_first_audit_finding(finished, tmp_path) -> None:
-    world = finished.copy(tmp_path / "w")
+def test_verify_record_raises_first_audit_finding(finished) -> None:
+    world = finished.copy(in_memory())
     world.write(layout.README, b"")
     with pytest.raises(VerificationError) as caught:
         verify_record(world.record.path)
     assert (caught.value.check, caught.value.subject) == ("REC-5", layout.README)
 
 
-def test_audit_of_record_without_seal_stops_after_first_step(tmp_path) -> None:
-    (tmp_path / "checkpoint").write_bytes(b"all that is left")
-    report = audit_record(tmp_path)
+def test_audit_of_record_without_seal_stops_after_first_step() -> None:
+    report = audit_record({"checkpoint": b"all that is left"})
     assert [one.check for one in report.failures] == ["ACT-1"]
     assert (len(report.steps), report.election, report.stage) == (1, "", "nothing")
 
@@ -99,8 +111,8 @@ def test_audit_of_record_without_seal_stops_after_first_step(tmp_path) -> None:
         (CLOSES, CLOSES - 1, ["ACT-3"]),  # closed before it was opened
     ],
 )
-def test_audit_notes_early_acts_and_rejects_closing_before_opening(tmp_path, opened, closed, checks) -> None:
-    world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
+def test_audit_notes_early_acts_and_rejects_closing_before_opening(opened, closed, checks) -> None:
+    world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.open(opened)
     world.close(time=closed)
     report = audit_record(world.record.path, until="closed")
@@ -111,8 +123,8 @@ def test_audit_notes_early_acts_and_rejects_closing_before_opening(tmp_path, ope
 
 
 @pytest.mark.parametrize("extended", ["before", "after"])
-def test_opening_time_is_checked_against_amendments_logged_before_it(tmp_path, extended) -> None:
-    world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
+def test_opening_time_is_checked_against_amendments_logged_before_it(extended) -> None:
+    world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     later = world.act(HoursChange.make(closes=CLOSES + 3600, grace_ends=CLOSES + 3600))
     for step in ("before", "opening", "after"):
         if step == "opening":
@@ -123,15 +135,15 @@ def test_opening_time_is_checked_against_amendments_logged_before_it(tmp_path, e
     assert checks == ([] if extended == "before" else ["ACT-2"])
 
 
-def real(tmp_path) -> World:
+def real() -> World:
     manifest = sealed_manifest(draft((contest("one"),), mode="REAL"), {"one-all": (3, 3)})
-    return World(tmp_path / "w", manifest, LAWFUL)
+    return World(in_memory(), manifest, LAWFUL)
 
 
 @pytest.mark.parametrize("seconds", [0, 1])
-def test_early_opening_or_closing_of_real_election_is_rejected(tmp_path, seconds) -> None:
+def test_early_opening_or_closing_of_real_election_is_rejected(seconds) -> None:
     """The acts alone: with toy keys the manifest of a real election is refused before."""
-    world = real(tmp_path)
+    world = real()
     world.open(OPENS - seconds)
     world.close(time=CLOSES - seconds)
     opening, closing = world.record.read(layout.OPEN, Opening), world.record.read(layout.CLOSE, Closing)
@@ -147,8 +159,8 @@ def test_early_opening_or_closing_of_real_election_is_rejected(tmp_path, seconds
     assert checks == (["ACT-2", "ACT-3"] if seconds else [])
 
 
-def test_audit_of_real_election_has_no_test_mode_note(tmp_path) -> None:
-    world = real(tmp_path)
+def test_audit_of_real_election_has_no_test_mode_note() -> None:
+    world = real()
     world.open()
     report = audit_record(world.record.path, until="open")
     assert [one.check for one in report.failures] == ["MAN-11"]  # toy keys
@@ -159,8 +171,8 @@ def test_audit_of_real_election_has_no_test_mode_note(tmp_path) -> None:
     ("changes", "check"),
     [({"early": True}, "ACT-2"), ({"time": OPENS - 1}, "ACT-2"), ({"election": b"o" * 32}, "ACT-2")],
 )
-def test_opening_act_with_wrong_early_flag_or_election_is_rejected(tmp_path, changes, check) -> None:
-    world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
+def test_opening_act_with_wrong_early_flag_or_election_is_rejected(changes, check) -> None:
+    world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     fields = {"election": world.election.id, "time": OPENS, "early": False, **changes}
     bare = Opening.make(**fields, signatures=(), register_signature=b"", ballots=0, marks=0)
     world.append(Kind.OPEN, world.record.write(layout.OPEN, world._act(bare)))
@@ -168,18 +180,18 @@ def test_opening_act_with_wrong_early_flag_or_election_is_rejected(tmp_path, cha
     assert [one.check for one in report.failures] == [check]
 
 
-def test_opening_act_signed_with_log_key_is_rejected(tmp_path) -> None:
-    world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
+def test_opening_act_signed_with_log_key_is_rejected() -> None:
+    world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.register_signer = world.log_signer
     world.open()
     assert [one.check for one in audit_record(world.record.path, until="open").failures] == ["ACT-2"]
 
 
-def test_audit_reports_uncomputable_sums_as_finding(tmp_path, monkeypatch) -> None:
+def test_audit_reports_uncomputable_sums_as_finding(monkeypatch) -> None:
     def refuse(*_: object) -> None:
         raise VerificationError("No sum can be formed.")
 
-    world = small_world(tmp_path / "w", votes={"one-all": "ab"})
+    world = small_world(in_memory(), votes={"one-all": "ab"})
     world.close()
     world.tally()
     monkeypatch.setattr("evote.verify.audit.expected_sums", refuse)
@@ -187,11 +199,11 @@ def test_audit_reports_uncomputable_sums_as_finding(tmp_path, monkeypatch) -> No
     assert (first.check, first.subject) == ("SUM-1", "sums")
 
 
-def test_constantly_changing_record_gives_no_verdict_after_four_attempts(tmp_path) -> None:
-    record, attempts = small_world(tmp_path / "w", votes={}).record, count(1)
+def test_constantly_changing_record_gives_no_verdict_after_four_attempts() -> None:
+    record, attempts = small_world(in_memory(), votes={}).record, count(1)
 
     def read() -> None:
-        (record.path / "checkpoint").write_text(f"head {next(attempts)}")
+        write_durably(record.path / "checkpoint", b"head %d" % next(attempts))
         raise VerificationError("A tile is missing.", check="BRD-10")
 
     with pytest.raises(CouldNotCheck, match="under way") as caught:

@@ -8,17 +8,22 @@ import pytest
 from evote.board import Entry, Kind
 from evote.record import layout
 from evote.record.events import Event
+from evote.storage.files import (
+    move,
+    remove_file,
+    write_durably,
+)
 from evote.verify import audit_record
-from support.simulator import OPENS, World, small_world
+from support.simulator import OPENS, World, in_memory, read_bytes, small_world
 
 EVENTS = 4
 
 
 @pytest.fixture(scope="module")
-def base(tmp_path_factory) -> World:
+def base() -> World:
     """An open election with ballots before, between and after four events."""
     # The roll of a unit has two more voters than its votes here.
-    made = small_world(tmp_path_factory.mktemp("events") / "w", votes={"one-all": ["a", "b"]})
+    made = small_world(in_memory(), votes={"one-all": ["a", "b"]})
     for number in range(EVENTS):
         made.note(now=OPENS + 60 * number, detail=str(number))
         made.publish([made.encrypt(("two-x", "two-y")[number % 2], "a")])
@@ -27,8 +32,8 @@ def base(tmp_path_factory) -> World:
 
 
 @pytest.fixture
-def world(base, tmp_path) -> World:
-    return base.copy(tmp_path / "w")
+def world(base) -> World:
+    return base.copy(in_memory())
 
 
 def checks(world: World, **options) -> list[str]:
@@ -73,22 +78,22 @@ def test_audit_counts_events_and_notes_alerts(world) -> None:
 
 @pytest.mark.parametrize("number", [1, 3, 4])
 def test_missing_event_file_fails_audit(world, number) -> None:
-    path(world, number).unlink()
+    remove_file(path(world, number))
     assert checks(world) == ["REC-3", "EVT-1"]
 
 
 def test_altered_event_file_fails_audit(world) -> None:
-    changed = Event.from_bytes(path(world, 2).read_bytes()).replace(actor="nobody")
-    path(world, 2).write_bytes(changed.to_bytes())
+    changed = Event.from_bytes(read_bytes(path(world, 2))).replace(actor="nobody")
+    write_durably(path(world, 2), changed.to_bytes())
     assert checks(world) == ["REC-3", "REC-3", "EVT-1"]
 
 
 def test_event_removed_from_log_and_folder_fails_audit(world) -> None:
     """The chain shows a gap even to whoever never saw the log before."""
-    kept = [one for one in items(world) if one[1] != path(world, 2).read_bytes()]
-    path(world, 2).unlink()
+    kept = [one for one in items(world) if one[1] != read_bytes(path(world, 2))]
+    remove_file(path(world, 2))
     for number in (3, 4):
-        path(world, number).rename(path(world, number - 1))
+        move(path(world, number), path(world, number - 1))
     assert signed_anew(world, kept) == ["EVT-1"]
 
 
@@ -100,28 +105,28 @@ def test_reordered_events_in_log_fail_audit(world) -> None:
 
 
 def test_altered_event_fails_audit_even_with_log_signed_again(world) -> None:
-    changed = Event.from_bytes(path(world, 2).read_bytes()).replace(reason="because")
-    path(world, 2).write_bytes(changed.to_bytes())
+    changed = Event.from_bytes(read_bytes(path(world, 2))).replace(reason="because")
+    write_durably(path(world, 2), changed.to_bytes())
     assert signed_anew(world, items(world)) == ["EVT-1"]
 
 
 def test_event_with_decreasing_time_fails_audit(world) -> None:
-    last = Event.from_bytes(path(world, 4).read_bytes())
-    path(world, 4).write_bytes(last.replace(time=OPENS - 60).to_bytes())
+    last = Event.from_bytes(read_bytes(path(world, 4)))
+    write_durably(path(world, 4), last.replace(time=OPENS - 60).to_bytes())
     assert signed_anew(world, items(world)) == ["EVT-1"]
 
 
-def test_event_of_other_election_fails_audit(base, world, tmp_path) -> None:
-    other = small_world(tmp_path / "other", votes={})
+def test_event_of_other_election_fails_audit(base, world) -> None:
+    other = small_world(in_memory(), votes={})
     other.note(now=OPENS + 600)
-    path(world, 4).write_bytes(other.record.bytes_of(layout.event_path(1)))
+    write_durably(path(world, 4), other.record.bytes_of(layout.event_path(1)))
     assert signed_anew(world, items(world)) == ["EVT-1"]
 
 
 def test_event_file_missing_from_log_fails_audit(world) -> None:
-    last = Event.from_bytes(path(world, 4).read_bytes())
+    last = Event.from_bytes(read_bytes(path(world, 4)))
     more = last.replace(number=5, previous=last.digest())
-    path(world, 5).write_bytes(more.to_bytes())
+    write_durably(path(world, 5), more.to_bytes())
     assert checks(world) == ["REC-3", "EVT-1"]
 
 
@@ -133,13 +138,13 @@ def test_event_logged_twice_fails_audit(world) -> None:
 
 @pytest.mark.parametrize("name", ["events/05.json", "events/x.json", "events/100001.json", "events/a/1.json"])
 def test_invalid_event_file_name_fails_audit(world, name) -> None:
-    world.write(name, path(world, 4).read_bytes())
+    world.write(name, read_bytes(path(world, 4)))
     assert "REC-1" in checks(world)
 
 
 def test_event_file_containing_ballot_fails_audit(world) -> None:
     """One ballot under the name of an event, named by the log as an event."""
-    path(world, 4).write_bytes(world.ballots[0])
+    write_durably(path(world, 4), world.ballots[0])
     assert signed_anew(world, items(world)) == ["ENC-5"]
 
 

@@ -9,14 +9,20 @@ from evote.board import Checkpoint, Kind
 from evote.errors import VerificationError
 from evote.record import layout
 from evote.record.acts import Closing
+from evote.storage.files import (
+    remove_file,
+)
 from evote.verify import audit_record, verify_closing, verify_record
 from support.simulator import (
     CLOSES,
     OPENS,
     World,
     contest,
+    dealt,
     draft,
+    in_memory,
     load_json,
+    read_bytes,
     save_json,
     sealed_manifest,
     small_world,
@@ -24,8 +30,8 @@ from support.simulator import (
 
 
 @pytest.fixture
-def world(tmp_path) -> World:
-    return small_world(tmp_path / "world", votes={"one-all": ["a", "b"], "two-x": ["c"]})
+def world() -> World:
+    return small_world(in_memory(), votes={"one-all": ["a", "b"], "two-x": ["c"]})
 
 
 def checks(world: World, **options) -> set[str]:
@@ -39,7 +45,19 @@ def test_checkpoint_claiming_huge_size_fails_audit(world) -> None:
     assert "BRD-11" in checks(world, until="open")
 
 
-def test_key_record_with_altered_trustee_index_stops_audit(world) -> None:
+def test_sealed_key_record_with_trustee_outside_group_stops_audit() -> None:
+    deal, shares, drill = dealt()
+    first, second = deal.record.groups
+    stray = second.trustees[0].replace(index=20)
+    keys = deal.record.replace(groups=(first, second.replace(trustees=(stray, *second.trustees[1:]))))
+    manifest = sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)})
+    world = World(in_memory(), manifest, keyed=(keys, shares, drill))
+    report = audit_record(world.record.path, until="sealed")
+    assert [(finding.check, finding.subject) for finding in report.failures] == [("KEY-8", layout.KEYS)]
+    assert report.steps[-1].failures == report.failures  # no later step ran
+
+
+def test_key_record_altered_after_sealing_stops_audit(world) -> None:
     world.close()
     world.tally()
     keys = load_json(world.record.path / layout.KEYS)
@@ -48,9 +66,9 @@ def test_key_record_with_altered_trustee_index_stops_audit(world) -> None:
     assert checks(world) == {"ACT-1"}
 
 
-def test_total_ballot_weight_beyond_integer_limit_fails_audit(tmp_path) -> None:
+def test_total_ballot_weight_beyond_integer_limit_fails_audit() -> None:
     plan = draft((contest("one", lists=1),))
-    world = World(tmp_path / "world", sealed_manifest(plan, {"one-all": (2, 2**53 - 1)}))
+    world = World(in_memory(), sealed_manifest(plan, {"one-all": (2, 2**53 - 1)}))
     world.open()
     world.publish([world.encrypt("one-all", "a", 2**53 - 2) for _ in range(2)])
     world.close({"one-all": (2, 2**53 - 1)})
@@ -79,17 +97,17 @@ def test_seal_with_swapped_signing_keys_stops_audit(world) -> None:
         ((2, 5), {"ACT-3"}),  # more than the roll weighs
     ],
 )
-def test_attendance_marks_inconsistent_with_ballots_or_roll_fail_audit(tmp_path, marks, expected) -> None:
-    world = World(tmp_path / "world", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 4)}))
+def test_attendance_marks_inconsistent_with_ballots_or_roll_fail_audit(marks, expected) -> None:
+    world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 4)}))
     world.open()
     world.publish([world.encrypt("one-all", choice) for choice in "ab"])
     world.close({"one-all": marks})
     assert checks(world, until="closed") == expected
 
 
-def test_opening_after_grace_period_fails_audit(tmp_path) -> None:
+def test_opening_after_grace_period_fails_audit() -> None:
     plan = draft((contest("one"),))
-    world = World(tmp_path / "world", sealed_manifest(plan, {"one-all": (2, 2)}))
+    world = World(in_memory(), sealed_manifest(plan, {"one-all": (2, 2)}))
     world.open(CLOSES + 1201)
     assert checks(world, until="open") == {"ACT-2"}
 
@@ -111,7 +129,8 @@ def test_audit_findings_escape_terminal_control_characters(world) -> None:
     assert any("\\x1b" in finding.detail for finding in report.failures)
 
 
-def test_symlink_and_hostile_paths_in_record_fail_audit(world) -> None:
+def test_symlink_and_hostile_paths_in_record_fail_audit(world, tmp_path) -> None:
+    world = world.copy(tmp_path / "on-disk")
     (world.record.path / "professions" / "link").symlink_to("/etc/passwd")
     (world.record.path / "x" / ("y" * 200)).mkdir(parents=True)
     (world.record.path / "x" / ("y" * 200) / "\x07bell").write_text("")
@@ -136,7 +155,7 @@ def test_sum_decrypted_without_trustee_quorum_fails_audit(world) -> None:
             (n for n in world.record.files() if n.endswith(".json") and _is(world, n, item.entry)), None
         )
         if item.entry.kind == Kind.SHARE and "/moreau" in str(name):
-            (world.record.path / str(name)).unlink()
+            remove_file(world.record.path / str(name))
         elif item.entry.kind != Kind.END:
             items.append((item.entry.kind, item.ballot or world.record.bytes_of(str(name))))
     world.carry_upwards(items)
@@ -155,4 +174,4 @@ def test_closing_time_beyond_year_9999_fails_audit(world) -> None:
     act["time"] = 2**53 - 1
     save_json(path, act)
     assert "ENC-5" in checks(world, until="closed")
-    assert Closing.from_bytes(path.read_bytes().replace(b"9007199254740991", str(OPENS).encode()))
+    assert Closing.from_bytes(read_bytes(path).replace(b"9007199254740991", str(OPENS).encode()))

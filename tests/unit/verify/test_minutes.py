@@ -9,13 +9,13 @@ from evote.record import layout
 from evote.record.minutes import Minutes, Ratio
 from evote.record.tally import SeatsRecord
 from evote.verify import audit_record
-from support.simulator import CLOSES, OPENS, World, small_world
+from support.simulator import CLOSES, OPENS, World, in_memory, small_world
 
 
 @pytest.fixture(scope="module")
-def finished(tmp_path_factory) -> World:
+def finished() -> World:
     votes = {"one-all": ["a", "a", "b", "blank"], "two-x": ["a"], "two-y": ["blank"]}
-    world = small_world(tmp_path_factory.mktemp("minutes") / "w", votes=votes)
+    world = small_world(in_memory(), votes=votes)
     world.amend(world.amendment("lost"))
     world.close()
     world.tally()
@@ -58,8 +58,8 @@ def test_minutes_fields_match_election_record(finished) -> None:
     ],
     ids=lambda one: next(iter(one)),
 )
-def test_minutes_differing_from_record_fail_audit(finished, tmp_path, change) -> None:
-    world = finished.copy(tmp_path / "w")
+def test_minutes_differing_from_record_fail_audit(finished, change) -> None:
+    world = finished.copy(in_memory())
     name = layout.minutes_path("one")
     minutes = world.record.read(name, Minutes)
     if change == {"turnout": None}:

@@ -17,17 +17,22 @@ from evote.record.reference import short_code
 from evote.record.share_statements import sign_statement, verify_statement
 from evote.record.signatures import ActSignature, TrusteeSignature, verify_signed_act
 from evote.record.tally import Sum
+from evote.storage.files import (
+    move,
+    walk_files,
+    write_durably,
+)
 from evote.verify import audit_record
 from evote.verify.report import Report, Step
 from evote.verify.share_destruction import audit_destructions
 from evote.verify.tally_files import audit_end, audit_shares, verify_minutes_act
 from records.honest import witnessed
-from support.simulator import CLOSES, LAWFUL, World, small_world
+from support.simulator import CLOSES, LAWFUL, World, in_memory, read_bytes, small_world
 
 
 @pytest.fixture(scope="module")
-def ended(tmp_path_factory) -> World:
-    made = small_world(tmp_path_factory.mktemp("ended") / "w", votes={"one-all": ["a", "b"], "two-x": ["c"]})
+def ended() -> World:
+    made = small_world(in_memory(), votes={"one-all": ["a", "b"], "two-x": ["c"]})
     made.close()
     made.tally()
     return made
@@ -40,16 +45,16 @@ def found(audit: Callable[[Step], object]) -> list[str]:
     return [one.check for one in report.failures]
 
 
-def test_final_file_list_of_other_election_fails_audit(ended, tmp_path) -> None:
-    world = ended.copy(tmp_path / "w")
+def test_final_file_list_of_other_election_fails_audit(ended) -> None:
+    world = ended.copy(in_memory())
     assert found(lambda step: audit_end(world.record, world.election, step)) == []
     end = world.record.read(layout.END, End)
     world.write(layout.END, end.replace(election=b"o" * 32).to_bytes())
     assert found(lambda step: audit_end(world.record, world.election, step)) == ["END-2"]
 
 
-def test_decryption_share_under_wrong_file_name_fails_audit(ended, tmp_path) -> None:
-    world = ended.copy(tmp_path / "w")
+def test_decryption_share_under_wrong_file_name_fails_audit(ended) -> None:
+    world = ended.copy(in_memory())
     sums = [world.record.read(name, Sum) for name in world.record.names_in("sums")]
 
     def audit(step: Step) -> None:
@@ -57,12 +62,12 @@ def test_decryption_share_under_wrong_file_name_fails_audit(ended, tmp_path) -> 
 
     assert found(audit) == []
     path = world.record.path / world.record.names_in("shares")[0]
-    path.rename(path.with_name("other.json"))
+    move(path, path.with_name("other.json"))
     assert found(audit) == ["SHR-1", "RES-3"]
 
 
-def test_key_share_destruction_statement_under_other_trustee_name_fails_audit(ended, tmp_path) -> None:
-    world = ended.copy(tmp_path / "w")
+def test_key_share_destruction_statement_under_other_trustee_name_fails_audit(ended) -> None:
+    world = ended.copy(in_memory())
     statement = sign_destruction_statement(
         world.election, world.shares["roux"], CLOSES, "overwritten"
     ).to_bytes()
@@ -117,24 +122,24 @@ def test_unsorted_or_mismatched_act_signatures_are_rejected(ended) -> None:
         assert caught.value.check == "ACT-8"
 
 
-def test_invalid_checkpoint_cosignature_fails_audit(tmp_path) -> None:
-    world = witnessed(tmp_path / "w")
+def test_invalid_checkpoint_cosignature_fails_audit() -> None:
+    world = witnessed(in_memory())
     assert audit_record(world.record.path, until="open").verified
-    with (world.record.path / "checkpoint").open("a", encoding="utf-8") as file:
-        file.write(world.cosigners[0].cosign("another text\n", 5) + "\n")
+    line = world.cosigners[0].cosign("another text\n", 5) + "\n"
+    world.write("checkpoint", world.record.bytes_of("checkpoint") + line.encode())
     assert [one.check for one in audit_record(world.record.path, until="open").failures] == ["WIT-3"]
 
 
 @pytest.mark.parametrize(("folder", "check"), [("ballots", "BRD-12"), ("tile/entries", "BRD-10")])
-def test_tracking_code_lookup_in_tampered_log_raises_error(ended, tmp_path, folder, check) -> None:
-    world = ended.copy(tmp_path / "w")
+def test_tracking_code_lookup_in_tampered_log_raises_error(ended, folder, check) -> None:
+    world = ended.copy(in_memory())
     item = next(one for one in world.reader().items() if one.ballot)
     code = short_code(world.election.id, leaf_hash(item.entry.to_bytes()))
     assert [one.index for one in find_code_in(world.record, world.election, code)] == [item.index]
-    (path,) = [one for one in (world.record.path / folder).rglob("*") if one.is_file()]
+    (path,) = [entry.path for entry in walk_files(world.record.path / folder)]
     old = item.ballot if folder == "ballots" else item.entry.to_bytes()
-    assert old in path.read_bytes()
-    path.write_bytes(path.read_bytes().replace(old, old[:-1] + bytes([old[-1] ^ 1])))
+    assert old in read_bytes(path)
+    write_durably(path, read_bytes(path).replace(old, old[:-1] + bytes([old[-1] ^ 1])))
     with pytest.raises(BoardInconsistency) as caught:
         find_code_in(world.record, world.election, code)
     assert caught.value.check == check

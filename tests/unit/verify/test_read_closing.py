@@ -4,20 +4,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 
 from evote.errors import EvoteError
 from evote.record import layout
 from evote.record.acts import Closing
+from evote.storage.files import (
+    remove_file,
+)
 from evote.verify.claims.attendance import read_closing
-from support.simulator import CLOSES, World, small_world
+from support.simulator import CLOSES, World, in_memory, small_world
 
 
 @pytest.fixture(scope="module")
-def closed(tmp_path_factory: pytest.TempPathFactory) -> World:
-    world = small_world(tmp_path_factory.mktemp("closing") / "w", votes={"one-all": ["a", "b"]})
+def closed() -> World:
+    world = small_world(in_memory(), votes={"one-all": ["a", "b"]})
     world.close()
     return world
 
@@ -62,7 +64,7 @@ def larger_checkpoint(world: World) -> None:
 @pytest.mark.parametrize(
     ("spoil", "check"),
     [
-        (lambda world: (world.record.path / layout.CLOSE).unlink(), "REC-2"),
+        (lambda world: remove_file(world.record.path / layout.CLOSE), "REC-2"),
         (other_root, "REC-3"),
         (unsigned, "ACT-3"),
         (more_marks, "ACT-3"),
@@ -74,9 +76,9 @@ def larger_checkpoint(world: World) -> None:
     ],
 )
 def test_read_closing_rejects_missing_or_tampered_closing_act(
-    closed: World, tmp_path: Path, spoil: Callable[[World], object], check: str
+    closed: World, spoil: Callable[[World], object], check: str
 ) -> None:
-    world = closed.copy(tmp_path / "w")
+    world = closed.copy(in_memory())
     act = world.record.read(layout.CLOSE, Closing)
     assert read_closing(world.record, world.record.election()) == act
     spoil(world)

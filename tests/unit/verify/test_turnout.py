@@ -7,7 +7,7 @@ import pytest
 
 from evote.record.turnout import HOUR, ContestTurnout, TurnoutCell
 from evote.verify import audit_record
-from support.simulator import CLOSES, OPENS, World, contest, draft, sealed_manifest
+from support.simulator import CLOSES, OPENS, World, contest, draft, in_memory, sealed_manifest
 
 END = CLOSES + HOUR
 VOTES = {"one-all": ["a"] * 6, "two-x": ["a"] * 2, "two-y": ["b"] * 2}
@@ -23,23 +23,23 @@ def turnout(contest_id: str, *cells: tuple[int, int, int]) -> ContestTurnout:
 
 
 @pytest.fixture(scope="module")
-def voted(tmp_path_factory) -> World:
+def voted() -> World:
     plan = draft((contest("one"), contest("two", sections=("x", "y"))), minimum=3)
     manifest = sealed_manifest(plan, dict.fromkeys(VOTES, (9, 9)))
-    world = World(tmp_path_factory.mktemp("turnout") / "w", manifest)
+    world = World(in_memory(), manifest)
     world.open()
     world.publish([world.encrypt(unit, choice) for unit, choices in VOTES.items() for choice in choices])
     return world
 
 
-def checks(voted: World, folder, *turnouts: ContestTurnout) -> list[str]:
-    world = voted.copy(folder / "w")
+def checks(voted: World, *turnouts: ContestTurnout) -> list[str]:
+    world = voted.copy(in_memory())
     world.close(turnout=turnouts)
     return [one.check for one in audit_record(world.record.path, until="closed").failures]
 
 
-def test_correct_hourly_turnout_passes_audit(voted, tmp_path) -> None:
-    assert checks(voted, tmp_path, turnout("one", *ONE), turnout("two", *TWO)) == []
+def test_correct_hourly_turnout_passes_audit(voted) -> None:
+    assert checks(voted, turnout("one", *ONE), turnout("two", *TWO)) == []
 
 
 @pytest.mark.parametrize(
@@ -57,13 +57,13 @@ def test_correct_hourly_turnout_passes_audit(voted, tmp_path) -> None:
         (ONE[0], (OPENS + HOUR, CLOSES, 3)),  # until before the end
     ],
 )
-def test_inconsistent_hourly_turnout_fails_audit(voted, tmp_path, one) -> None:
-    assert checks(voted, tmp_path, turnout("one", *one), turnout("two", *TWO)) == ["ACT-9"]
+def test_inconsistent_hourly_turnout_fails_audit(voted, one) -> None:
+    assert checks(voted, turnout("one", *one), turnout("two", *TWO)) == ["ACT-9"]
 
 
 @pytest.mark.parametrize(
     "contests", [("one",), ("two", "one"), ("one", "one"), ("one", "three"), ("one", "two", "two")]
 )
-def test_turnout_with_missing_repeated_or_unordered_contests_fails_audit(voted, tmp_path, contests) -> None:
+def test_turnout_with_missing_repeated_or_unordered_contests_fails_audit(voted, contests) -> None:
     cells = {"one": ONE, "two": TWO}
-    assert checks(voted, tmp_path, *(turnout(one, *cells.get(one, TWO)) for one in contests)) == ["ACT-9"]
+    assert checks(voted, *(turnout(one, *cells.get(one, TWO)) for one in contests)) == ["ACT-9"]

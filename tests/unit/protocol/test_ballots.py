@@ -10,15 +10,13 @@ from evote.encoding import canonical_json
 from evote.protocol import ballots
 from evote.record.ballot import Ballot
 from evote.verify.parallel.duplicates import DuplicateFinder
-from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
+from support.simulator import World, audit_ballots, contest, draft, in_memory, sealed_manifest
 
 
 @pytest.fixture(scope="module")
-def world(tmp_path_factory) -> World:
+def world() -> World:
     plan = draft((contest("one", sections=("x", "y")),))
-    return World(
-        tmp_path_factory.mktemp("b") / "w", sealed_manifest(plan, {"one-x": (9, 12), "one-y": (9, 9)})
-    )
+    return World(in_memory(), sealed_manifest(plan, {"one-x": (9, 12), "one-y": (9, 9)}))
 
 
 @pytest.mark.parametrize("batch_bytes", [1, 2000, 5000, 1 << 20])

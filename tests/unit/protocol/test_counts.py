@@ -14,11 +14,12 @@ from evote.record.tally import DecryptionShare, QuestionsRecord, Result
 from evote.verify import verify_closing
 from records.honest import questions
 from support.forgery import refused
+from support.simulator import in_memory
 
 
 @pytest.fixture(scope="module")
-def counted(tmp_path_factory):
-    world = questions(tmp_path_factory.mktemp("counted") / "w")
+def counted():
+    world = questions(in_memory())
     world.finish()
     sums = verify_closing(world.record.path).sums
     return world, sums, {name: world.record.read(layout.result_path(name), Result) for name in sums}

@@ -14,16 +14,16 @@ from evote.protocol.outcome import tie_subject
 from evote.record.tally import SeatsRecord
 from support.forgery import refused
 from support.list_seats import derive_seats, tied_lists
-from support.simulator import World, contest, draft, sealed_manifest
+from support.simulator import World, contest, draft, in_memory, sealed_manifest
 
 AVERAGES, REMAINDERS = "highest-average", "largest-remainder"
 
 
 @pytest.fixture(scope="module")
-def election(tmp_path_factory):
+def election():
     """Any sealed election: only its id and origin are looked at."""
     plan = draft((contest("one"),))
-    return World(tmp_path_factory.mktemp("w") / "w", sealed_manifest(plan, {"one-all": (3, 3)})).election
+    return World(in_memory(), sealed_manifest(plan, {"one-all": (3, 3)})).election
 
 
 def shape(method: str = AVERAGES, *, lists: int = 3, seats: int = 5, **changes: object) -> Contest:

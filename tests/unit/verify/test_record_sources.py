@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verifying a record that is given as a storage or as an untrusted mapping of names to bytes."""
+
+from __future__ import annotations
+
+from concurrent.futures import Executor
+from pathlib import Path
+from types import MappingProxyType
+from unittest.mock import Mock
+
+import pytest
+
+from evote import LogReader, RecordFolder, verify
+from evote.errors import NoRecord, ParameterError
+from evote.storage import FolderStorage, MemoryStorage, RecordSource, StoragePath, copy_files, read_files
+from evote.verify import (
+    Engine,
+    VerificationCache,
+    VerifyOptions,
+    audit_record,
+    audit_since,
+    verify_closing,
+    verify_record,
+)
+from evote.verify.parallel import duplicates
+from support.no_io import without_io
+from support.simulator import World, in_memory, small_world
+
+
+@pytest.fixture(scope="module")
+def closed() -> tuple[World, dict[str, bytes]]:
+    """A closed election, and a copy of its record from before the closing."""
+    world = small_world(in_memory(), votes={"one-all": ["a", "b"]})
+    older = read_files(world.record.path)
+    world.close()
+    return world, older
+
+
+@pytest.fixture
+def files(closed) -> dict[str, bytes]:
+    return read_files(closed[0].record.path)
+
+
+def test_every_kind_of_record_source_verifies(closed, files, tmp_path) -> None:
+    world, older = closed
+    copy_files(files, tmp_path)
+    sources: list[RecordSource] = [
+        str(tmp_path),
+        FolderStorage(tmp_path),
+        MemoryStorage(files),
+        world.record.path,
+        MappingProxyType(files),
+    ]
+    for source in sources:
+        verify_record(source, until="closed")
+        assert RecordFolder(source).election().id == world.election.id
+        assert LogReader(source, world.log_signer.note_key).checkpoint == world.reader().checkpoint
+    assert isinstance(RecordFolder(str(tmp_path)).path, Path)
+    assert isinstance(RecordFolder(files).path, StoragePath)
+    assert audit_since(files, older, means=VerifyOptions(), until="closed").verified
+
+
+def test_record_in_memory_uses_no_worker_cache_or_temporary_file(closed, files, monkeypatch) -> None:
+    monkeypatch.setattr(duplicates, "_SQUARES_IN_MEMORY", 1)  # a record on disk would spill its digests
+    executor, cache = Mock(Executor), Mock(VerificationCache)
+    options = VerifyOptions(Engine(executor, 2), cache, trusting=True)
+    with without_io():
+        assert verify_closing(files, means=options).sums["one-all"].ballots == 2
+        assert audit_since(files, closed[1], means=options, until="closed").verified
+    assert executor.mock_calls == cache.mock_calls == []
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "", ".", "..", "../x", "a/../seal.json", "/x", "a//b", "./seal.json", "a/", "a/.", "a\0b", "..\\x", "C:x",
+        "seal.json/x", "tile", pytest.param("x" * 256, id="long"), pytest.param("a/" * 100_000 + "a", id="deep"),
+        5, b"seal.json", None,
+    ],
+)  # fmt: skip
+def test_mapping_with_name_that_no_folder_could_hold_raises_parameter_error(files, name) -> None:
+    for mapping in ({**files, name: b"x"}, {name: b"x", **files}):
+        with pytest.raises(ParameterError):
+            audit_record(mapping)
+
+
+@pytest.mark.parametrize("contents", ["text", 5, None, [1], {"nested": b""}])
+def test_mapping_with_contents_that_are_not_bytes_raises_parameter_error(files, contents) -> None:
+    with pytest.raises(ParameterError):
+        audit_record({**files, "seal.json": contents})
+
+
+@pytest.mark.parametrize("source", [None, 5, b"record", [("seal.json", b"")]])
+def test_record_source_of_wrong_type_raises_parameter_error(source) -> None:
+    with pytest.raises(ParameterError):
+        verify_record(source)
+
+
+def test_empty_mapping_raises_no_record() -> None:
+    with pytest.raises(NoRecord):
+        audit_record({})
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        {"...": b"", "a\nb": b"", "\udcff": b"x", "x" * 200: b"", "a/" * 31 + "a": b""},
+        {".DS_Store": b"", "tile/Thumbs.db": b""},
+        {"open.json": b""},
+        {"open.json": None, "open.json/x": b"x"},
+        {"checkpoint": None, "checkpoint/x": b"x"},
+        {"events": b"x"},
+        {"private/log.key": b"", "tile/0/000.p/1": b"x"},  # must not pass for the office's own record
+    ],
+    ids=lambda changes: ascii(next(iter(changes))),
+)
+def test_mapping_with_odd_files_gives_same_findings_as_folder(files, tmp_path, changes) -> None:
+    files = {name: data for name, data in (files | changes).items() if data is not None}
+    for name, data in files.items():
+        (path := tmp_path / "copy" / name).parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(data)
+    on_disk, from_mapping = (audit_record(record, until="closed") for record in (tmp_path / "copy", files))
+    assert [(finding.check, finding.subject) for finding in from_mapping.failures] == [
+        (finding.check, finding.subject.replace(str(tmp_path / "copy"), "<memory>"))
+        for finding in on_disk.failures
+    ]
+    assert from_mapping.verified is on_disk.verified is (".DS_Store" in changes)
+    assert len(from_mapping.left_alone) == len(on_disk.left_alone)
+
+
+def test_former_names_of_options_and_cache_are_aliases() -> None:
+    assert (verify.Means, verify.Certificates) == (VerifyOptions, VerificationCache)
