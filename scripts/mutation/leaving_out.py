@@ -183,7 +183,7 @@ class Schemata(ast.NodeTransformer):
 
     def __init__(self, module: str, mutants: list[Mutant]) -> None:
         self.scope = [module.removeprefix("evote.")]
-        self.proving = self.scope[0].startswith(("verify.", "proofs."))
+        self.proving = self.scope[0].startswith(("verify.", "protocol.", "proofs."))
         self.mutants = mutants
         self.names: Counter[str] = Counter()
         self.hashing = self.judging = False
@@ -331,10 +331,10 @@ class Loader(SourceFileLoader):
 
 
 class Finder:
-    """Finds the modules of some rooms of `evote`, but for a few; goes first into `sys.meta_path`."""
+    """Finds the modules of some packages of `evote`, but for a few; goes first into `sys.meta_path`."""
 
-    def __init__(self, rooms: Sequence[str], untouched: Collection[str] = ()) -> None:
-        self.prefixes = tuple(f"evote.{room}." for room in rooms)
+    def __init__(self, packages: Sequence[str], untouched: Collection[str] = ()) -> None:
+        self.prefixes = tuple(f"evote.{package}." for package in packages)
         self.untouched = {f"evote.{module}" for module in untouched}
         self.mutants: list[Mutant] = []
 

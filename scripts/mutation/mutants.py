@@ -37,32 +37,32 @@ from leaving_out import Finder, Mutant, Question
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs" / "explanation" / "mutants.md"
 SURVIVORS = Path(__file__).with_name("survivors.toml")
-ROOMS = ("verify", "proofs", "record", "manifest", "board", "crypto", "seats", "encoding")
+PACKAGES = ("verify", "protocol", "proofs", "record", "manifest", "board", "crypto", "seats", "encoding")
 SERVICES = (
-    "verify/test_engine", "board/test_monitor", "board/test_witness", "board/test_writer",
+    "verify/test_engine", "board/test_monitor", "board/test_witness_server", "board/test_writer",
 )  # fmt: skip
 """Tests of whole services: slow, and none says much of a single check."""
 TIERS = ("default", "e2e", "resilience")
 """Those that run on every merge."""
 UNTOUCHED = (
-    "board.acts_folder",
-    "board.bundles",
-    "board.inbox",
-    "board.journal",
-    "verify.claims.availability",
-    "verify.work.certificate",
-    "verify.work.engine",
-    "verify.explained",
-    "verify.work.parts",
-    "verify.claims.proposed",
-    "verify.local",
-    "manifest.draft",
+    "board.ballot_bundles",
+    "board.operations_journal",
+    "board.pending_acts",
+    "board.trustee_inbox",
+    "verify.claims.proposed_acts",
+    "verify.claims.share_availability",
+    "verify.equation_examples",
+    "verify.local_workers",
+    "verify.parallel.cache",
+    "verify.parallel.engine",
+    "verify.parallel.work_units",
 )
-"""What carries acts about, explains, remembers what was verified, or shares the work: nothing that judges."""
+"""Modules that are not mutated: they move files, explain, cache or distribute work, and give no verdict."""
 TESTS = (
     "tests/vectors/test_vectors.py",
     "tests/records/test_selftest_archive.py",
-    *(f"tests/unit/{room}" for room in ROOMS),
+    *(f"tests/unit/{package}" for package in PACKAGES),
+    "tests/unit/core",
     "tests/unit/keys/test_ceremony.py",
     *(
         f"tests/adversarial/test_{attack}.py"
@@ -82,7 +82,7 @@ EXACT = (
     "tests/unit/manifest/test_announcements.py",
 )
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
-FILES = ("verify.events", "verify.files", "verify.published", "board.lookup")
+FILES = ("verify.event_chain", "verify.file_inventory", "verify.tally_files", "board.ballot_lookup")
 """Where whole files are hashed, and not by provers."""
 SECONDS = 20
 """Processor time for a test of a mutant, which may never end; and for all its tests."""
@@ -177,7 +177,7 @@ class Hunt:
                 found = _quickest(sensitive[number]) + _quickest(others[number])[:FEW]
                 if is_transcript(mutant):
                     found = [test for test in found if test.path in exact]
-                    found.sort(key=lambda test: "refuses" in test.name)  # what is refused may be so still
+                    found.sort(key=lambda test: "reject" in test.name)  # a mutant may still reject those
                 self.killers[mutant] = self.killer(number, found)
                 print("." if self.killers[mutant] else f"\n{mutant.name}\n", end="", flush=True)
         return True
@@ -220,11 +220,12 @@ def hunt(chosen: Callable[[Mutant], bool], tests: Sequence[str]) -> dict[Mutant,
     """Return every chosen mutant with the test that turned red; "" if none did."""
     settings.register_profile("mutants", derandomize=True)  # the same verdicts every time
     settings.load_profile("mutants")
-    question, finder = Question(), Finder(ROOMS, UNTOUCHED)
+    question, finder = Question(), Finder(PACKAGES, UNTOUCHED)
     builtins.__mutant__ = question  # type: ignore[attr-defined]
     sys.meta_path.insert(0, finder)
-    for module in pkgutil.walk_packages(import_module("evote.verify").__path__, "evote.verify."):
-        import_module(module.name)
+    for package in ("evote.verify", "evote.protocol"):
+        for module in pkgutil.walk_packages(import_module(package).__path__, f"{package}."):
+            import_module(module.name)
     sys.meta_path.remove(finder)  # what the verifier does not use is not changed
     plugin = Hunt(finder.mutants, chosen, question)
     options = ["-q", "-p", "no:cacheprovider", "--assert=plain", "--tb=native", "--rootdir", str(ROOT)]
@@ -256,10 +257,10 @@ def page(killers: Mapping[Mutant, str], reasons: Mapping[str, str]) -> str:
         "| Package | Mutants | Killed | Survived |",
         "|---|--:|--:|--:|",
     ]
-    for room in (*ROOMS, ""):
-        answers = [killer for one, killer in killers.items() if one.name.startswith(room)]
+    for package in (*PACKAGES, ""):
+        answers = [killer for one, killer in killers.items() if one.name.startswith(package)]
         killed = sum(map(bool, answers))
-        lines.append(f"| {room or 'All'} | {len(answers)} | {killed} | {len(answers) - killed} |")
+        lines.append(f"| {package or 'All'} | {len(answers)} | {killed} | {len(answers) - killed} |")
     lines += ["", "| Survivor | Reason |", "|---|---|"]
     lines += [
         f"| {one.name} | {reasons.get(one.name, '')} |" for one, killer in killers.items() if not killer

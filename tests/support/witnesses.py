@@ -19,7 +19,9 @@ from evote.crypto.signed_notes import NoteSigner, split_note
 from evote.manifest import Witness as WitnessEntry
 from evote.record import layout
 from evote.record.checkpoint import Checkpoint
+from evote.storage import Location
 from support.ports import reserved_port
+from support.simulator import read_bytes, write_bytes
 
 
 class WitnessProcess:
@@ -123,12 +125,12 @@ def reply(
     handler.wfile.write(body)
 
 
-def cosign_blindly(folder: Path, signers: Sequence[WitnessSigner]) -> None:
+def cosign_blindly(folder: Location, signers: Sequence[WitnessSigner]) -> None:
     """Add lines, whatever they are worth, to the closing checkpoint and to the head of a record's log."""
     for name in (layout.CLOSING_CHECKPOINT, "checkpoint"):
-        text = split_note((folder / name).read_bytes())[0]
-        with (folder / name).open("ab") as file:
-            file.write("".join(f"{one.cosign(text, 5)}\n" for one in signers).encode())
+        note = read_bytes(folder / name)
+        lines = "".join(f"{signer.cosign(split_note(note)[0], 5)}\n" for signer in signers)
+        write_bytes(folder / name, note + lines.encode())
 
 
 def name_witnesses(folder: Path, urls: Sequence[str]) -> tuple[WitnessEntry, ...]:
