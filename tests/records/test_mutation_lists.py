@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lists in scripts/mutation name modules, functions, tests and source lines that exist."""
+
+from __future__ import annotations
+
+import tomllib
+from importlib import import_module
+from importlib.util import find_spec
+from pathlib import Path
+from pkgutil import resolve_name
+from types import ModuleType
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+SCRIPTS = ROOT / "scripts" / "mutation"
+
+
+@pytest.fixture
+def mutants(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
+    monkeypatch.syspath_prepend(SCRIPTS)
+    return import_module("mutants")
+
+
+def test_mutation_script_names_existing_modules_and_tests(mutants) -> None:
+    modules = (*mutants.PACKAGES, *mutants.UNTOUCHED, *mutants.FILES)
+    assert [module for module in modules if find_spec(f"evote.{module}") is None] == []
+    paths = (*mutants.TESTS, *mutants.EXACT, *(f"tests/unit/{name}.py" for name in mutants.SERVICES))
+    assert [path for path in paths if not (ROOT / path).exists()] == []
+
+
+def test_surviving_mutants_name_existing_functions(mutants) -> None:
+    for function in {name.partition(":")[0] for name in mutants.explained()}:
+        found = resolve_name(f"evote.{function}")
+        assert f"{found.__module__}.{found.__qualname__}" == f"evote.{function}"  # not merely imported there
+
+
+def test_mutation_results_page_lists_exactly_the_accepted_survivors(mutants) -> None:
+    rows = mutants.PAGE.read_text(encoding="utf-8").partition("| Survivor | Reason |\n|---|---|\n")[2]
+    assert set(rows.splitlines()) == {
+        f"| {name} | {reason} |" for name, reason in mutants.explained().items()
+    }
+
+
+def test_each_planted_fault_quotes_source_that_occurs_once() -> None:
+    for fault in tomllib.loads((SCRIPTS / "planted.toml").read_text(encoding="utf-8"))["fault"]:
+        assert (ROOT / fault["file"]).read_text(encoding="utf-8").count(fault["old"]) == 1, fault
