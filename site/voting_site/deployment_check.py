@@ -184,7 +184,3 @@ def main(address: str, election: str, session: str = "") -> None:
         return
     print(f"Could not be checked. {reason}", file=sys.stderr)
     sys.exit(3)
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])

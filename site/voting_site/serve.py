@@ -15,7 +15,7 @@ from typing import Any, Final
 import uvicorn
 
 from voting_site.configuration import Configuration
-from voting_site.connections import GracefulConnection
+from voting_site.graceful_shutdown import GracefulConnection
 
 SUPERVISOR: Final = "EVOTE_SITE_SUPERVISOR"
 WORKER_START_SECONDS: Final = 60

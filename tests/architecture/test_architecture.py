@@ -165,8 +165,9 @@ def test_examples_and_scripts_do_not_import_cli_internals() -> None:
             ), path
 
 
-def test_library_has_no_import_cycles() -> None:
-    graph = grimp.build_graph("evote", exclude_type_checking_imports=True, cache_dir=None)
+@pytest.mark.parametrize("package", ["evote", "voting_site"])
+def test_package_has_no_import_cycles(package: str) -> None:
+    graph = grimp.build_graph(package, exclude_type_checking_imports=True, cache_dir=None)
     order = TopologicalSorter({one: graph.find_modules_directly_imported_by(one) for one in graph.modules})
     assert set(order.static_order()) == graph.modules
 

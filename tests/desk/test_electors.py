@@ -13,7 +13,7 @@ from evote.office.setup.folder import voter_ids
 from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
 from support.form_client import text_of
-from voting_site.desk import voter_import
+from voting_site.desk import voter_import, voter_table
 from voting_site.desk.election_templates import LICENCES, STAFF, VOTERS
 from voting_site.desk.elections import DeskElection
 
@@ -128,8 +128,8 @@ def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     assert faults(at) == ["2-contests"]
 
 
-def table_of(*rows: str) -> voter_import.VoterTable:
-    return voter_import.read_table("table.csv", "\n".join(rows).encode())
+def table_of(*rows: str) -> voter_table.VoterTable:
+    return voter_table.read_table("table.csv", "\n".join(rows).encode())
 
 
 @pytest.mark.parametrize(
@@ -148,15 +148,15 @@ def table_of(*rows: str) -> voter_import.VoterTable:
 def test_roll_rows_are_invalid_only_beyond_each_limit(
     english, rows: list[str], wrong: dict[str, str]
 ) -> None:
-    found = voter_import.row_errors(table_of("Matricule;Nom;Mail", *rows), small(NOW))
+    found = voter_table.row_errors(table_of("Matricule;Nom;Mail", *rows), small(NOW))
     assert {one.line: one.column for one in found} == wrong
 
 
 def test_roll_corrections_change_only_submitted_rows(english) -> None:
     table = table_of("Matricule;Nom;Mail", *(f"{one};N{one};{one}@example.org;x" for one in (1, 2, 3)))
-    voter_import.apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
+    voter_table.apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
     assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
-    assert (list(table.rows), [one.line for one in voter_import.row_errors(table, small(NOW))]) == (
+    assert (list(table.rows), [one.line for one in voter_table.row_errors(table, small(NOW))]) == (
         ["2", "4"],
         ["4"],
     )
@@ -165,9 +165,9 @@ def test_roll_corrections_change_only_submitted_rows(english) -> None:
 @pytest.mark.parametrize(("number", "end"), [(10, "N9."), (12, "N9 (+2).")])
 def test_roll_warning_names_ten_voters_and_counts_the_rest(english, number: int, end: str) -> None:
     table = table_of("Nom;Portable", *(f"N{one};061234567{one % 10}" for one in range(number)))
-    (remark,) = voter_import.table_warnings(table)
+    (remark,) = voter_table.table_warnings(table)
     assert remark.endswith(end)
-    assert not list(voter_import.table_warnings(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
+    assert not list(voter_table.table_warnings(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
 
 
 def test_roll_page_shows_thirty_invalid_rows_and_total_count(at: Laptop) -> None:
@@ -197,7 +197,7 @@ def test_each_roll_row_yields_contests_and_voter_account(at: Laptop, english) ->
 
     ada = "007,Roy,Ada,mailto:a@example.org,0612345678,Cadres;Autres"
     first = accounts(ada, "8,Duc,Bo,b@example.org,,Deux")
-    assert voter_import.voters_per_contest(voter_import.imported_table(dossier), dossier.election) == [
+    assert voter_table.voters_per_contest(voter_import.imported_table(dossier), dossier.election) == [
         ("Un", 1),
         ("Deux", 2),
     ]

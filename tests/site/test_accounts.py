@@ -282,6 +282,7 @@ print(*Account.objects.order_by("pk").values_list("professional_number", "rpps")
 print(*User.objects.filter(is_staff=False).values_list("last_login", flat=True))
 print(*HelpDeskAction.objects.values_list("officer__username", "account__user__username", "deed"))
 print(User.objects.get(username="garnier").has_perm("voting_site.see_turnout"))
+print(*User.objects.get(username="garnier").user_permissions.values_list("content_type__model", flat=True))
 """
 
 
@@ -293,7 +294,9 @@ def brought_up_to_date(manage: Callable[..., str]) -> None:
         "None None",
         "('garnier', 'hugo', 'sent')",
         "True",
+        "helpdeskaction",
     ]
+    assert "No changes detected" in manage("makemigrations", "--check", "--dry-run")
 
 
 def test_migrations_upgrade_old_accounts_in_sqlite(site: LocalSite) -> None:

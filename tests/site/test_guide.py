@@ -128,7 +128,7 @@ def test_three_voters_complete_voter_guide_and_record_verifies(
     )
     assert verified.returncode == 0, verified.stdout
     election = RecordFolder(site.folder / "election" / "record").election().id.hex()
-    subprocess.run([sys.executable, "-m", "voting_site.deployment_check", site.url, election], check=True)
+    subprocess.run([sys.executable, "-m", "voting_site.served", site.url, election], check=True)
 
 
 def read_before_voting(person: Person, contest: str) -> None:

@@ -30,7 +30,7 @@ from support.django_in_process import start_django
 from support.ports import listening_socket, reserved_port
 from support.site_browser import open_election
 from support.waiting import DEADLINE, wait_until
-from voting_site import connections, serve
+from voting_site import graceful_shutdown, serve
 
 pytestmark = pytest.mark.resilience
 
@@ -198,7 +198,7 @@ def options(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
 def test_a_request_that_arrives_during_a_stop_is_answered_as_the_last(
     options, monkeypatch: pytest.MonkeyPatch, reused: bool, early: int
 ) -> None:
-    monkeypatch.setattr(connections, "GRACE_SECONDS", DEADLINE)
+    monkeypatch.setattr(graceful_shutdown, "GRACE_SECONDS", DEADLINE)
 
     async def ask() -> bytes:
         async with connected(options) as one:
@@ -220,7 +220,7 @@ def test_a_request_that_arrives_during_a_stop_is_answered_as_the_last(
 def test_a_silent_connection_does_not_prevent_a_stop(
     options, monkeypatch: pytest.MonkeyPatch, early: int
 ) -> None:
-    monkeypatch.setattr(connections, "GRACE_SECONDS", 0)
+    monkeypatch.setattr(graceful_shutdown, "GRACE_SECONDS", 0)
 
     async def keep_silent() -> bytes:
         async with connected(options) as one:
@@ -232,7 +232,7 @@ def test_a_silent_connection_does_not_prevent_a_stop(
 
 
 def test_a_request_under_way_outlasts_the_grace(options, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(connections, "GRACE_SECONDS", 0)
+    monkeypatch.setattr(graceful_shutdown, "GRACE_SECONDS", 0)
 
     async def ask() -> bytes:
         async with connected(options) as one:

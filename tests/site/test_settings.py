@@ -42,6 +42,10 @@ def read(tmp_path: Path) -> Read:
         ),
         ({"CHECK_MINUTES": "0", "SESSION_SECONDS": " 1"}, {"CHECK_MINUTES": 0, "SESSION_COOKIE_AGE": 1}),
         ({"ALERTS_TO": "a@x.example, b@x.example,"}, {"ALERTS_TO": ["a@x.example", "b@x.example"]}),
+        (
+            {"SEND_TEXT": "voting_site.accounts.sending.to_console"},  # its path in earlier releases
+            {"SEND_TEXT": "voting_site.accounts.messaging.to_console"},
+        ),
         ({"ACCENT": " 00A"}, {"ACCENT": "#0000aa"}),
         ({"TIME_ZONE": "Indian/Reunion"}, {"TIME_ZONE": "Indian/Reunion"}),
         ({"WITHOUT_TLS": "1"}, {"SITE_ADDRESS": "http://vote.example.org", "SESSION_COOKIE_SECURE": False}),

@@ -157,7 +157,7 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
     """
     from django.core.management import call_command
 
-    from voting_site.command.folder import SetupOptions, new_site
+    from voting_site.command.site_folder import SetupOptions, new_site
 
     if not (options["elections"] or options["desk"]):
         raise click.UsageError("Name a sealed election with --election, or add --desk.")
@@ -180,7 +180,7 @@ def serve(folder: Path) -> None:
     from django.db import connection
 
     from voting_site import serve
-    from voting_site.command.folder import verify_sealed
+    from voting_site.command.site_folder import verify_sealed
 
     with django_for(folder):
         for election in settings.ELECTIONS:

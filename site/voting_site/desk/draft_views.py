@@ -24,7 +24,14 @@ from evote.office.setup.folder import count_roll
 from evote.record.quorum import role_name
 from evote.storage.files import read_bounded
 from evote.wizard.bureau_summary import describe_quorum
-from voting_site.desk import candidates_table, second_round, timetable, trustees_page, voter_import
+from voting_site.desk import (
+    candidates_table,
+    second_round,
+    timetable,
+    trustees_page,
+    voter_import,
+    voter_table,
+)
 from voting_site.desk.ballots_page import initial_form
 from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft, titles_of
 from voting_site.desk.elections import STEPS, DeskElection, create, list_elections
@@ -140,11 +147,11 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
             voter_import.discard_pending(desk_election)
             table = None
         elif file := request.FILES.get("table"):
-            table = voter_import.read_table(
-                file.name or "", read_upload(file, voter_import.MAX_TABLE_BYTES, "table")
+            table = voter_table.read_table(
+                file.name or "", read_upload(file, voter_table.MAX_TABLE_BYTES, "table")
             )
         elif table and request.POST:
-            voter_import.apply_corrections(table, request.POST)
+            voter_table.apply_corrections(table, request.POST)
         elif request.POST:
             if not count_roll(desk_election.folder) or "read" in request.POST:
                 raise FormError(_("First choose a file."), "table")
@@ -164,9 +171,9 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
 
 
 def _pending_table_context(
-    desk_election: DeskElection, table: voter_import.VoterTable, draft: Draft
+    desk_election: DeskElection, table: voter_table.VoterTable, draft: Draft
 ) -> dict[str, Any]:
-    faults = list(voter_import.row_errors(table, draft, second_round=desk_election.is_second_round))
+    faults = list(voter_table.row_errors(table, draft, second_round=desk_election.is_second_round))
     if not faults and (leaving := voter_import.removed_voters(desk_election, table)):
         return {"table": table, "leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
     cells = [
@@ -193,11 +200,11 @@ def _roll_context(desk_election: DeskElection) -> dict[str, Any]:
     table = voter_import.imported_table(desk_election)
     return {
         "voters": count_roll(desk_election.folder),
-        "by_ballot": voter_import.voters_per_contest(table, desk_election.election) if table else [],
+        "by_ballot": voter_table.voters_per_contest(table, desk_election.election) if table else [],
         "table": table,
         "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],
         "no_account": voter_import.sign_in_warning(desk_election),
-        "remarks": list(voter_import.table_warnings(table)) if table else [],
+        "remarks": list(voter_table.table_warnings(table)) if table else [],
     }
 
 
@@ -300,5 +307,5 @@ def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpRe
 def spreadsheet_template(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
     """Download the CSV template for voters or for candidates."""
     if table == "electors":
-        return download(voter_import.template_csv(status.election), "electors.csv", "text/csv")
+        return download(voter_table.template_csv(status.election), "electors.csv", "text/csv")
     return download(candidates_table.template_csv(initial_form(status)), "candidates.csv", "text/csv")

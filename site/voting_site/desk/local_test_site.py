@@ -30,8 +30,8 @@ from voting_site.configuration import FOLDER, NAMES
 from voting_site.desk import voter_import
 from voting_site.desk.elections import DeskElection, desk_file
 
-_READY: Final = "ready\n"
-_MODULE: Final = "voting_site.desk.local_test_site"
+READY: Final = "ready\n"
+"""The line that the subprocess prints once it can serve."""
 
 
 class LocalSite:
@@ -51,7 +51,7 @@ class LocalSite:
             host = f"localhost:{listening.getsockname()[1]}"  # not the desk's name, so it gets none of its cookies
             self.url = f"http://{host}/"
             self._process = subprocess.Popen(
-                [sys.executable, "-m", _MODULE, str(listening.fileno())],
+                [sys.executable, "-m", "voting_site.desk.local_test_server", str(listening.fileno())],
                 env=_environment(desk_election, host, folder),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
@@ -59,7 +59,7 @@ class LocalSite:
                 text=True,
             )
         output = self._process.stdout or ()
-        if _READY not in output:
+        if READY not in output:
             self.stop()
             raise CouldNotCheck("{text}", text=_("The voting site did not start."))
         threading.Thread(target=lambda: self._collect_messages(output), daemon=True).start()
@@ -114,8 +114,8 @@ def _environment(desk_election: DeskElection, host: str, folder: Path) -> dict[s
         "ORGANISER": desk_election.notes.organiser,
         "NUMBER_NAME": voter_import.number_name(desk_election),
         "TIME_ZONE": own_zone().key,
-        "SEND_TEXT": f"{_MODULE}.to_desk",
-        "EMAIL_BACKEND": f"{_MODULE}.MailToDesk",
+        "SEND_TEXT": f"{__name__}.to_desk",
+        "EMAIL_BACKEND": f"{__name__}.MailToDesk",
     }
 
 
@@ -133,25 +133,3 @@ class MailToDesk(BaseEmailBackend):
         for mail in email_messages:
             to_desk(", ".join(mail.to), str(mail.body).partition("\n\n-- ")[0])
         return len(email_messages)
-
-
-def _serve(descriptor: int) -> None:
-    import django
-    import uvicorn
-    from django.conf import settings
-    from django.core.management import call_command
-
-    threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0)), daemon=True).start()
-    django.setup()
-    call_command("migrate", verbosity=0, skip_checks=True)
-    from voting_site.accounts.account_import import sync_accounts
-    from voting_site.asgi import application
-
-    sync_accounts(voter_import.accounts_of(DeskElection(settings.ELECTIONS[0])), partial=False, complete=True)
-    print(end=_READY, flush=True)
-    config = uvicorn.Config(application, ws="none", access_log=False, log_level="error")
-    uvicorn.Server(config).run([socket.socket(fileno=descriptor)])
-
-
-if __name__ == "__main__":
-    _serve(int(sys.argv[1]))

@@ -21,7 +21,7 @@ from evote.office.setup.candidate_lists import profession_files
 from evote.office.setup.folder import create_election_folder
 from evote.storage.files import make_folder, remove_tree
 from evote.verify.parallel.engine import Engine
-from voting_site.desk import voter_import
+from voting_site.desk import voter_import, voter_table
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
 from voting_site.desk.elections import DeskElection, desk_file
 from voting_site.desk.transfer_file import discard
@@ -83,14 +83,14 @@ def _rehearsal_draft(draft: Draft) -> Draft:
     )
 
 
-def _sample_voters(draft: Draft) -> voter_import.VoterTable:
+def _sample_voters(draft: Draft) -> voter_table.VoterTable:
     contests = ";".join(contest.id for contest in draft.contests)
     rows = {}
     for number, person in enumerate(made_up(101, MANUAL_VOTERS + _SYNTHETIC_VOTERS), 101):
         first, last = person.name.split()
         row = {"voter_id": str(number), "first_name": first, "name": last, "contests": contests}
         rows[str(number)] = row | {"email": f"voter-{number}@example.org"}
-    return voter_import.VoterTable("", rows)
+    return voter_table.VoterTable("", rows)
 
 
 def count_rehearsal(wizard: WizardThread) -> None:

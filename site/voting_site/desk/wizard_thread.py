@@ -68,6 +68,8 @@ class WizardThread:
     """The state of a running guided session, shared between its thread and the requests that show and answer it.
 
     Attributes:
+        does: The description of the current step.
+        who: The person who is called to the keyboard, if any.
         lines: The output since the last answer.
         earlier: The earlier output of the current step.
         warning: A warning that every page of the session repeats.

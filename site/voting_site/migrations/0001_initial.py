@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The help desk's notes, and what officers may do."""
+"""Create the help desk's audit log and the officers' permissions."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The help desk can stop accounts, too."""
+"""Record blocking and unblocking of accounts in the help desk's audit log."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ DEEDS = [
 
 
 class Migration(migrations.Migration):
-    """Let the table of identifiers that were sent again hold other help."""
+    """Rename the log of resent identifiers, and add the kind of action to it."""
 
     dependencies = (("voting_site", "0001_initial"), ("accounts", "0002_both_numbers"))
     operations = (

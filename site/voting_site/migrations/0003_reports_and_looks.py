@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reports of checks, and looks at the attendance list."""
+"""Add integrity reports and the audit log of attendance lookups."""
 
 import django.db.models.deletion
 import django.utils.timezone
@@ -8,7 +8,7 @@ from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    """Add the tables."""
+    """Create the tables of integrity reports and attendance lookups."""
 
     dependencies = [
         ("voting_site", "0002_help"),

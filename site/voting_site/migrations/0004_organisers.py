@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Organisers have a duty of their own."""
+"""Add the organisers' permission to prepare elections."""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Create the tables of accounts, sign-in codes and rate-limit counters."""
+
 import django.db.models.deletion
 import django.utils.timezone
 from django.conf import settings
@@ -6,7 +8,7 @@ from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    """Add the tables."""
+    """Create the tables of accounts, codes and counters."""
 
     initial = True
 

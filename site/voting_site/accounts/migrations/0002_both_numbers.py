@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both professional numbers, and codes by browser."""
+"""Store the RPPS number beside the professional number, and tie sign-in codes to a browser."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    """Add the fields."""
+    """Add the RPPS number to accounts, and the browser to sign-in codes."""
 
     dependencies = (("accounts", "0001_initial"),)
     operations = (

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Accounts of before: RPPS numbers move, and when voters were here last is forgotten."""
+"""Move existing RPPS numbers to their own field, and erase voters' last sign-in times."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def forget_times(apps: Apps, _: BaseDatabaseSchemaEditor) -> None:
 
 
 class Migration(migrations.Migration):
-    """Bring what is there up to date."""
+    """Convert the data of existing accounts."""
 
     dependencies = (("accounts", "0002_both_numbers"), ("auth", "0012_alter_user_first_name_max_length"))
     operations = (

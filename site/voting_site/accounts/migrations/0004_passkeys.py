@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passkeys."""
+"""Add the table of passkeys."""
 
 import django.db.models.deletion
 from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    """Add the tables."""
+    """Create the table of passkeys."""
 
     dependencies = [
         ("accounts", "0003_old_accounts"),

@@ -32,7 +32,7 @@ from evote.office.setup.folder import configure_stores, create_election_folder, 
 from evote.office.setup.sealing import seal_election
 from evote.verify.local_workers import local_engine
 from voting_site.configuration import FOLDER
-from voting_site.demo_statements import bind_professions
+from voting_site.demo.statements import bind_professions
 
 PORT = int(os.environ.get("PORT", "8000"))
 PROVIDER_PORT = int(os.environ.get("PROVIDER_PORT", PORT + 1))
@@ -220,14 +220,3 @@ def serve(folder: Path, template: str | None = None) -> None:
         log_level="warning",
         timeout_worker_healthcheck=60,  # seconds: on a busy machine a worker needs long to start
     )
-
-
-def main() -> None:
-    """Do what the command line says, as `evote-site demo` does."""
-    from voting_site.command import demo
-
-    demo()
-
-
-if __name__ == "__main__":
-    main()
