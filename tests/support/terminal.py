@@ -8,6 +8,7 @@ import re
 import signal
 import sys
 from abc import ABC, abstractmethod
+from collections.abc import Sequence
 from pathlib import Path
 
 import pexpect
@@ -73,6 +74,8 @@ class Terminal(BaseTerminal):
         term: The kind of terminal.
         environment: What is different from this process's environment.
         program: What Python runs.
+        python: The command that starts Python.
+        echo: Whether the terminal starts with its echo on.
     """
 
     def __init__(
@@ -82,16 +85,19 @@ class Terminal(BaseTerminal):
         term: str = "dumb",
         environment: dict[str, str] | None = None,
         program: tuple[str, ...] = ("-m", "evote"),
+        python: Sequence[str] = (sys.executable,),
+        echo: bool = True,
     ) -> None:
         super().__init__()
         self._child: pexpect.spawn[str] = pexpect.spawn(
-            sys.executable,
-            [*program, *map(str, arguments)],
+            python[0],
+            [*python[1:], *program, *map(str, arguments)],
             cwd=str(folder),
             env={**os.environ, **SURROUNDINGS, "TERM": term, **(environment or {})},  # type: ignore[arg-type]
             encoding="utf-8",
             timeout=DEADLINE,
             dimensions=(50, 80),
+            echo=echo,
         )
         self._child.delaybeforesend = None
 

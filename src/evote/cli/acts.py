@@ -29,6 +29,7 @@ from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
 from evote.record.quorum import describe_need, role_name
 from evote.storage.files import make_folder
+from evote.storage.location import local_path
 from evote.wizard.share_operations import show_pending_act
 
 
@@ -65,7 +66,7 @@ def sign(
     if not names:
         raise StateError("No act is waiting for signatures here.", check="ACT-8")
     target = ActsFolder(out or directory)
-    _verify_writable(target.signature_path(names[0], file.header.trustee).parent)
+    _verify_writable(local_path(target.signature_path(names[0], file.header.trustee).parent))
     unlocked = None
     for name in names:
         Remarks(directory).verify_no_draft()

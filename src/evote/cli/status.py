@@ -166,7 +166,7 @@ def status(directory: Path, *, as_json: bool) -> None:
         _say_agenda(agenda, state)
 
 
-def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
+def _state(folder: ElectionFolder[Path], agenda: Agenda) -> dict[str, Any]:
     """Return the status fields for the election's phase, after publishing any ballots that are due."""
     if agenda.phase == Phase.DRAFT:
         return _set_up_state(folder.path, agenda)

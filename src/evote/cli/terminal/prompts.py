@@ -172,17 +172,17 @@ def confirm(question: LiteralString | Phrase) -> bool:
         tell("Type yes or no.")
 
 
-def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
+def choose(question: LiteralString | Phrase, entries: Sequence[Phrase]) -> int:
     """Show a numbered menu and return the zero-based index of the choice."""
     say()
     tell(question)
-    for number, way in enumerate(ways, 1):
-        tell("  {number}. {way}", number=number, way=way)
+    for number, entry in enumerate(entries, 1):
+        tell("  {number}. {way}", number=number, way=entry)
     while True:
         found = ask_line(translated("Your choice (number):"), _NUMBER.fullmatch).removesuffix(".")
-        if found.isdecimal() and _NUMBER.fullmatch(found) and 1 <= int(found) <= len(ways):
+        if found.isdecimal() and _NUMBER.fullmatch(found) and 1 <= int(found) <= len(entries):
             return int(found) - 1
-        tell("Type a number from 1 to {most}.", most=len(ways))
+        tell("Type a number from 1 to {most}.", most=len(entries))
 
 
 def ask_hidden(question: LiteralString | Phrase) -> str:

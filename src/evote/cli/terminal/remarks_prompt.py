@@ -16,6 +16,7 @@ from evote.cli.terminal.prompts import ask_path, press_enter
 from evote.cli.terminal.secret_input import read_text
 from evote.office.count.remarks import Remarks, publishable_remarks, tidy_remarks
 from evote.phrases import Phrase
+from evote.storage.location import local_path
 from evote.wizard.prompts import BACK, MenuEntry, choose, confirm, tell, tell_each
 from evote.wizard.runner import LATER, quit_session, run_with_retry
 
@@ -90,8 +91,11 @@ def _edit(remarks: Remarks) -> None:
     with keyboard() as keys, suppress(click.ClickException):  # the editor did not start
         if editor and keys is not None:
             with keys.released():
-                click.edit(editor=editor, filename=str(remarks.file.absolute()))
+                click.edit(editor=editor, filename=str(local_path(remarks.file).absolute()))
             return
     press_enter(
-        Phrase("Open {file} in a text editor, save it, then press Enter.", file=remarks.file.absolute())
+        Phrase(
+            "Open {file} in a text editor, save it, then press Enter.",
+            file=local_path(remarks.file).absolute(),
+        )
     )

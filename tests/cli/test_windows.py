@@ -1,0 +1,456 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""ANS-8: the core, the checks of a record and a trustee's commands work on Windows; all else says that it does not."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import sys
+from collections.abc import Iterator
+from contextlib import ExitStack, closing
+from pathlib import Path
+from types import SimpleNamespace
+
+import click
+import pytest
+from click.testing import CliRunner
+
+from cli.windows_machine import WINDOWS_PYTHON, WindowsMachine
+from dkg.trustee_processes import office_of
+from evote import BallotBox, Office
+from evote.cli import main
+from evote.cli.terminal.keyboard import WindowsKeyboard
+from evote.errors import CouldNotCheck, is_about_the_file
+from evote.phrases import Phrase
+from evote.storage import FolderStorage, MemoryStorage, require_posix
+from support.dkg import bureau_of
+from support.honest_server import tree
+from support.ports import reserved_port
+from support.waiting import DEADLINE
+from voting_site.command import main as site_commands
+
+from .conftest import TRUSTEES, VOTES, code_of, present_draft, run, share_options, succeed
+
+EXAMPLES = Path(__file__).parents[2] / "examples"
+SENTENCE = "This needs Linux or macOS; on Windows, evote only checks records and does a trustee's part."
+READING = {
+    "verify": ("election/record", "VERIFIED"),
+    "inspect": ("election/record/seal.json", "The seal"),
+    "events": ("election/record", "seal"),
+    "results": ("election/record --csv", "one"),
+    "minutes": ("election/record --html --pdf --out printed", "minutes-en.pdf"),
+    "lists print": ("election/record --html --out printed", "lists-en.html"),
+    "board monitor": ("election/record --saved saved", "First run"),
+    "attendance check": ("proof --record election/record", "is marked as having voted"),
+    "attendance check-list": ("list --record election/record", "matches the sealed roll"),
+    "archive verify": ("bundle.tar", "as they were archived"),
+    "archive open-roll": ("bundle.tar --out roll --code-file election/shares/roux.code", "unencrypted"),
+    "share show": ("election/shares/roux.share", "identifier roux"),
+    "share status": ("election", "quorum"),
+    "ceremony codes": ("", " "),
+    "selftest": ("", "PASSED"),
+}
+"""Command that needs no more than a finished election -> its arguments, and words that it prints."""
+TESTED_APART = {
+    *("check", "sign", "share check", "share recode", "share destroy", "tally decrypt", "tally guided"),
+    *(f"ceremony {step}" for step in ("check", "guided", "expect", "join", "fetch", "open")),
+    *(f"draw {step}" for step in ("commit", "accept", "reveal")),
+}
+
+
+def all_commands(group: click.Group = main, *path: str) -> Iterator[tuple[str, click.Command]]:
+    context = click.Context(group)
+    for name in group.list_commands(context):
+        command = group.get_command(context, name)
+        if isinstance(command, click.Group):
+            yield from all_commands(command, *path, name)
+        else:
+            yield " ".join((*path, name)), command
+
+
+def server_command_lines() -> list[list[str]]:
+    """Return a well-formed call of every command that is not known to work on Windows."""
+    lines = []
+    for name, command in all_commands():
+        if name not in READING and name not in TESTED_APART:
+            lines.append(name.split())
+            for parameter in (parameter for parameter in command.params if parameter.required):
+                value = "2030-01-01 10:00" if parameter.name == "closes" else "election"
+                lines[-1] += [parameter.opts[0]] * isinstance(parameter, click.Option)
+                lines[-1].append(getattr(parameter.type, "choices", [value])[0])
+    assert len(lines) > 40
+    return lines
+
+
+@pytest.fixture
+def windows(tmp_path: Path) -> WindowsMachine:
+    return WindowsMachine(tmp_path)
+
+
+@pytest.fixture
+def without_flock(monkeypatch, tmp_path: Path) -> None:
+    monkeypatch.setattr("evote.storage.file_lock._HAS_FLOCK", False)
+    monkeypatch.chdir(tmp_path)
+
+
+def share_of(trustee: str) -> str:
+    return f"--share 'clé USB/{trustee}.share' --code-file 'clé USB/{trustee}.code'"
+
+
+# In this process
+
+
+@pytest.mark.usefixtures("without_flock")
+def test_server_commands_exit_with_3_and_write_nothing(tmp_path: Path) -> None:
+    for line in server_command_lines():
+        result = run(*line)
+        assert (result.exit_code, result.output) == (
+            3,
+            f"evote: Could not be checked or finished: {SENTENCE}\n",
+        ), line
+    assert not list(tmp_path.iterdir())
+    assert "Example:" in succeed("seal", "--help")
+
+
+@pytest.mark.usefixtures("without_flock")
+def test_office_and_box_refuse_folder_but_accept_memory(tmp_path: Path) -> None:
+    for use in (require_posix, lambda: Office.create("new", present_draft()), lambda: Office.open("new"),
+                lambda: BallotBox.open("new"), lambda: Office(FolderStorage("new"))):  # fmt: skip
+        with pytest.raises(CouldNotCheck, match="needs Linux or macOS"):
+            use()
+    assert Office.create(MemoryStorage(), present_draft()).draft.mode == "TEST"
+    assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.usefixtures("without_flock")
+def test_site_command_exits_with_3_and_writes_nothing(tmp_path: Path) -> None:
+    result = CliRunner().invoke(site_commands, ["desk", "new"])
+    assert (result.exit_code, result.output, list(tmp_path.iterdir())) == (3, f"Error: {SENTENCE}\n", [])
+
+
+@pytest.mark.usefixtures("without_flock")
+@pytest.mark.parametrize(("first", "second"), [(True, True), (True, False), (False, True), (False, False)])
+def test_sqlite_lock_admits_only_readers_together(tmp_path: Path, first: bool, second: bool) -> None:
+    storage = FolderStorage(tmp_path)
+    with storage.lock("lock") as later:
+        with storage.lock("lock") as earlier:
+            assert earlier(shared=first)
+            assert later(shared=second, wait=False) == (first and second)
+            assert [(path.name, path.stat().st_size) for path in tmp_path.iterdir()] == [("lock", 0)]
+        assert (first and second) or later(shared=second, wait=False)
+
+
+@pytest.mark.usefixtures("without_flock")
+def test_sqlite_lock_reports_failures_as_os_errors(tmp_path: Path) -> None:
+    (tmp_path / "text").write_text("no database" * 99)
+    for name, is_verdict in (("missing/lock", True), ("text", False)):
+        with pytest.raises(OSError) as raised, FolderStorage(tmp_path).lock(name) as acquire:
+            acquire()
+        assert is_about_the_file(raised.value) == is_verdict
+
+
+def test_console_events_become_text_without_arrows_or_key_releases(monkeypatch) -> None:
+    def event(character: str, *, down: int = 1, key: int = 0, repeats: int = 1, kind: int = 1) -> bytes:
+        return bytes([kind, 0, 0, 0, down, 0, 0, 0, repeats, 0, key, 0, 0, 0]) + (
+            character.encode("utf-16-le", "surrogatepass") + bytes(4)
+        )
+
+    events = [
+        event("à"),
+        event("à", down=0),
+        event("\0", key=0x25),
+        event("x", kind=2),
+        event("o", repeats=3),
+    ]
+    events += [event("\b"), event("œ", down=0, key=0x12), event("\ud83d"), event("\ude00"), event("\r")]
+
+    def read(_handle, buffer, _most, count) -> bool:
+        buffer.raw, count[0] = b"".join(events), len(events)
+        return True
+
+    kernel = SimpleNamespace(
+        FlushConsoleInputBuffer=id, WaitForSingleObject=lambda *_: 0, ReadConsoleInputW=read
+    )
+    monkeypatch.setattr("ctypes.WinDLL", lambda _: kernel, raising=False)
+    monkeypatch.setitem(sys.modules, "msvcrt", SimpleNamespace(get_osfhandle=int))
+    shown: list[str] = []
+    assert WindowsKeyboard(3, shown.append).line("Code: ", lambda _: "") == "àooœ\U0001f600"
+    assert "".join(shown) == "Code: \n"
+
+
+@pytest.mark.parametrize(
+    ("path", "quoted"), [(r"E:\élection\record", r"E:\élection\record"), (r"E:\l'urne 2", '"E:\\l\'urne 2"')]
+)
+def test_path_in_printed_command_is_quoted_for_windows(monkeypatch, path: str, quoted: str) -> None:
+    monkeypatch.setattr("evote.phrases.sys", SimpleNamespace(platform="win32"))
+    assert str(Phrase("evote verify {record}", record=path)) == f"evote verify {quoted}"
+
+
+# In processes without the POSIX modules
+
+
+@pytest.mark.smoke
+def test_verify_accepts_record_and_keeps_its_cache(windows: WindowsMachine, stages) -> None:
+    assert json.loads(windows.evote("verify --json", stages["ended"] / "record"))["verified"]
+    assert list(windows.folder.glob("state/verified/*/lock"))
+
+
+@pytest.mark.e2e
+def test_every_module_imports_and_posix_modules_do_not(windows: WindowsMachine) -> None:
+    program = """if True:
+        import evote, importlib.util, pkgutil
+        assert not any(map(importlib.util.find_spec, ("fcntl", "termios", "resource", "pwd", "grp")))
+        for module in pkgutil.walk_packages(evote.__path__, "evote.", lambda _: None):
+            if not module.name.startswith(("evote.web", "evote.testing", "evote.cli.__main__")):
+                importlib.import_module(module.name)"""
+    assert windows.python("-c", program) == ""
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("example", ["core.py", "in_memory.py"])
+def test_example_without_files_runs(windows: WindowsMachine, example: str) -> None:
+    assert windows.python(EXAMPLES / example)
+
+
+@pytest.mark.e2e
+def test_server_commands_leave_election_unchanged(windows: WindowsMachine, at, tmp_path: Path) -> None:
+    before, lines = tree(at("voted")), server_command_lines()
+    program = """if True:
+        import json, sys
+        from evote.cli import main
+        for line in json.load(sys.stdin):
+            try:
+                main(line)
+            except SystemExit as ending:
+                assert ending.code == 3, line"""
+    printed = windows.python("-c", program, typed=json.dumps(lines).encode())
+    assert printed == f"evote: Could not be checked or finished: {SENTENCE}\n" * len(lines)
+    assert tree(tmp_path / "election") == before
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("command", READING)
+def test_reading_command_works(windows: WindowsMachine, at, tmp_path: Path, command: str) -> None:
+    office, (arguments, words) = at("ended"), READING[command]
+    if command.startswith("attendance"):
+        succeed(
+            "attendance", "prove", office, "--voter", "ada", "--contest", "one", "--out", tmp_path / "proof"
+        )
+        succeed("attendance", "export", office, "--reason", "test", "--out", tmp_path / "list")
+    if command.startswith("archive"):
+        (tmp_path / "codes").write_text(f"Ann\t{code_of('roux')}\nBob\tlantern meadow granite oyster\n")
+        succeed("archive", office, "--codes", tmp_path / "codes", "--out", tmp_path / "bundle.tar")
+    assert words in windows.evote(f"{command} {arguments}")
+
+
+@pytest.mark.e2e
+def test_verify_uses_workers_and_cache_and_rejects_forgery(windows: WindowsMachine, tmp_path: Path) -> None:
+    program = """if True:
+        from evote.__main__ import main
+        from evote.verify import local_workers
+        local_workers._MIN_ENTRIES_FOR_WORKERS, submit, futures = 0, local_workers.RespawningPool.submit, []
+        local_workers.RespawningPool.submit = lambda *call: futures.append(submit(*call)) or futures[-1]
+        try:
+            main()
+        finally:
+            print("in workers:", any(futures) and not any(future.exception() for future in futures))"""
+    record = shutil.copytree(EXAMPLES / "record", tmp_path / "élection été")
+    assert "\nVERIFIED\nin workers: True" in windows.python(
+        "-c", program, "verify", record.name, "--workers", 2
+    )
+    assert "\nVERIFIED" in windows.evote("verify", record.name, "--since", record.name)
+    (record / "keys.json").unlink()
+    (record / "keys.json").mkdir()
+    assert "NOT VERIFIED" in windows.evote("verify", record.name, status=1)
+    assert "does not exist" in windows.evote("verify", "no<such>name?", status=2)
+
+
+@pytest.mark.e2e
+def test_check_finds_reference_in_argument_pipe_or_console(
+    windows: WindowsMachine, at, tmp_path: Path
+) -> None:
+    office = at("opened")
+    receipt = succeed("vote", office, "--voter", "ada", "--contest", "one", "--choice", "a")
+    succeed("close", office)
+    reference, check = receipt.split("Reference: ")[1].strip(), "check --record election/record"
+    assert "Contest: one" in windows.evote(check, reference)
+    assert "Contest: one" in windows.evote(check, typed=receipt.replace("\n", "\r\n").encode("utf-16"))
+    with closing(windows.console(check)) as console:
+        console.answer("Ballot reference or code:", reference)
+        console.see("Contest: one")
+        assert console.end() == 0
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("encoding", ["cp1252", "cp850"])
+def test_french_output_and_json_survive_code_page(
+    windows: WindowsMachine, at, tmp_path: Path, encoding: str
+) -> None:
+    office = at("opened")
+    succeed("close", office, "--actor", "Łukasz Œillet")
+    windows.environment["PYTHONIOENCODING"] = encoding
+    assert "VÉRIFIÉ" in windows.evote("verify election/record --until closed --lang fr", encoding=encoding)
+    events = json.loads(windows.evote("events election/record --json", encoding="ascii"))["events"]
+    assert "Łukasz Œillet" in [event["actor"] for event in events]
+
+
+@pytest.mark.e2e
+def test_lock_excludes_other_process_until_it_is_killed(windows: WindowsMachine) -> None:
+    start = "import os, sys, pathlib; from evote.storage.files import hold_lock, try_lock; lock = pathlib.Path('lock')\n"
+    probe = start + "with try_lock(lock) as acquired: print(acquired)"
+    with windows.start(
+        "-uc", start + "with hold_lock(lock): print('held'); sys.stdin.read(); os._exit(9)"
+    ) as holder:
+        assert holder.stdout.readline().strip() == b"held"
+        assert windows.python("-c", probe) == "False\n"
+        holder.communicate(b"", DEADLINE)
+    assert windows.python("-c", probe) == "True\n"
+
+
+def run_election(office: Path, tmp_path: Path, on_windows) -> None:
+    """Hold an election from the drill to the end; `on_windows(step)` does Moreau's part, on a copy."""
+    stick, others = tmp_path / "stick", [trustee for trustee in TRUSTEES if trustee != "moreau"]
+    (tmp_path / "clé USB").mkdir()
+    for file in office.glob("shares/moreau.*"):
+        file.rename(tmp_path / "clé USB" / file.name)
+    shutil.rmtree(office / "inbox", ignore_errors=True)
+
+    def everybody(step: str, trustees: list[str]) -> None:
+        for trustee in trustees:
+            succeed(*step.split(), office, *share_options(office, trustee))
+        succeed("export", office, stick)
+        on_windows(step)
+        succeed("collect", office, stick)
+
+    everybody("ceremony check", others)
+    for trustee in others:  # only now has everybody contributed
+        succeed("ceremony", "check", office, *share_options(office, trustee))
+    succeed("ceremony", "drill", office)
+    assert "[ACT-8]" in run("seal", office, "--signed").output
+    everybody("sign", ["garnier", "roux"])
+    succeed("seal", office, "--signed")
+    succeed("open", office)
+    everybody("share check", [])
+    for voter, contest, choice in VOTES:
+        succeed("vote", office, "--voter", voter, "--contest", contest, "--choice", choice)
+    succeed("close", office)
+    succeed("tally", "start", office)
+    everybody("tally decrypt", ["garnier", "roux"])
+    succeed("tally", "finish", office)
+    everybody("share destroy", [])
+    assert (office / "inbox" / "moreau" / "destroyed.json").is_file()
+    assert [file.name for file in (tmp_path / "clé USB").iterdir()] == ["moreau.code"]
+    assert list(tmp_path.glob("state/served/*-moreau.json"))
+
+
+@pytest.mark.e2e
+def test_trustee_commands_work_from_drill_to_destruction(windows: WindowsMachine, at, tmp_path: Path) -> None:
+    def on_windows(step: str) -> None:
+        if step == "share check":
+            (tmp_path / "new").write_bytes("à l'été, œillets et granit\r\n".encode("cp1252"))
+            windows.evote(f"share recode {share_of('moreau').removeprefix('--share')} --new-code-file new")
+            (tmp_path / "new").replace(tmp_path / "clé USB" / "moreau.code")
+        windows.evote(f"{step} stick {share_of('moreau')}")
+
+    run_election(at("undrilled"), tmp_path, on_windows)
+
+
+@pytest.mark.e2e
+def test_guided_trustee_session_works_and_hides_code(windows: WindowsMachine, at, tmp_path: Path) -> None:
+    code = "voilà granit œillet lanterne"
+
+    def on_windows(step: str) -> None:
+        if step == "ceremony check":
+            with closing(windows.console("share recode 'clé USB/moreau.share'")) as console:
+                console.answer_hidden("Activation code for", code_of("moreau"))
+                console.answer_hidden("(hidden):", code + "x\b")
+                console.answer_hidden("Type it again:", code)
+                assert console.end() == 0, console.text
+                assert "granit" not in console.text
+            (tmp_path / "clé USB" / "moreau.code").write_text(code)
+        if step == "share check":  # the code that was typed there is the one that a file gives
+            windows.evote(f"share check stick {share_of('moreau')}")
+            return
+        with closing(
+            windows.console("ceremony stick" if step in ("ceremony check", "sign") else "tally stick")
+        ) as console:
+            console.answer("(0 = back)", '"clé USB"')
+            console.answer("Do you agree? (yes/no)", "yes")
+            console.answer_hidden("(hidden):", code)
+            if step == "share destroy":
+                console.answer("for good? (yes/no)", "yes")
+            console.see("You have finished.")
+            assert console.end() == 0, console.text
+            assert "granit" not in console.text
+
+    run_election(at("undrilled"), tmp_path, on_windows)
+
+
+@pytest.mark.e2e
+def test_ctrl_c_in_guided_session_names_command_that_resumes(
+    windows: WindowsMachine, at, tmp_path: Path
+) -> None:
+    succeed("export", at("sealed"), tmp_path / "my stick")
+    with closing(windows.console("ceremony 'my stick'")) as console:
+        console.see("(0 = back)")
+        console.press_control_c()
+        console.see('evote ceremony "my stick"' if WINDOWS_PYTHON else "evote ceremony 'my stick'")
+        assert console.end() == 1
+
+
+@pytest.mark.e2e
+def test_guided_session_in_office_folder_exits_with_3(windows: WindowsMachine, at, tmp_path: Path) -> None:
+    before = tree(at("closed"))
+    for command in ("ceremony", "tally"):
+        with closing(windows.console(f"{command} election")) as console:
+            console.see("This needs Linux or macOS")
+            assert console.end() == 3
+    assert tree(tmp_path / "election") == before
+
+
+@pytest.mark.e2e
+def test_participant_draws_lots_with_own_secret(windows: WindowsMachine, tmp_path: Path) -> None:
+    office, stick = Office.create(tmp_path / "election", present_draft()).folder, tmp_path / "stick"
+    (words := tmp_path / "words").write_text("some words")
+    own = "stick --contest one --participant 'Anne Lefèvre' --secret secret --phrase-file words"
+    other = (office, "--contest", "one", "--participant", "Samir", "--phrase-file", words)
+    succeed("export", office, stick)
+    windows.evote(f"draw commit {own}")
+    succeed("draw", "accept", office, *stick.rglob("commitment-*.json"))
+    succeed("draw", "commit", *other)
+    digest = " ".join(succeed("draw", "announce", office).split("and noted:\n")[1].splitlines()[:4])
+    windows.evote("draw accept stick", *office.rglob("announced.json"))
+    windows.evote(f"draw reveal {own} --announced", digest)
+    succeed("draw", "reveal", *other)
+    succeed("draw", "accept", office, *stick.rglob("revelation-*.json"))
+    assert "The order drawn for one" in succeed("draw", "finish", office)
+
+
+@pytest.mark.e2e
+def test_circle_gives_shares_to_participants_and_absent_trustee(
+    windows: WindowsMachine, tmp_path: Path
+) -> None:
+    office = office_of(tmp_path / "election", bureau_of(4)).folder
+    (tmp_path / "code").write_text("lantern meadow granite oyster")
+    own = "--out safe --code-file code"
+    for trustee in ("h1", "h2", "h3", "h4"):
+        succeed("export", office, tmp_path / trustee)
+    windows.evote(f"ceremony expect h4 --as h4 {own}")
+    address = f"127.0.0.1:{(port := reserved_port())}"
+    with ExitStack() as stack:
+        joined = []
+        for trustee in ("h1", "h2", "h3"):
+            line = f"-m evote ceremony join {trustee} --as {trustee} --relay {address} {own} --yes"
+            joined.append(stack.enter_context(windows.start(*line.split())))
+            stack.callback(joined[-1].kill)
+        succeed(
+            "ceremony", "relay", office, "--absent", tmp_path / "h4", "--listen", "127.0.0.1", "--port", port
+        )
+        for process in joined:
+            printed = process.communicate(b"", DEADLINE)
+            assert process.returncode == 0, printed
+    succeed("export", office, tmp_path / "h4")
+    windows.evote("ceremony fetch h4 --code-file code --expected", *tmp_path.glob("safe/*.expected"))
+    assert "is valid" in windows.evote("ceremony check h4 --share safe/h4.share --code-file code")
+    assert "no refused attempt" in windows.evote("ceremony open h1", status=1)
+    assert sorted(file.name for file in (tmp_path / "safe").iterdir()) == [f"h{n}.share" for n in range(1, 5)]
