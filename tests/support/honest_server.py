@@ -93,7 +93,7 @@ def seal_past_the_rules(context: BoxContext, mode: str = "REAL", signers: tuple[
     keys = create_service_keys(context.private, manifest.origin)
     sealing._write_setup(context.record, prepared)
     context.register.assign_units(manifest.counting.units)
-    seal = signed_by(sealing._make_seal(keys, prepared, None), deal.record, shares, signers)
+    seal = signed_by(sealing.make_seal(prepared.digests, keys), deal.record, shares, signers)
     sealing._start_log(context, keys, context.record.write(layout.SEAL, seal))
 
 
