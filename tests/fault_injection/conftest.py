@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The toy election of scenario.py, before each of its steps."""
+"""Fixtures that restore the toy election of scenario.py to the state before any of its steps."""
 
 from __future__ import annotations
 
@@ -8,24 +8,25 @@ import shutil
 import pytest
 import time_machine
 
-from fault_injection.scenario import NOW, STEPS, Step, hold, number_of, working_in
-from fault_injection.sweep import computing_once
+from fault_injection.scenario import NOW, STEPS, Step, run_scenario, step_index, working_in
+from fault_injection.sweep import memoising
 from support.shared import built_once
 
 
 @pytest.fixture(scope="session")
-def course(tmp_path_factory):
-    base = built_once(tmp_path_factory, "course", computing_once()(hold))
+def snapshots(tmp_path_factory):
+    """The working folder as it was before each step, by step number."""
+    base = built_once(tmp_path_factory, "snapshots", memoising()(run_scenario))
     return [base / str(number) for number in range(len(STEPS))]
 
 
 @pytest.fixture
-def before(course, tmp_path, monkeypatch, state_home):
-    """Return what brings the working folder to where it was before a step, and returns that step."""
+def before(snapshots, tmp_path, monkeypatch, state_home):
+    """A function that restores the working folder to the state before a named step, and returns that step."""
 
     def go(beginning: str, which: int = 0) -> Step:
-        shutil.copytree(course[number_of(beginning, which)], ".", dirs_exist_ok=True)
-        return STEPS[number_of(beginning, which)]
+        shutil.copytree(snapshots[step_index(beginning, which)], ".", dirs_exist_ok=True)
+        return STEPS[step_index(beginning, which)]
 
     with working_in(tmp_path), time_machine.travel(NOW, tick=False):
         yield go

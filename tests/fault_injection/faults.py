@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A machine that fails once: at one use of a file or a database, or while one document is read or written."""
+"""Injecting one fault: at one use of a file or a database, or while one document is parsed or serialised."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ from sqlalchemy.engine.default import DefaultDialect
 from evote.encoding import Part
 
 ERRORS = ("EMFILE", "EACCES", "EIO", "ENOSPC", "ESTALE")
-OF_DOCUMENTS = ("MemoryError", "KeyboardInterrupt")
-_BY_NAME = (
+DOCUMENT_ERRORS = ("MemoryError", "KeyboardInterrupt")
+_PATH_CALLS = (
     "open",
     "stat",
     "lstat",
@@ -40,66 +40,69 @@ _BY_NAME = (
 
 @dataclass(frozen=True)
 class Point:
-    """Where a machine can fail: in which call, of what, and by which way through the sources."""
+    """A place where a fault can be injected: the call, its file or document, and the stack of evote's modules and lines."""
 
     call: str
     what: str
-    way: tuple[tuple[str, int], ...]
+    stack: tuple[tuple[str, int], ...]
 
 
 class Faults:
-    """Notes every point after the `skipped` first, and fails at the first of them for which `when` holds."""
+    """Skips `skipped` points, then records each one, and raises `error` at the first for which `when` is true."""
 
     def __init__(
         self, when: Callable[[Point], bool] = lambda _: False, error: str = "EIO", skipped: int = 0
     ) -> None:
-        self._when, self._error, self._skipped = when, error, skipped
+        self._when, self.error, self._skipped = when, error, skipped
         self.points: list[Point] = []
-        self.struck: Point | None = None
+        self.injected: Point | None = None
 
     def _is_due(self, call: str, what: object) -> bool:
-        if self.struck:
+        """Record a fault point, and tell whether to fail there."""
+        if self.injected:
             return False
         if self._skipped:
             self._skipped -= 1
             return False
-        frame, way = sys._getframe(), []
+        frame, stack = sys._getframe(), []
         while frame := frame.f_back:
             if (module := frame.f_globals.get("__name__", "")).startswith("evote."):
-                way.append((module, frame.f_lineno))
-        self.points.append(point := Point(call, str(what), tuple(way)))
-        self.struck = point if self._when(point) else None
-        return bool(self.struck)
+                stack.append((module, frame.f_lineno))
+        self.points.append(point := Point(call, str(what), tuple(stack)))
+        self.injected = point if self._when(point) else None
+        return bool(self.injected)
 
     def _failure(self, what: object = None) -> BaseException:
-        if self._error in OF_DOCUMENTS:
-            return getattr(builtins, self._error)()
-        number = getattr(errno, self._error)
+        """Return the exception to inject."""
+        if self.error in DOCUMENT_ERRORS:
+            return getattr(builtins, self.error)()
+        number = getattr(errno, self.error)
         return OSError(number, os.strerror(number), str(what))
 
     def use(self, call: str, what: object) -> None:
+        """Pass a fault point of a file operation, raising the error if it is due."""
         if self._is_due(call, what):
             raise self._failure(what)
 
-    def _of_files(self, name: str, real):
+    def _wrap_file_call(self, name: str, real):
         def failing(first=".", *rest, **options):
-            if _is_ours(first) and (name, *rest) != ("flock", fcntl.LOCK_UN):
+            if _is_in_working_folder(first) and (name, *rest) != ("flock", fcntl.LOCK_UN):
                 self.use(name, first)
             return real(first, *rest, **options)
 
         return failing
 
-    def _opening(self, real):
+    def _wrap_open(self, real):
         def failing(file, *rest, **options):
-            if not _is_ours(file):
+            if not _is_in_working_folder(file):
                 return real(file, *rest, **options)
             if not isinstance(file, int):
                 self.use("open", file)
-            return _File(real(file, *rest, **options), self)
+            return _FaultyFile(real(file, *rest, **options), self)
 
         return failing
 
-    def _of_databases(self, name: str, real):
+    def _wrap_database_call(self, name: str, real):
         def failing(*given, **options):
             if self._is_due("database", name):
                 raise sqlite3.OperationalError("disk I/O error")
@@ -107,7 +110,7 @@ class Faults:
 
         return failing
 
-    def _of_documents(self, real):
+    def _wrap_document_call(self, real):
         def inside(frame, event, _) -> None:  # where pydantic calls back, and wraps what is raised
             if event == "call" and frame.f_globals["__name__"] == "evote.encoding.base64url":
                 raise self._failure()
@@ -128,25 +131,30 @@ class Faults:
 
     @contextmanager
     def armed(self) -> Iterator[Faults]:
+        """Patch the file, lock, database and document functions for the block."""
         with pytest.MonkeyPatch.context() as patch:
-            for name in (*_BY_NAME, "fsync", "pread", "pwrite"):
-                patch.setattr(os, name, self._of_files(name, getattr(os, name)))
-            patch.setattr(fcntl, "flock", self._of_files("flock", fcntl.flock))
-            for home in (io, builtins):
-                patch.setattr(home, "open", self._opening(home.open))
+            for name in (*_PATH_CALLS, "fsync", "pread", "pwrite"):
+                patch.setattr(os, name, self._wrap_file_call(name, getattr(os, name)))
+            patch.setattr(fcntl, "flock", self._wrap_file_call("flock", fcntl.flock))
+            for module in (io, builtins):
+                patch.setattr(module, "open", self._wrap_open(module.open))
             for name in ("connect", "do_execute", "do_executemany", "do_commit"):
-                patch.setattr(DefaultDialect, name, self._of_databases(name, getattr(DefaultDialect, name)))
-            patch.setattr(Part, "to_bytes", self._of_documents(Part.to_bytes))
-            patch.setattr(Part, "_from_json", classmethod(self._of_documents(Part._from_json.__func__)))
+                patch.setattr(
+                    DefaultDialect, name, self._wrap_database_call(name, getattr(DefaultDialect, name))
+                )
+            patch.setattr(Part, "to_bytes", self._wrap_document_call(Part.to_bytes))
+            patch.setattr(Part, "_from_json", classmethod(self._wrap_document_call(Part._from_json.__func__)))
             yield self
 
 
-def _is_ours(file: object) -> bool:
+def _is_in_working_folder(file: object) -> bool:
     """Tell the files of the working folder from those of Python and its packages."""
     return not (name := str(file)).startswith("/") or name.startswith(str(Path.cwd()))
 
 
-class _File:
+class _FaultyFile:
+    """An open file whose reads and writes are fault points."""
+
     def __init__(self, file, faults: Faults) -> None:
         self._file, self._faults = file, faults
 

@@ -28,7 +28,7 @@ from benchmarks.filled import FilledBox
 
 from cli.conftest import write_shares
 from fault_injection.scenario import command, working_in
-from fault_injection.sweep import computing_once
+from fault_injection.sweep import memoising
 from support.waiting import DEADLINE
 
 PROGRAM = "from evote.__main__ import interrupts, main; interrupts.install(); print(flush=True); main()"
@@ -38,6 +38,7 @@ LINES = ("publish e --now", "integrity e", "close e", "tally start e", DECRYPT.f
 
 
 def _run(line: str, after: float | None = None) -> tuple[int, str, str, float]:
+    """Run a command in a new process, interrupted `after` so many seconds; return status, output and duration."""
     words = [sys.executable, "-c", PROGRAM, *shlex.split(line)]
     pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
     with subprocess.Popen(words, text=True, start_new_session=True, **pipes) as process:
@@ -53,7 +54,7 @@ def _run(line: str, after: float | None = None) -> tuple[int, str, str, float]:
     return process.returncode, out, err, time.monotonic() - start
 
 
-def _once(base: Path, seconds: list[float], number: int) -> str:
+def _interrupt_once(base: Path, seconds: list[float], number: int) -> str:
     place = number % len(LINES)
     with tempfile.TemporaryDirectory(dir=base) as folder, working_in(Path(folder)):
         shutil.copytree(base / str(place), ".", dirs_exist_ok=True)
@@ -66,7 +67,7 @@ def _once(base: Path, seconds: list[float], number: int) -> str:
 
 
 def interrupt(base: Path, times: int, ballots: int, each=map) -> Counter[str]:
-    """Return how often each thing happened."""
+    """Interrupt the commands of a count `times` times in all, and return how often each outcome occurred."""
     (base / "now").mkdir()
     seconds = []
     with working_in(base / "now"):
@@ -78,14 +79,14 @@ def interrupt(base: Path, times: int, ballots: int, each=map) -> Counter[str]:
             seconds.append(taken)
             for other in ("moreau", "roux") if "decrypt" in line else ():
                 command(DECRYPT.format(other))
-    return Counter(each(functools.partial(_once, base, seconds), range(times)))
+    return Counter(each(functools.partial(_interrupt_once, base, seconds), range(times)))
 
 
 def main(times: int = 1000) -> None:
-    """One in ten has so many ballots that processes of their own verify them."""
+    """Run the interruptions; one in ten uses an election large enough to start worker processes."""
     signal.signal(signal.SIGINT, signal.default_int_handler)  # a job in the background would ignore it
     found = Counter[str]()
-    with computing_once(), ProcessPoolExecutor(mp_context=get_context("fork")) as pool:
+    with memoising(), ProcessPoolExecutor(mp_context=get_context("fork")) as pool:
         for share, ballots in ((times - times // 10, 20), (times // 10, 1050)):
             with tempfile.TemporaryDirectory() as base:
                 found += interrupt(Path(base), share, ballots, pool.map)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A whole toy election, step by step: three holders, a witness, lots, amendments, minutes, an archive.
+"""The steps of a whole toy election: three trustees, a witness, drawings of lots, amendments, minutes, an archive.
 
 A step is a command, or a call of the public interface. All paths are relative, so that it runs in any copy of its folder.
 """
@@ -35,11 +35,13 @@ from support.witnesses import name_witnesses
 NOW = 1_900_000_800
 _BUREAU = small(NOW).policy.groups[0]
 POLICY = small(NOW).policy.replace(groups=(_BUREAU.replace(threshold=2, members=_BUREAU.members[:3]),))
-HOLDERS = [member.id for _, member in POLICY.members]
+TRUSTEES = [member.id for _, member in POLICY.members]
 
 
 @dataclass(frozen=True)
-class Ending:
+class StepResult:
+    """A step's exit status, standard output and standard error."""
+
     status: int
     out: str = ""
     err: str = ""
@@ -47,49 +49,55 @@ class Ending:
 
 @dataclass(frozen=True)
 class Step:
-    """`name` is the command unless there is a `call`; `then` is what people do afterwards."""
+    """One step of the scenario: the command line in `name`, or the function `call`.
+
+    `status` is its expected exit status, `then` prepares files for later steps, and `at` is the time.
+    """
 
     name: str
     status: int = 0
     call: Callable[[], object] | None = None
-    then: Callable[[Ending], object] = id
+    then: Callable[[StepResult], object] = id
     at: int = NOW
 
-    def run(self) -> Ending:
+    def run(self) -> StepResult:
         with time_machine.travel(self.at, tick=False):
             return self._call() if self.call else command(self.name)
 
-    def _call(self) -> Ending:
+    def _call(self) -> StepResult:
         try:
-            return Ending(0, str(self.call()))
+            return StepResult(0, str(self.call()))
         except (evote.CouldNotCheck, MemoryError, KeyboardInterrupt) as error:
-            return Ending(3, err=f"evote: {error}\n")
+            return StepResult(3, err=f"evote: {error}\n")
         except REFUSALS as error:
-            return Ending(1, err=f"evote: {error}\n")
+            return StepResult(1, err=f"evote: {error}\n")
 
 
-def command(line: str) -> Ending:
-    """Run a command in this process; `@name` stands for what somebody has noted."""
-    words = [noted(word[1:]).decode() if word.startswith("@") else word for word in shlex.split(line)]
+def command(line: str) -> StepResult:
+    """Run an evote command in this process; `@name` stands for the contents of the file `name`."""
+    words = [
+        read_without_fault(word[1:]).decode() if word.startswith("@") else word for word in shlex.split(line)
+    ]
     result = CliRunner().invoke(main, words, catch_exceptions=False)
-    return Ending(result.exit_code, result.stdout, result.stderr)
+    return StepResult(result.exit_code, result.stdout, result.stderr)
 
 
-def noted(name: str) -> bytes:
-    """Read a file as a person does: no fault is made here."""
+def read_without_fault(name: str) -> bytes:
+    """Read a file for the test itself, without passing a fault point."""
     with FileIO(name) as file:
         return file.read()
 
 
 @contextmanager
 def working_in(folder: Path) -> Iterator[None]:
+    """Change into a folder, with the state folder inside it and messages in English."""
     with chdir(folder), pytest.MonkeyPatch.context() as patch:
         patch.setenv("EVOTE_STATE_HOME", "state")
         patch.setenv("LANGUAGE", "en")
         yield
 
 
-def _prepare(_: Ending) -> None:
+def _write_draft_and_inputs(_: StepResult) -> None:
     plan = draft(
         (contest("one", 2, seats=1).replace(tie_rule=("lot",)),),
         origin=small(NOW).origin,
@@ -107,35 +115,36 @@ def _prepare(_: Ending) -> None:
         "roll.csv": "voter_id,name,contests\n"
         + "".join(f"{one},{one},one\n" for one in ("ada", "bea", "cyd")),
         "lists.csv": "contest,list,name,affiliation,unions,candidate,age\none,a,A,,,Anne A,1\none,b,B,,,Bob B,2\n",
-        "codes": "".join(f"{one}\thidden words number {n}\n" for n, one in enumerate(HOLDERS)),
+        "codes": "".join(f"{one}\thidden words number {n}\n" for n, one in enumerate(TRUSTEES)),
         "b.pdf": "%PDF-1.4\n%%EOF\n",
         "words": "some words of my own\n",
-        **{f"{one}.code": f"hidden words number {n}\n" for n, one in enumerate(HOLDERS)},
+        **{f"{one}.code": f"hidden words number {n}\n" for n, one in enumerate(TRUSTEES)},
     }
     for name, text in texts.items():
         Path(name).write_text(text)
 
 
-def _keep_receipt(ending: Ending) -> None:
+def _keep_receipt(result: StepResult) -> None:
     for name in ("Code", "Reference"):
-        Path(name.lower()).write_text(ending.out.partition(f"{name}:")[2].split()[0])
+        Path(name.lower()).write_text(result.out.partition(f"{name}:")[2].split()[0])
 
 
-def _encrypt(_: Ending) -> None:
+def _write_ballot(_: StepResult) -> None:
     with evote.BallotBox.open("e", clock=lambda: NOW) as box:
         ballot = evote.encrypt_ballot(box.public, box.slot("bea", "one"), evote.Choice("b"))
     Path("bea.ballot").write_bytes(ballot.to_bytes())
 
 
-def share(holder: str) -> str:
-    return f"--share shares/{holder}.share --code-file {holder}.code"
+def share(trustee: str) -> str:
+    """Return the options that open a trustee's share."""
+    return f"--share shares/{trustee}.share --code-file {trustee}.code"
 
 
-def _each(line: str, holders: list[str] = HOLDERS) -> list[Step]:
-    return [Step(f"{line} {share(one)}") for one in holders]
+def _per_trustee(line: str, trustees: list[str] = TRUSTEES) -> list[Step]:
+    return [Step(f"{line} {share(one)}") for one in trustees]
 
 
-def _box(name: str, call: Callable[[evote.BallotBox], object], **options) -> Step:
+def _box_step(name: str, call: Callable[[evote.BallotBox], object], **options) -> Step:
     def opened() -> object:
         with evote.BallotBox.open("e") as box:
             return call(box)
@@ -154,18 +163,18 @@ def _read_log() -> object:
     )
 
 
-def _people(step: str) -> list[Step]:
+def _drawing_steps(step: str) -> list[Step]:
     return [
         Step(f"draw {step} e --contest one --participant {one} --phrase-file words") for one in ("Ada", "Bea")
     ]
 
 
-def _hold_circles(_: Ending) -> None:
-    """Make a key in the copy, without its first holder, and leave the openings of another attempt."""
+def _generate_distributed_key(_: StepResult) -> None:
+    """Generate a distributed key in `copy` with its first trustee absent, and save a failed attempt's openings."""
     folder = Path("copy")
     shutil.rmtree("away")
     with pytest.MonkeyPatch.context() as patch:  # the search depends on the absent holder's keys too
-        seed_secrets("course", patch.setattr)
+        seed_secrets("snapshots", patch.setattr)
         command(EXPECT)
         invitation = Invitation.of(read_draft(folder), absent=read_absent_keys(folder), observers=["Ada"])
     made = Attempt(invitation).run().participants[0].result
@@ -176,13 +185,13 @@ def _hold_circles(_: Ending) -> None:
     next(Path("away").iterdir()).rename("away/mine.expected")
 
 
-FIRST = HOLDERS[0]
-EXPECT = f"ceremony expect copy --as {FIRST} --out away --code-file {FIRST}.code"
+FIRST_TRUSTEE = TRUSTEES[0]
+EXPECT = f"ceremony expect copy --as {FIRST_TRUSTEE} --out away --code-file {FIRST_TRUSTEE}.code"
 STEPS = [
-    Step("new e --template small", then=_prepare),
+    Step("new e --template small", then=_write_draft_and_inputs),
     Step("new rehearsal --from e"),
-    Step(EXPECT, then=_hold_circles),
-    Step(f"ceremony fetch copy --expected away/mine.expected --code-file {FIRST}.code"),
+    Step(EXPECT, then=_generate_distributed_key),
+    Step(f"ceremony fetch copy --expected away/mine.expected --code-file {FIRST_TRUSTEE}.code"),
     Step("ceremony open copy"),
     Step("stores rehearsal --register sqlite:///r.db --box sqlite:///b.db"),
     Step("witness new w --name witness.example/w"),
@@ -190,39 +199,41 @@ STEPS = [
     Step("lists text rehearsal one b.pdf"),
     Step("lists import e lists.csv"),
     Step("lists profession e one b b.pdf"),
-    *_people("commit"),
+    *_drawing_steps("commit"),
     Step("draw announce e"),
     Step("draw void e"),
     Step("draw by-hand e --contest one --order b,a --witness Ada"),
     Step("roll import e roll.csv"),
     Step("roll show e"),
     Step("ceremony deal e --out shares --codes codes"),
-    Step(f"share show shares/{FIRST}.share"),
-    *_each("ceremony check e"),
+    Step(f"share show shares/{FIRST_TRUSTEE}.share"),
+    *_per_trustee("ceremony check e"),
     Step("status e"),
-    *_each("ceremony check e", HOLDERS[:2]),
+    *_per_trustee("ceremony check e", TRUSTEES[:2]),
     Step("ceremony drill e"),
     Step("seal e --check"),
     Step("seal e --signed", 1),
-    *_each("sign e", HOLDERS[:2]),
+    *_per_trustee("sign e", TRUSTEES[:2]),
     Step("seal e"),
     Step("lists print e --out lists --html"),
-    _box("assert_empty, propose_opening", lambda box: (box.assert_empty(), box.propose_opening().time)),
+    _box_step("assert_empty, propose_opening", lambda box: (box.assert_empty(), box.propose_opening().time)),
     Step("withdraw e open"),
     Step("open e", then=lambda _: shutil.copytree("e/record", "older")),
     Step("board monitor e/record --saved saved"),
     Step("vote e --voter ada --contest one --choice a --ballot ada.ballot", then=_keep_receipt),
     Step("check @reference --record e/record"),
-    _box("slot, status", lambda box: (box.slot("bea", "one").unit, box.status("bea")), then=_encrypt),
+    _box_step(
+        "slot, status", lambda box: (box.slot("bea", "one").unit, box.status("bea")), then=_write_ballot
+    ),
     Step("suspend e --reason why"),
     Step("amend apply e"),
-    _box("cast, suspended", lambda box: box.cast("bea", noted("bea.ballot")), status=1),
+    _box_step("cast, suspended", lambda box: box.cast("bea", read_without_fault("bea.ballot")), status=1),
     Step("resume e --reason why"),
     Step("amend apply e"),
-    _box("cast", lambda box: box.cast("bea", noted("bea.ballot")).code),
-    _box(
+    _box_step("cast", lambda box: box.cast("bea", read_without_fault("bea.ballot")).code),
+    _box_step(
         "receipt, attendance_proof",
-        lambda box: (box.receipt(noted("bea.ballot")).code, box.attendance_proof("bea", "one")),
+        lambda box: (box.receipt(read_without_fault("bea.ballot")).code, box.attendance_proof("bea", "one")),
     ),
     Step("amend hours e --closes 2030-03-17T23:00+00:00 --reason why"),
     Step("withdraw e amend-3"),
@@ -233,12 +244,17 @@ STEPS = [
     Step("witness cosign w0 e/record --out cosigned"),
     Step("board cosign e cosigned"),
     Step("integrity e"),
-    _box(
+    _box_step(
         "check_reference, find",
-        lambda box: (box.check_reference(noted("reference").decode()), box.find(noted("code").decode())),
+        lambda box: (
+            box.check_reference(read_without_fault("reference").decode()),
+            box.find(read_without_fault("code").decode()),
+        ),
     ),
-    _box("turnout, publish", lambda box: (box.phase, box.turnout(), box.turnout_by_hour(), box.publish())),
-    Step(f"share check e {share(FIRST)}"),
+    _box_step(
+        "turnout, publish", lambda box: (box.phase, box.turnout(), box.turnout_by_hour(), box.publish())
+    ),
+    Step(f"share check e {share(FIRST_TRUSTEE)}"),
     Step("share status e"),
     Step("status e --json"),
     Step("board monitor e/record --saved saved"),
@@ -255,23 +271,23 @@ STEPS = [
     Step("attendance check-list attendance --record e/record"),
     Step("tally start e --workers 1"),
     Step("export e stick"),
-    *_each("tally decrypt stick --workers 1", HOLDERS[1:]),
+    *_per_trustee("tally decrypt stick --workers 1", TRUSTEES[1:]),
     Step("collect e stick"),
     Step("status e"),
     Step("tally finish e --workers 1", 1),
-    *_people("commit"),
+    *_drawing_steps("commit"),
     Step(
         "draw announce e",
         then=lambda _: shutil.copy(next(Path("e/draws").glob("tie*/1/announced.json")), "announced"),
     ),
     Step("draw accept e announced"),
-    *_people("reveal"),
+    *_drawing_steps("reveal"),
     Step("draw finish e"),
     Step("tally finish e --signed --remarks-file words --workers 1", 1),
-    *_each("sign e --workers 1", [FIRST]),
-    Step(f"share destroy e --workers 1 {share(FIRST)}"),
+    *_per_trustee("sign e --workers 1", [FIRST_TRUSTEE]),
+    Step(f"share destroy e --workers 1 {share(FIRST_TRUSTEE)}"),
     Step("withdraw e minutes", 1),
-    *_each("sign e --workers 1", HOLDERS[2:]),
+    *_per_trustee("sign e --workers 1", TRUSTEES[2:]),
     Step("tally finish e --workers 1"),
     Step("verify e/record --json --workers 1"),
     Step("audit_record", call=lambda: evote.audit_record("e/record").verified),
@@ -280,25 +296,25 @@ STEPS = [
     Step("inspect e/record/seal.json"),
     Step("minutes e --out minutes --html --workers 1"),
     Step("results e --csv --workers 1"),
-    Step(f"share recode shares/{HOLDERS[1]}.share --code-file {HOLDERS[1]}.code --new-code-file words"),
+    Step(f"share recode shares/{TRUSTEES[1]}.share --code-file {TRUSTEES[1]}.code --new-code-file words"),
     Step("archive e --out bundle.tar --codes codes --workers 1"),
     Step("archive verify bundle.tar"),
-    Step(f"archive open-roll bundle.tar --out roll --code-file {FIRST}.code"),
+    Step(f"archive open-roll bundle.tar --out roll --code-file {FIRST_TRUSTEE}.code"),
     Step("purge e --delete --yes", at=NOW + 10**8),
 ]
 
 
-def hold(base: Path) -> None:
-    """Hold the election, and keep the folder as it was before each step under that step's number."""
+def run_scenario(base: Path) -> None:
+    """Run the whole scenario, saving the working folder as it was before each step in `base`, by step number."""
     (base / "now").mkdir(parents=True)
     with working_in(base / "now"):
         for number, step in enumerate(STEPS):
             shutil.copytree(".", base / str(number))
-            ending = step.run()
-            assert ending.status == step.status, (step.name, ending)
-            step.then(ending)
+            result = step.run()
+            assert result.status == step.status, (step.name, result)
+            step.then(result)
 
 
-def number_of(beginning: str, which: int = 0) -> int:
-    """Return the place of the first step whose name begins so, or of a later one."""
+def step_index(beginning: str, which: int = 0) -> int:
+    """Return the index of the first step whose name starts with `beginning`; `which` selects another match."""
     return [number for number, step in enumerate(STEPS) if step.name.startswith(beginning)][which]

@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every step of an election, again and again, while each use of a file and each document in turn fails once (ANS-1).
+"""The fault sweep: in every step of an election, each use of a file, database or document in turn fails once (ANS-1).
 
-    PYTHONPATH=tests python -m fault_injection.sweep [--ways N] [--every-error] [STEP ...]
+    PYTHONPATH=tests python -m fault_injection.sweep [--list] [--jobs N] [--part I/N] [STEP ...]
 
-The step ends as it does without a fault, or with the third answer. Run again, it leaves what it leaves without a fault: the same
-files, operations, marks and ballots, and a record that verifies. A file's points take the five errors in turn. An operation that is
-noted twice is not seen, and the files of Python and of the package do not fail.
+A step must then end as it does without a fault, or report "could not be checked". Run again, it must leave what it
+leaves without a fault: the same files, operations, attendance marks and ballots, and a record that verifies. File
+operations take the five errors in turn. An operation that is journalled twice is not detected, and the files of Python
+and of the package do not fail.
+
+Each step runs once and forks at its fault points, so that a trial need not repeat the work before its fault. That needs
+Linux; `--replay` runs every trial from the step's beginning instead, and is several times slower.
 """
 
 from __future__ import annotations
@@ -16,15 +20,18 @@ import gc
 import json
 import logging
 import os
+import pickle
 import re
 import shutil
 import sqlite3
 import sys
 import tempfile
+import threading
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
+from io import FileIO
 from multiprocessing import get_context
 from pathlib import Path
 
@@ -33,20 +40,24 @@ import pytest
 from evote import audit_record
 from evote.cli import main as commands
 from evote.verify.parallel.work_units import read_election
-from fault_injection.faults import ERRORS, OF_DOCUMENTS, Faults, Point
-from fault_injection.scenario import STEPS, Ending, Step, hold, working_in
+from fault_injection.faults import DOCUMENT_ERRORS, ERRORS, Faults, Point
+from fault_injection.scenario import STEPS, Step, StepResult, run_scenario, working_in
+from fault_injection.working_folder import Files, OpenFiles, WorkingFolder
 
+PASSED = ("normal", "could not check")
+"""The outcomes of a trial that are right; any other says what went wrong."""
+_FORK_SECONDS = 0.012  # a fork's cost; a point that is reached sooner is cheaper to replay
 ACCUSING = re.compile(
     r"(?i)not verified|failed|altered|invalid|damaged|wrong|missing|history|backup|retire|remove |destroy "
 )
 _RANDOM = re.compile(r"[\w+/=-]{24,}|\b[0-9a-f]{4,}\b|\b\w{4}-\w{4}-\w{4}\b|\d+\.\d+")
-_OF_CERTIFICATES = re.compile(
+_CACHE_NOTES = re.compile(
     r'(Note: |")(It could not be checked against|Keys, drill and the first)[^\n"]*(\n|", )'
 )
 _NOT_COMPARED = re.compile(
     r"^state/|/$|lock$|/(tile|ballots|events|trees)/|\.(served|earlier)$|ballots\.most$"
 )
-_PURE = {  # they take long, and use no file of an election
+_PURE_FUNCTIONS = {  # slow, and without fault points in the election's files
     "evote.protocol.keys": "verify_key_record",
     "evote.protocol.drill": "verify_drill",
     "evote.software": "software_digest",
@@ -55,21 +66,21 @@ _PURE = {  # they take long, and use no file of an election
 
 
 @contextmanager
-def computing_once() -> Iterator[None]:
-    """Let what depends on its arguments alone be computed once."""
+def memoising() -> Iterator[None]:
+    """Memoise the slow functions in `_PURE_FUNCTIONS` for the block."""
     for name in commands.list_commands(None):
         commands.get_command(None, name)
     with pytest.MonkeyPatch.context() as patch:
-        for home, name in _PURE.items():
+        for home, name in _PURE_FUNCTIONS.items():
             real = getattr(sys.modules[home], name)
-            once = _once(real)
-            for module in [one for key, one in sys.modules.items() if key.startswith("evote.")]:
+            once = _memoised(real)
+            for module in [loaded for key, loaded in sys.modules.items() if key.startswith("evote.")]:
                 if vars(module).get(name) is real:
                     patch.setattr(module, name, once)
         yield
 
 
-def _once(real):
+def _memoised(real):
     known = {}
 
     def once(*given, **options):
@@ -81,161 +92,289 @@ def _once(real):
     return once
 
 
-def files() -> dict[str, bytes]:
-    """Return all that the working folder holds."""
-    found = {}
-    for folder, _, names in os.walk("."):
-        found[f"{folder}/"[2:]] = b""
-        for name in names:
-            with open(f"{folder}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 - millions of times
-                found[f"{folder}/{name}"[2:]] = file.read()
-    return found
+def _fingerprint(files: dict[str, bytes]) -> int:
+    """Return a hash of a folder's contents, apart from lock files."""
+    return hash(frozenset(item for item in files.items() if not item[0].endswith(".lock")))
 
 
-def _mark(held: dict[str, bytes]) -> int:
-    return hash(frozenset(one for one in held.items() if not one[0].endswith(".lock")))
-
-
-def words(ending: Ending) -> tuple[int, list[str]]:
-    """Return what was said, without what is drawn at random."""
-    return ending.status, _RANDOM.sub("#", _OF_CERTIFICATES.sub("", ending.out + ending.err)).split()
+def normalised_output(result: StepResult) -> tuple[int, list[str]]:
+    """Return a step's exit status and the words that it printed, with random values masked."""
+    return result.status, _RANDOM.sub("#", _CACHE_NOTES.sub("", result.out + result.err)).split()
 
 
 _verdicts: dict[int, frozenset] = {}
 
 
-def standing() -> frozenset:
-    """Return what the election has come to, without what is drawn at random."""
-    held = files()
-    found = {_RANDOM.sub("#", name) for name in held if not _NOT_COMPARED.search(name)}
-    for name, data in held.items():
+def election_state(files: Files) -> frozenset:
+    """Return a summary of the election in the working folder that does not depend on random values."""
+    found = {_RANDOM.sub("#", name) for name in files if not _NOT_COMPARED.search(name)}
+    for name, data in files.items():
         if re.fullmatch(r"e/\w+/events/\d+\.json", name):
             event = json.loads(data)
-            if event["operation"] != "settled":  # it is true that a cast was interrupted
+            if event["operation"] != "settled":  # this event rightly records an interrupted cast
                 found.add((name.split("/")[1], event["operation"], _RANDOM.sub("#", event["detail"])))
     for name, query in (
         ("e/private/register.db", "SELECT voter, state, length(ticket) FROM entitlements"),
         ("e/private/box.db", "SELECT (SELECT count(*) FROM sealed), (SELECT count(*) FROM ballots)"),
     ):
-        if held.get(name):
+        if files.get(name):
             with closing(sqlite3.connect(name)) as database:
                 found.update(database.execute(query))
-    if "e/record/checkpoint" in held:
-        key = hash(frozenset(one for one in held.items() if one[0].startswith("e/record/")))
+    if "e/record/checkpoint" in files:
+        key = hash(frozenset(item for item in files.items() if item[0].startswith("e/record/")))
         if key not in _verdicts:
-            report = audit_record("e/record", until="end" if "e/record/end.json" in held else "sealed")
-            _verdicts[key] = frozenset({report.stage, *report.failures})
+            report = audit_record("e/record", until="end" if "e/record/end.json" in files else "sealed")
+            _verdicts[key] = frozenset({report.stage, *map(repr, report.failures)})
         found |= _verdicts[key]
     return frozenset(found)
 
 
+Trial = tuple[int, str]
+"""The number of a fault point, and the error to inject there."""
+
+
 class Trials:
-    """One step in the working folder, which begins as a copy of `before` each time."""
+    """Runs one step with faults, in the working folder, starting each time from a copy of the folder `before`.
+
+    Attributes:
+        points: The step's fault points, in order.
+        seconds: The processor time of a run.
+    """
 
     def __init__(self, step: Step, before: Path) -> None:
         self._step = step
         shutil.copytree(before, ".", dirs_exist_ok=True)
-        self._files = files()
-        self._modes = {str(path): path.stat().st_mode for path in sorted(Path().rglob("*"))}
-        self._untouched = _mark(self._files)
-        self.once = step.run()
-        self._right = [(self.once.status, standing())]
-        self._right.append((step.run().status, standing()))  # the fault may come after all was done
-        self._reset()
+        self._folder = WorkingFolder()
+        self._start = self._folder.snapshot()
+        self._expected = step.run()
+        self._right = [(self._expected.status, election_state(self._folder.read()))]
+        self._right.append(
+            (step.run().status, election_state(self._folder.read()))
+        )  # the fault may come after all was done
+        self._start.restore(self._folder.read())
+        start = time.process_time()
         with Faults().armed() as faults:
             self._run()
-        self.points = faults.points
-        self._passed = {self._untouched}
-        self._reset()
+        self.points, self.seconds = faults.points, time.process_time() - start
+        self._recoverable = {_fingerprint(self._start.files)}  # folders from which a second run has succeeded
+        self._start.restore(self._folder.read())
 
-    def _reset(self, held: dict[str, bytes] | None = None) -> None:
-        held = held or files()
-        for name in sorted(held.keys() - self._files.keys(), reverse=True):
-            Path(name).rmdir() if name.endswith("/") else Path(name).unlink()
-        for name, data in sorted(self._files.items() - held.items()):
-            Path(name).mkdir() if name.endswith("/") else Path(name).write_bytes(data)
-            Path(name).chmod(self._modes[name.rstrip("/")])
-
-    def _run(self) -> Ending:
+    def _run(self) -> StepResult:
         read_election.cache_clear()
         return self._step.run()
 
-    def make(self, number: int, error: str) -> str:
-        """Fail at a point; return «true» or «third», or what is wrong."""
-        held = None
-        try:
-            with Faults(bool, error, number).armed() as faults:
-                ending = self._run()
-            seen = _mark(now := files())
-            held = now if seen in self._passed else None  # no second run will change it
-            return self._judge(ending, seen) if faults.struck else "not reached"
-        except (Exception, KeyboardInterrupt) as escaped:  # noqa: BLE001 - it is what is looked for
-            return f"raised {escaped!r}"
-        finally:
-            self._reset(held)
+    def replay(self, number: int, error: str) -> str:
+        """Run the step from its beginning with an error at one point; return the outcome."""
+        outcome, files = self._outcome(Faults(bool, error, number))
+        self._start.restore(files)
+        return outcome
 
-    def _judge(self, ending: Ending, seen: int) -> str:
-        if ending.status != (2 if self._step.name.startswith("board monitor") else 3):
-            if words(ending) != words(self.once):
-                return f"said {ending.status}: {[one for one in words(ending)[1] if one not in words(self.once)[1]]}"
-            return f"left {left}" if (left := standing() ^ self._right[0][1]) else "true"
-        accusing = set(ACCUSING.findall(ending.out)) - set(ACCUSING.findall(self.once.out))
-        if accusing or ACCUSING.search(ending.err) or ending.err.count("evote: ") != 1:
-            return f"accused: {ending}"
-        if seen not in self._passed:  # else the second run was made from the very same bytes
-            again = self._run()
-            if (again.status, now := standing()) not in self._right:
-                return f"again {again.status} {again.err!r}, left {set(now ^ self._right[0][1])}"
-            self._passed.add(seen)
-        return "third"
+    def fork(self, trials: Sequence[Trial], stash: Path) -> dict[Trial, str]:
+        """Run the step once, making each trial in a child forked at its point; return the outcomes.
+
+        A trial is left out if its point was reached while other threads ran, which a child would lack. All are left
+        out unless the parent took the same path, to the same end, as a run without children.
+        """
+        faults = _ForkingFaults(trials, self._folder, stash, self._learn)
+        try:
+            outcome, files = self._outcome(faults)
+            if faults.injected:
+                faults.finish_child(files, (outcome, self._recoverable, _verdicts))
+        finally:
+            if faults.injected:
+                os._exit(0)
+        same_path = [point.stack[:1] for point in faults.points] == [point.stack[:1] for point in self.points]
+        undisturbed = same_path and election_state(self._folder.read()) == self._right[0][1]
+        self._start.restore(self._folder.read())
+        return faults.outcomes if undisturbed else {}
+
+    def _learn(self, report: tuple[str, set[int], dict[int, frozenset]]) -> str:
+        """Keep what a child has found out, so that the next need not repeat it; return the child's outcome."""
+        outcome, self._recoverable, verdicts = report
+        _verdicts.update(verdicts)
+        return outcome
+
+    def _outcome(self, faults: Faults) -> tuple[str, Files]:
+        """Run the step with these faults; return the outcome and what the folder holds afterwards."""
+        try:
+            with faults.armed():
+                result = self._run()
+            files = self._folder.read()
+            fingerprint = _fingerprint(files)
+            if not faults.injected:
+                return "not reached", files
+            if result.status != (2 if self._step.name.startswith("board monitor") else 3):
+                outcome = self._judge_normal_result(result)
+            elif self._accuses(result):
+                return f"accused: {result}", files
+            elif fingerprint in self._recoverable:
+                return "could not check", files
+            else:
+                outcome = self._judge_second_run(fingerprint)
+        except (Exception, KeyboardInterrupt) as escaped:  # noqa: BLE001 - an escaping exception is a finding
+            outcome = f"raised {escaped!r}"
+        return outcome, self._folder.read()
+
+    def _judge_normal_result(self, result: StepResult) -> str:
+        output, expected = normalised_output(result), normalised_output(self._expected)
+        if output != expected:
+            return f"said {result.status}: {[word for word in output[1] if word not in expected[1]]}"
+        return (
+            f"left {left}" if (left := election_state(self._folder.read()) ^ self._right[0][1]) else "normal"
+        )
+
+    def _accuses(self, result: StepResult) -> bool:
+        """Tell whether a step that could not finish blames somebody, or says more than its one sentence."""
+        accusing = set(ACCUSING.findall(result.out)) - set(ACCUSING.findall(self._expected.out))
+        return bool(accusing or ACCUSING.search(result.err) or result.err.count("evote: ") != 1)
+
+    def _judge_second_run(self, fingerprint: int) -> str:
+        again = self._run()
+        if (again.status, state := election_state(self._folder.read())) not in self._right:
+            return f"again {again.status} {again.err!r}, left {set(state ^ self._right[0][1])}"
+        self._recoverable.add(fingerprint)
+        return "could not check"
+
+
+class _ForkingFaults(Faults):
+    """Forks for each trial: the child gets the error, while the parent waits and then goes on without it."""
+
+    def __init__(
+        self, trials: Sequence[Trial], folder: WorkingFolder, stash: Path, learn: Callable[[tuple], str]
+    ) -> None:
+        super().__init__(self._fork_children)
+        self._errors: dict[int, list[str]] = {}
+        for number, error in trials:
+            self._errors.setdefault(number, []).append(error)
+        self._folder, self._stash, self._learn = folder, stash, learn
+        self.outcomes: dict[Trial, str] = {}
+
+    def _fork_children(self, point: Point) -> bool:
+        """Make this point's trials; return True in a child, and False in the parent."""
+        number = len(self.points) - 1
+        if number not in self._errors or threading.active_count() > 1:
+            return False
+        self.injected = point  # for now, so that the file operations below are no fault points
+        self._snapshot, self._open_files = self._folder.snapshot(), OpenFiles(self._stash)
+        for error in self._errors[number]:
+            reading, self._pipe = os.pipe()
+            if not (child := os.fork()):
+                self.error = error
+                return True
+            os.close(self._pipe)
+            with FileIO(reading) as pipe:
+                report = pipe.readall()
+            os.waitpid(child, 0)
+            if not report:  # the folder is in an unknown state, so every trial of this step is replayed
+                self._errors, self.outcomes = {}, {}
+                break
+            self.outcomes[number, error] = self._learn(pickle.loads(report))
+            self._open_files.restore_descriptors()
+        self._open_files.close()
+        return False
+
+    def finish_child(self, files: Files, report: tuple) -> None:
+        """Put the folder back as it was at the fork, and send the parent a report."""
+        self._open_files.restore_names(files)
+        self._snapshot.restore(files)
+        with open(self._pipe, "wb") as pipe:  # noqa: PTH123
+            pickle.dump(report, pipe)
 
 
 def errors_at(number: int, point: Point, *, every: bool = False) -> tuple[str, ...]:
+    """Return the errors to inject at a point: both for a document, and for a file one of five in turn, or `every` one."""
     if point.call == "document":
-        return OF_DOCUMENTS
+        return DOCUMENT_ERRORS
     return ERRORS if every and point.call != "database" else (ERRORS[number % len(ERRORS)],)
 
 
-def _sweep(base: Path, options: argparse.Namespace, place: int) -> Counter[str]:
-    found, ways, told, start = Counter[str](), set(), set(), time.monotonic()
-    with tempfile.TemporaryDirectory(dir=base) as folder, working_in(Path(folder)):
-        trials = Trials(STEPS[place], base / str(place))
-        for number, point in enumerate(trials.points):
-            way = point.call == "document", point.way[-options.ways :]
-            if options.ways and way in ways:
-                continue
-            ways.add(way)
-            for error in errors_at(number, point, every=options.every_error):
-                outcome = trials.make(number, error)
-                found[outcome if outcome in ("true", "third", "not reached") else "FALSE"] += 1
-                if outcome not in ("true", "third") and outcome[:60] not in told:
-                    told.add(outcome[:60])
-                    print(f"  {place}: {error} in {point.call} {point.what} {point.way[:5]}: {outcome[:500]}")
+def trials_of(points: Sequence[Point], *, every: bool = False, depth: int = 0) -> list[Trial]:
+    """Return a step's trials; with `depth`, only for the first of the points that share so many outermost calls."""
+    chosen: dict[object, int] = {}
+    for number, point in enumerate(points):
+        chosen.setdefault((point.call == "document", point.stack[-depth:]) if depth else number, number)
+    return [
+        (number, error)
+        for number in chosen.values()
+        for error in errors_at(number, points[number], every=every)
+    ]
+
+
+def _sweep_step(base: Path, options: argparse.Namespace, index: int) -> Counter[str]:
+    """Make all trials of one step, print its failures and its totals, and return the totals."""
+    totals, printed, start = Counter[str](), set(), sum(os.times()[:4])
+    with (
+        tempfile.TemporaryDirectory(dir=base) as folder,
+        tempfile.TemporaryDirectory(dir=base) as stash,
+        working_in(Path(folder)),
+    ):
+        step = Trials(STEPS[index], base / str(index))
+        trials = trials_of(step.points, every=options.every_error, depth=options.ways)
+        gc.freeze()  # a collection in a child would copy every page
+        late = [trial for trial in trials if trial[0] * step.seconds > _FORK_SECONDS * len(step.points)]
+        forked = step.fork(late, Path(stash)) if late and not options.replay else {}
+        for number, error in trials:
+            outcome = forked.get((number, error)) or step.replay(number, error)
+            totals[outcome if outcome in (*PASSED, "not reached") else "FAILED"] += 1
+            if outcome not in PASSED and outcome[:60] not in printed:
+                printed.add(outcome[:60])
+                point = step.points[number]
+                print(
+                    f"  {index}: {error} in {point.call} {point.what} {point.stack[:5]}: {outcome[:500]}",
+                    flush=True,
+                )
     print(
-        f"{place} {STEPS[place].name[:40]}: {len(trials.points)} points, {dict(found)}, {time.monotonic() - start:.0f} s",
+        f"{index} {STEPS[index].name[:40]}: {len(step.points)} points, {dict(totals)}, "
+        f"{len(trials) - len(forked)} replayed, {sum(os.times()[:4]) - start:.0f} core-s",
         flush=True,
     )
-    return found
+    return totals
+
+
+def _indices(step: str) -> Sequence[int]:
+    """Return the steps that an argument names: a number, a range such as 73-92, or the beginning of their names."""
+    if found := re.fullmatch(r"(\d+)(?:-(\d+))?", step):
+        return range(int(found[1]), int(found[2] or found[1]) + 1)
+    if not (named := [index for index, known in enumerate(STEPS) if known.name.startswith(step)]):
+        raise ValueError(step)
+    return named
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("steps", type=int, nargs="*", default=range(len(STEPS)))
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument(
+        "steps", type=_indices, nargs="*", help="numbers, ranges or beginnings of names; by default all"
+    )
+    parser.add_argument("--list", action="store_true", help="print the steps with their numbers")
+    parser.add_argument(
+        "--part", default="1/1", metavar="I/N", help="take every N-th of the steps, from the I-th"
+    )
+    parser.add_argument("--jobs", type=int, help="steps at a time; by default one per core")
+    parser.add_argument(
+        "--replay", action="store_true", help="run each trial from the beginning, without forking"
+    )
     parser.add_argument(
         "--ways", type=int, default=0, help="one point of those whose outermost N calls are the same"
     )
     parser.add_argument("--every-error", action="store_true", help="all five errors at each point")
     options = parser.parse_args()
+    part, parts = map(int, options.part.split("/"))
+    indices = ([index for named in options.steps for index in named] or range(len(STEPS)))[part - 1 :: parts]
+    if options.list:
+        print(*(f"{index} {STEPS[index].name}" for index in indices), sep="\n")
+        return
     logging.disable()
-    with tempfile.TemporaryDirectory() as base, computing_once():
-        hold(Path(base))
+    with tempfile.TemporaryDirectory() as base, memoising():
+        run_scenario(Path(base))
         gc.freeze()
-        with get_context("fork").Pool(maxtasksperchild=1) as pool:
-            total = sum(
-                pool.imap_unordered(functools.partial(_sweep, Path(base), options), options.steps), Counter()
+        with get_context("fork").Pool(options.jobs, maxtasksperchild=1) as pool:
+            totals = sum(
+                pool.imap_unordered(functools.partial(_sweep_step, Path(base), options), indices), Counter()
             )
-    print(dict(total))
-    raise SystemExit(bool(total["FALSE"]))
+    print(dict(totals))
+    raise SystemExit(bool(totals["FAILED"]))
 
 
 if __name__ == "__main__":

@@ -19,8 +19,9 @@ from evote.office.ceremony import dealing
 from evote.phrases import Phrase
 from evote.storage.leftovers import is_leftover
 from evote.verify.audit import audit_record
-from fault_injection.scenario import STEPS, Step, command, number_of
-from fault_injection.sweep import computing_once, files
+from fault_injection.scenario import STEPS, Step, command, step_index
+from fault_injection.sweep import memoising
+from fault_injection.working_folder import read_working_folder
 from support.second_verifier import SECOND
 
 LEFTOVERS = (
@@ -34,8 +35,8 @@ LEFTOVERS = (
 MARK = b"left behind"
 
 
-def litter(top: Path) -> None:
-    """Leave every leftover in every folder."""
+def add_leftovers(top: Path) -> None:
+    """Put every kind of junk file into every folder under `top`."""
     for folder, inner, _ in os.walk(top):
         inner[:] = [name for name in inner if not is_leftover(name)]
         for path in () if Path(folder, LEFTOVERS[0]).exists() else (Path(folder, name) for name in LEFTOVERS):
@@ -43,7 +44,7 @@ def litter(top: Path) -> None:
             path.write_bytes(MARK)
 
 
-def carry(top: Path) -> None:
+def copy_through_fat_and_zip(top: Path) -> None:
     """Copy a folder to a FAT file system and back, then zip and unzip it; both lose permissions."""
     for path in list(top.rglob("*[\r:]*")):  # FAT has no such names
         path.unlink()
@@ -59,36 +60,36 @@ def carry(top: Path) -> None:
 
 
 @pytest.mark.skipif(not shutil.which("mcopy"), reason="FAT needs mtools")
-@pytest.mark.exhaustive  # always: the littered archive and the unzipped secrets, below
+@pytest.mark.exhaustive  # the default tier has the tests of junk files and of world-readable secrets, below
 def test_election_completes_despite_os_junk_files_and_fat_or_zip_copies(before) -> None:
-    with computing_once():
+    with memoising():
         for step in STEPS:
             if step.name.startswith(
                 ("roll import", "open", "publish", "tally start", "verify e/record --json")
             ):
-                carry(Path("e"))
+                copy_through_fat_and_zip(Path("e"))
             for top in ("e", "stick", "shares", "w0"):
-                litter(Path(top))
-            ending = step.run()
-            assert ending.status == step.status, (step.name, ending.out, ending.err[-500:])
-            named = [line for line in ending.err.splitlines() if line.startswith("  ")]
+                add_leftovers(Path(top))
+            result = step.run()
+            assert result.status == step.status, (step.name, result.out, result.err[-500:])
+            named = [line for line in result.err.splitlines() if line.startswith("  ")]
             assert len(named) == len(set(named))
             if step.name.startswith(("verify", "export", "collect", "integrity", "archive e")):
-                assert ending.err.count("Ignored") == 1
+                assert result.err.count("Ignored") == 1
             if step.name.startswith("export"):
                 assert MARK not in [path.read_bytes() for path in Path("stick").rglob("*") if path.is_file()]
             if step.name == "audit_record":
                 verifier = SECOND.Verifier(SECOND.Record("e/record"), "end", b"")
                 assert verifier.verify(), verifier.findings
                 assert len(verifier.record.left) == len(audit_record("e/record").left_alone) > 500
-            step.then(ending)
+            step.then(result)
     assert MARK not in Path("bundle.tar").read_bytes()
 
 
 def test_verification_ignores_os_junk_files_but_reports_unknown_record_file(before) -> None:
     before("archive verify")
     shutil.unpack_archive("bundle.tar", filter="data")
-    litter(Path("bundle"))
+    add_leftovers(Path("bundle"))
     assert command("archive verify bundle").status == 0
     shutil.copy("e/record/sums/one-all.json", "e/record/sums/old.json")
     assert {one.subject for one in audit_record("e/record").failures} == {"sums/old.json"}
@@ -102,12 +103,12 @@ def test_emptied_ballot_bundle_or_log_file_is_repaired(before, step, bundle) -> 
     step = before(step)
     (path,) = Path("e/record").glob(bundle)
     path.write_bytes(b"")
-    ending = step.run()
-    assert ending.err.count("rewritten") == 1
-    assert not ending.status or (bundle, ending.out[:17]) == (
+    result = step.run()
+    assert result.err.count("rewritten") == 1
+    assert not result.status or (bundle, result.out[:17]) == (
         "checkpoint",
         "witnesses-missing",
-    )  # theirs went with it
+    )  # the cosignatures were lost with the checkpoint
     assert command("verify e/record --until open").status == 0
 
 
@@ -116,8 +117,8 @@ def test_tally_and_export_fail_on_damaged_ballot_bundle(before) -> None:
     (path,) = Path("e/record/ballots").glob("*.p/*")
     good = path.read_bytes()
     path.write_bytes(b"")
-    for ending in (step.run(), command("export e stick")):
-        assert (ending.status, f"{path} is damaged" in ending.err) == (1, True)
+    for result in (step.run(), command("export e stick")):
+        assert (result.status, f"{path} is damaged" in result.err) == (1, True)
     path.write_bytes(good)
     assert step.run().status == 0
 
@@ -147,8 +148,8 @@ def test_files_written_by_root_keep_election_folders_owner(before, first) -> Non
         os.chown(path, 54321, 54321)
     usual = os.umask(0o077)
     try:
-        with computing_once():
-            for step in STEPS[number_of(first) : number_of("audit_record")]:
+        with memoising():
+            for step in STEPS[step_index(first) : step_index("audit_record")]:
                 step.then(step.run())
     finally:
         os.umask(usual)
@@ -161,8 +162,8 @@ def test_files_written_by_root_keep_election_folders_owner(before, first) -> Non
 )
 def test_commands_given_wrong_folder_leave_it_unchanged(before, wrong) -> None:
     before("tally decrypt")
-    held = {name: data for name, data in files().items() if name.startswith(wrong)}
-    offices = (
+    original = {name: data for name, data in read_working_folder().items() if name.startswith(wrong)}
+    office_commands = (
         "seal",
         "roll",
         "open",
@@ -175,9 +176,11 @@ def test_commands_given_wrong_folder_leave_it_unchanged(before, wrong) -> None:
         "archive",
     )
     for step in STEPS[2:]:
-        if re.search(r" e\b(?!/)", step.name) and (wrong != "stick" or step.name.startswith(offices)):
+        if re.search(r" e\b(?!/)", step.name) and (wrong != "stick" or step.name.startswith(office_commands)):
             Step(re.sub(r" e\b(?!/)", f" {wrong}", step.name)).run()
-            assert {name: data for name, data in files().items() if name.startswith(wrong)} == held, step.name
+            assert {
+                name: data for name, data in read_working_folder().items() if name.startswith(wrong)
+            } == original, step.name
 
 
 @pytest.mark.parametrize("end", [" (1).json", "-old.json"])
@@ -186,7 +189,7 @@ def test_stray_copy_of_commitment_file_does_not_break_drawing_of_lots(before, en
     path = next(Path("e/draws").glob("tie*/1/commitment-*"))
     shutil.copy(path, path.with_name(path.stem + end))
     assert step.run().err.count(end) == 1
-    first = number_of("draw reveal")
+    first = step_index("draw reveal")
     assert [one.run().status for one in STEPS[first : first + 3]] == [0, 0, 0]
 
 
@@ -219,8 +222,8 @@ def test_commands_accept_text_files_in_windows_notepad_encodings(before, step, e
 def test_suggested_next_command_quotes_folder_name_for_shell(before, name) -> None:
     before("seal e --check")
     Path("e").rename(name)
-    told = json.loads(command(f"status --json -- {shlex.quote(name)}").out)["next"]
-    words = subprocess.check_output(["sh", "-c", f"printf '%s\\n' {told}"], text=True).splitlines()
+    output = json.loads(command(f"status --json -- {shlex.quote(name)}").out)["next"]
+    words = subprocess.check_output(["sh", "-c", f"printf '%s\\n' {output}"], text=True).splitlines()
     assert command(shlex.join(words[1:])).status == 0
 
 
@@ -278,8 +281,8 @@ def test_stale_checkpoint_or_emptied_location_marker_is_not_taken_for_rollback(b
 def test_emptied_decryption_share_is_reported_as_empty_and_tally_recovers(before) -> None:
     before("audit_record")
     Path("e/record/shares/one-all/moreau.json").write_bytes(b"")
-    told = command("verify e/record").out
-    assert ("moreau.json: The file is empty" in told, "lawful quorum" in told) == (True, False)
+    output = command("verify e/record").out
+    assert ("moreau.json: The file is empty" in output, "lawful quorum" in output) == (True, False)
     assert Step("tally finish e").run().status == 0
 
 

@@ -18,14 +18,17 @@ from support.witnesses import WitnessProcess, answering, name_witnesses, reply, 
 
 
 def watch(place: str) -> int:
+    """Run the monitor on a record's folder or URL, and return its exit status."""
     return command(f"board monitor {place} --saved seen").status
 
 
 def evidence() -> set[bytes]:
+    """Return the checkpoints that the monitor has saved as evidence."""
     return {path.read_bytes() for path in Path().glob("seen.*")}
 
 
 def head(folder: str) -> bytes:
+    """Return an election folder's checkpoint."""
     return Path(folder, "record/checkpoint").read_bytes()
 
 
@@ -84,8 +87,8 @@ def test_rollback_while_witnesses_are_offline_is_detected(before) -> None:
     assert watch("backup/record") == 2
     for _ in range(2):
         command("integrity backup --reason fork")
-    told = command("verify backup/record --until open").out
-    assert all(words in told for words in ("0 of 3 cosignatures", "Too few witnesses", "ANOTHER HISTORY"))
+    output = command("verify backup/record --until open").out
+    assert all(words in output for words in ("0 of 3 cosignatures", "Too few witnesses", "ANOTHER HISTORY"))
     assert watch("backup/record") == 1
     with ExitStack() as stack:
         start(stack)

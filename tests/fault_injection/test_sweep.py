@@ -15,13 +15,13 @@ import pytest
 
 from evote.cli import main
 from fault_injection.interruptions import SENTENCE, interrupt
-from fault_injection.scenario import STEPS, number_of, working_in
-from fault_injection.sweep import ACCUSING, Trials, computing_once, errors_at
+from fault_injection.scenario import STEPS, step_index, working_in
+from fault_injection.sweep import ACCUSING, PASSED, Trials, errors_at, memoising, trials_of
 
 SOURCES = Path(__file__).parents[2] / "src" / "evote"
-LOOKS = {"exists", "lexists", "is_file", "isfile", "is_dir", "isdir", "is_symlink", "islink", "glob", "rglob", "iterdir", "listdir", "scandir"}  # fmt: skip
-WIDE = re.compile(r"\b(OSError|StorageError|EvoteError|Exception|BaseException|MemoryError)\b")
-THIRD = re.compile(
+EXISTENCE_CHECKS = {"exists", "lexists", "is_file", "isfile", "is_dir", "isdir", "is_symlink", "islink", "glob", "rglob", "iterdir", "listdir", "scandir"}  # fmt: skip
+BROAD_EXCEPTION = re.compile(r"\b(OSError|StorageError|EvoteError|Exception|BaseException|MemoryError)\b")
+PASSES_ON = re.compile(
     r"raise (CouldNotCheck|storage_error|unreadable|Unavailable|(self\.)?_(failed|of_system|cannot_write|write_error|trouble))\b|raise$"
 )
 
@@ -38,19 +38,21 @@ SAMPLE = (
 )
 
 
-def try_faults(course: list[Path], folder: Path, place: int, faults: int) -> None:
+def try_faults(snapshots: list[Path], folder: Path, place: int, faults: int) -> None:
     folder.mkdir(exist_ok=True)
     with working_in(folder):
-        trials, source = Trials(STEPS[place], course[place]), random.Random(place)
+        trials, source = Trials(STEPS[place], snapshots[place]), random.Random(place)
         for number, point in source.sample(list(enumerate(trials.points)), faults):
-            outcome = trials.make(number, source.choice(errors_at(number, point)))
-            assert outcome in ("true", "third"), (STEPS[place].name, point)
+            outcome = trials.replay(number, source.choice(errors_at(number, point)))
+            assert outcome in PASSED, (STEPS[place].name, point)
 
 
 @pytest.mark.parametrize("step", SAMPLE)
-def test_fault_in_main_election_step_gives_normal_result_or_could_not_check(course, tmp_path, step) -> None:
-    with computing_once():
-        try_faults(course, tmp_path, number_of(step), 2)
+def test_fault_in_main_election_step_gives_normal_result_or_could_not_check(
+    snapshots, tmp_path, step
+) -> None:
+    with memoising():
+        try_faults(snapshots, tmp_path, step_index(step), 2)
 
 
 @pytest.mark.parametrize("part", range(4))
@@ -58,11 +60,22 @@ def test_fault_in_main_election_step_gives_normal_result_or_could_not_check(cour
     "faults", [pytest.param(1, marks=pytest.mark.resilience), pytest.param(3, marks=pytest.mark.exhaustive)]
 )
 def test_fault_in_any_election_step_gives_normal_result_or_could_not_check(
-    course, tmp_path, part, faults
+    snapshots, tmp_path, part, faults
 ) -> None:
-    with computing_once():
+    with memoising():
         for place in range(part, len(STEPS), 4):
-            try_faults(course, tmp_path / str(place), place, faults)
+            try_faults(snapshots, tmp_path / str(place), place, faults)
+
+
+@pytest.mark.resilience
+@pytest.mark.parametrize("step", ["roll show", "board cosign", "share recode"])
+def test_forked_trials_have_same_outcomes_as_replayed_trials(snapshots, tmp_path, step) -> None:
+    for name in ("work", "stash"):
+        (tmp_path / name).mkdir()
+    with memoising(), working_in(tmp_path / "work"):
+        runner = Trials(STEPS[step_index(step)], snapshots[step_index(step)])
+        trials = trials_of(runner.points)
+        assert runner.fork(trials, tmp_path / "stash") == {trial: runner.replay(*trial) for trial in trials}
 
 
 def test_fault_injection_scenario_covers_every_election_command() -> None:
@@ -127,7 +140,10 @@ def test_sources_check_file_existence_only_through_one_module() -> None:
         if path not in (SOURCES / "disk.py", SOURCES / "verify" / "rules.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call)
-        and (getattr(node.func, "attr", "") in LOOKS or "ignore_errors" in [one.arg for one in node.keywords])
+        and (
+            getattr(node.func, "attr", "") in EXISTENCE_CHECKS
+            or "ignore_errors" in [one.arg for one in node.keywords]
+        )
         and not re.fullmatch(
             r"(entry|found|one|trustee)\.is_(file|dir)\(follow_symlinks=False\)", ast.unparse(node)
         )
@@ -142,12 +158,14 @@ def test_broad_exception_handlers_pass_on_could_not_check_or_have_comment() -> N
         for node in ast.walk(ast.parse("\n".join(lines))):
             if isinstance(node, ast.ExceptHandler):
                 caught = (
-                    "" if any(map(THIRD.search, ast.unparse(node).split("\n"))) else ast.unparse(node.type)
+                    ""
+                    if any(map(PASSES_ON.search, ast.unparse(node).split("\n")))
+                    else ast.unparse(node.type)
                 )
             elif isinstance(node, ast.Call) and getattr(node.func, "id", "") == "suppress":
                 caught = ast.unparse(node)
             else:
                 continue
-            if WIDE.search(caught) and "  # " not in lines[node.lineno - 1]:
+            if BROAD_EXCEPTION.search(caught) and "  # " not in lines[node.lineno - 1]:
                 found.append(f"{path.relative_to(SOURCES)}:{node.lineno}")
     assert not found, " ".join(found)

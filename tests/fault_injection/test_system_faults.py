@@ -26,7 +26,7 @@ from evote.office import trustee
 from evote.verify.parallel import cache
 from evote.web import create_app
 from fault_injection.faults import Faults
-from fault_injection.scenario import FIRST, NOW, Step, command
+from fault_injection.scenario import FIRST_TRUSTEE, NOW, Step, command
 from fault_injection.sweep import ACCUSING
 from support.second_verifier import SECOND
 from support.witnesses import answering, reply
@@ -35,7 +35,10 @@ DAY = 86_400
 
 
 def failing(name: str, call: str = "open", error: str = "EMFILE", within: str = "") -> Faults:
-    return Faults(lambda point: point.call == call and name in point.what and within in str(point.way), error)
+    """Return a fault for the first such call on a file whose name contains `name`, made from a module `within`."""
+    return Faults(
+        lambda point: point.call == call and name in point.what and within in str(point.stack), error
+    )
 
 
 @pytest.mark.parametrize(
@@ -60,9 +63,9 @@ def failing(name: str, call: str = "open", error: str = "EMFILE", within: str = 
 def test_system_fault_exits_3_without_alert_and_retry_succeeds(before, step, fault) -> None:
     step = before(step)
     with failing(*fault).armed():
-        ending = step.run()
-    assert ending.status == 3, ending
-    assert not ACCUSING.search(ending.out + ending.err)
+        result = step.run()
+    assert result.status == 3, result
+    assert not ACCUSING.search(result.out + result.err)
     assert step.run().status == step.status
     assert "alert" not in command("events e --json").out
 
@@ -70,8 +73,8 @@ def test_system_fault_exits_3_without_alert_and_retry_succeeds(before, step, fau
 def test_verify_json_reports_io_error_as_unchecked(before) -> None:
     step = before("verify e/record --json")
     with failing("seal.json").armed():
-        told = json.loads(step.run().out)
-    assert told == {
+        output = json.loads(step.run().out)
+    assert output == {
         "unchecked": "e/record/seal.json: cannot be read (Too many open files).",
         "verified": None,
     }
@@ -99,9 +102,9 @@ def test_verify_succeeds_with_note_when_state_folder_is_unreadable(before, monke
     with monkeypatch.context() as patch:
         for name in ("stat", "open", "scandir", "mkdir"):
             patch.setattr(os, name, refusing(getattr(os, name)))
-        ending = step.run()
-    assert ending.status == 0
-    assert "could not be checked against what you verified before" in ending.out
+        result = step.run()
+    assert result.status == 0
+    assert "could not be checked against what you verified before" in result.out
 
 
 def test_log_fork_evidence_survives_upgrades_and_io_faults(before, monkeypatch) -> None:
@@ -110,11 +113,11 @@ def test_log_fork_evidence_survives_upgrades_and_io_faults(before, monkeypatch) 
     for folder in ("e", "fork"):
         Step(f"integrity {folder} --reason {folder}").run()
     assert "ANOTHER" not in command("verify e/record --until open").out
-    with failing("record/tile", within="verify.work.certificate").armed() as faults:
+    with failing("record/tile", within="verify.parallel.cache").armed() as faults:
         assert "ANOTHER" not in command("verify e/record --until open").out
-    assert faults.struck
+    assert faults.injected
     monkeypatch.setattr(cache, "software_digest", lambda: b"n" * 32)
-    with failing("state/verified", within="verify.work.certificate").armed():
+    with failing("state/verified", within="verify.parallel.cache").armed():
         command("verify fork/record --until open")
     for _ in range(2):
         assert "ANOTHER HISTORY" in command("verify fork/record --until open").out
@@ -124,10 +127,10 @@ def test_ballot_is_declared_missing_by_signed_log_time_not_local_clock(before) -
     check = before("check @reference")
     ahead, dispute = replace(check, at=NOW + DAY), Step("check --record e/record --dispute d", at=NOW + DAY)
     command(f"{check.name} --ballot ada.ballot --complain d")
-    for ending in (ahead.run(), dispute.run()):
-        assert ending.status == 3
-        assert "Check your clock" in ending.out + ending.err
-    Step("integrity e", at=NOW + DAY).run()  # the service says itself that it is so late
+    for result in (ahead.run(), dispute.run()):
+        assert result.status == 3
+        assert "Check your clock" in result.out + result.err
+    Step("integrity e", at=NOW + DAY).run()  # the log now holds an event with that late time
     assert (ahead.run().status, check.run().status) == (1, 0)
     assert "THE BOX WAS ALTERED" in dispute.run().out
 
@@ -135,7 +138,7 @@ def test_ballot_is_declared_missing_by_signed_log_time_not_local_clock(before) -
 @pytest.mark.parametrize("moment", ["begin_destruction", "finish_destruction"])
 def test_share_destroy_posts_no_statement_if_usb_drive_is_removed(before, monkeypatch, moment) -> None:
     step, real = before("share destroy"), getattr(trustee, moment)
-    statement = Path(f"e/inbox/{FIRST}/destroyed.json")
+    statement = Path(f"e/inbox/{FIRST_TRUSTEE}/destroyed.json")
 
     def pulled(*given):
         Path("shares").rename("pocket")
@@ -150,12 +153,12 @@ def test_share_destroy_posts_no_statement_if_usb_drive_is_removed(before, monkey
     Path("pocket").replace("shares")
     assert step.run().status == 0
     assert statement.exists()
-    assert not list(Path("shares").glob(f"*{FIRST}*"))
+    assert not list(Path("shares").glob(f"*{FIRST_TRUSTEE}*"))
 
 
 def test_damaged_share_destruction_statement_blocks_withdrawing_minutes(before) -> None:
     step = before("withdraw e minutes")
-    Path(f"e/inbox/{FIRST}/destroyed.json").write_bytes(b"")
+    Path(f"e/inbox/{FIRST_TRUSTEE}/destroyed.json").write_bytes(b"")
     assert "may have been destroyed" in step.run().err
 
 
@@ -277,13 +280,13 @@ def test_unreadable_file_does_not_suppress_integrity_alerts(before) -> None:
 
 
 def test_share_destroy_posts_no_statement_for_merely_moved_key_share(before) -> None:
-    step, path = before("share destroy"), Path(f"shares/{FIRST}.share")
+    step, path = before("share destroy"), Path(f"shares/{FIRST_TRUSTEE}.share")
     assert Step(f"{step.name} --out words/x").run().status == 1
     with Faults(lambda point: (point.call, point.what) == ("replace", str(path))).armed():
         assert step.run().status == 3
     path.rename("pocket")
     assert step.run().status == 1
-    assert not Path(f"e/inbox/{FIRST}/destroyed.json").exists()
+    assert not Path(f"e/inbox/{FIRST_TRUSTEE}/destroyed.json").exists()
 
 
 def test_vote_prints_receipt_to_stderr_when_output_fails(before, monkeypatch) -> None:
