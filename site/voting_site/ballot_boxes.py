@@ -18,13 +18,10 @@ from django.http import Http404, HttpRequest
 from fastapi import FastAPI
 from starlette.requests import Request
 
-from evote import BallotBox
-from evote.board.record_folder import RecordFolder
-from evote.box import ProofProcesses
-from evote.box.alerts import Alert, log_alert
-from evote.box.stores.operator_log import log_for_operator
+from evote import BallotBox, RecordFolder
+from evote.box import Alert, ProofProcesses, log_alert, log_for_operator
 from evote.errors import StorageError
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest
 from evote.web import BureauOnly, NotSignedIn, create_app
 from voting_site.office.alerts import raise_alert
 from voting_site.office.integrity_worker import finding_from_alert

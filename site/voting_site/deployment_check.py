@@ -18,14 +18,11 @@ from urllib.parse import urljoin
 
 import requests
 
+from evote import KeyRecord, PublicElection
 from evote.errors import REFUSALS
 from evote.manifest import Manifest, Software
-from evote.record import layout
-from evote.record.acts import Seal
-from evote.record.amendments import Amendment
-from evote.record.election import PublicElection
-from evote.record.keys import KeyRecord
-from evote.software import software_digest
+from evote.record import Amendment, Seal, layout
+from evote.software import software
 from voting_site.asset_digests import grouped_hex, script_names, site_digest, static_file, style_sheet
 from voting_site.security_headers import CSP_HEADER, page_policy
 
@@ -127,7 +124,7 @@ def verify_served(address: str, election: str, session: str = "") -> int:
     if election not in apis:
         raise SiteAltered("The site shows another election.")
     sealed = _approved_software(lambda name: fetch(f"{apis[election]}/{name}"), election)
-    if sealed.digest != software_digest():
+    if sealed.digest != software().digest:
         raise CheckInconclusive(
             f"This installation is not the sealed one: install {sealed.name} {sealed.release}."
         )

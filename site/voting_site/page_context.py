@@ -19,10 +19,9 @@ from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.crypto import salted_hmac
 
-from evote.box import Phase
-from evote.box.service import VoterStatus
+from evote.box import Phase, VoterStatus
 from evote.errors import NotEligible, NotOpen
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest
 from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.configured_texts import provider_name, support_contact
 from voting_site.middleware import TEXT_SIZES

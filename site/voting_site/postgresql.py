@@ -8,7 +8,7 @@ from typing import Any
 
 from psycopg import pq
 
-from evote.box.stores.postgresql import TIMEOUT_OPTIONS, pool_size
+from evote.box.stores import POSTGRESQL_TIMEOUTS, postgresql_pool_size
 
 
 def database_settings(service: str) -> dict[str, Any]:
@@ -17,10 +17,10 @@ def database_settings(service: str) -> dict[str, Any]:
         "ENGINE": "django.db.backends.postgresql",
         "CONN_HEALTH_CHECKS": True,  # a standby may have taken over
         "OPTIONS": {
-            **TIMEOUT_OPTIONS,
+            **POSTGRESQL_TIMEOUTS,
             **_service_options(service),
             "service": service,
-            "pool": {"min_size": 1, "max_size": pool_size(), "timeout": 60},
+            "pool": {"min_size": 1, "max_size": postgresql_pool_size(), "timeout": 60},
         },
     }
 
@@ -35,4 +35,4 @@ def _service_options(service: str) -> dict[str, str]:
         del os.environ["PGSERVICE"]
         if before is not None:
             os.environ["PGSERVICE"] = before
-    return {name: found[name] for name in ("host", "port", *TIMEOUT_OPTIONS) if name in found}
+    return {name: found[name] for name in ("host", "port", *POSTGRESQL_TIMEOUTS) if name in found}

@@ -13,7 +13,7 @@ from django import template
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.documents.question_text import (
+from evote.documents import (
     describe_affiliation,
     describe_no_candidates,
     describe_seats,
@@ -21,8 +21,7 @@ from evote.documents.question_text import (
     join_sentences,
 )
 from evote.languages import say_in
-from evote.manifest import CountsRule, Option, Question, SeatsRule
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, CountsRule, Option, Question, SeatsRule
 from voting_site.time_formatting import language
 
 Kind = Literal["lists", "names", "pairs", "choices", "answers", "grades"]

@@ -5,11 +5,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.documents.render import render_documents
-from evote.office.archive.writer import pack_record
-from evote.storage.files import write_durably
-from evote.verify.log_audit import Progress
-from evote.verify.report import no_progress
+from evote import Office
+from evote.documents import render_documents
+from evote.storage import write_durably
+from evote.verify import Progress, no_progress
 
 
 def results_folder(election: Path) -> Path:
@@ -28,5 +27,5 @@ def publish(election: Path, progress: Progress = no_progress) -> bool:
     if verified:
         for name, data in documents.items():
             write_durably(results_folder(election) / name, data)
-        pack_record(election, results_folder(election) / "record.tar")
+        Office(election).pack_record(results_folder(election) / "record.tar")
     return verified

@@ -19,6 +19,13 @@ from typing import Final, LiteralString
 
 from evote.phrases import Phrase
 
+__all__ = [
+    "REFUSALS", "AlreadyVoted", "BoardInconsistency", "CouldNotCheck", "EncodingError", "EvoteError", "FaultyBoard",
+    "FaultyTrustee", "InvalidBallot", "InvalidProof", "InvalidProposal", "InvalidSignature", "NoRecord",
+    "NotEligible", "NotOpen", "ParameterError", "ProtocolError", "StateError", "StorageError", "TallyMismatch",
+    "TooEarly", "UnknownContest", "VerificationError", "WrongFile",
+]  # fmt: skip
+
 
 class EvoteError(Exception):
     """Base class of all errors raised by this library.

@@ -18,8 +18,13 @@ from pathlib import Path
 from typing import Final, Literal
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from evote.errors import ParameterError, is_about_the_file, storage_error
+from evote.errors import EvoteError, ParameterError, is_about_the_file, reason_of, storage_error
 from evote.phrases import ENGLISH, Phrase
+
+__all__ = [
+    "LANGUAGES", "Language", "describe_error", "in_zone", "language_of_locale", "own_zone", "say_in", "zone_in_words",
+    "zone_of",
+]  # fmt: skip
 
 Language = Literal["fr", "en"]
 LANGUAGES: Final[tuple[Language, ...]] = ("fr", "en")
@@ -80,6 +85,14 @@ def say_in(language: Language, text: Phrase | Exception | str) -> str:
     if isinstance(phrase, Phrase):
         return phrase.render(translations(language))
     return translations(language).gettext(phrase) if isinstance(phrase, str) else str(phrase)
+
+
+def describe_error(error: EvoteError | OSError) -> Phrase:
+    """Return an error as one translatable sentence, with the file or person concerned and the rule id."""
+    if not isinstance(error, EvoteError):
+        return Phrase("{path}: {reason}.", path=str(error.filename or ""), reason=reason_of(error))
+    where = "" if error.subject in str(error) else f"{error.subject}: "
+    return Phrase("{where}{text}{check}", where=where, text=error, check=error.check and f" [{error.check}]")
 
 
 def zone_of(name: str) -> ZoneInfo:

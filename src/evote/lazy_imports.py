@@ -3,18 +3,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container
+import ast
+import sys
+from collections.abc import Callable
+from functools import cache
 from importlib import import_module
 from typing import Any
 
 
-def lazy_names(public: Container[str], *modules: str) -> Callable[[str], Any]:
-    """Return a `__getattr__` that takes each public name from the first of these modules that has it."""
+def lazy_exports(package: str) -> Callable[[str], Any]:
+    """Return a `__getattr__` that runs, name by name, the imports that a package has under `if TYPE_CHECKING:`.
+
+    Type checkers and the interpreter thus read the same statements, and cannot disagree on where a name comes from.
+    """
 
     def load(name: str) -> Any:
-        for module in map(import_module, modules if name in public else ()):
-            if name in vars(module):
-                return vars(module)[name]
-        raise AttributeError(name)
+        if name not in sys.modules[package].__all__:
+            raise AttributeError(f"module {package!r} has no attribute {name!r}")
+        module, original = _imports_of(package)[name]
+        return (
+            import_module(f"{package}.{name}")
+            if module == package
+            else getattr(import_module(module), original)
+        )
 
     return load
+
+
+@cache
+def _imports_of(package: str) -> dict[str, tuple[str, str]]:
+    """Return the module and original name of everything that a package's `__init__` imports."""
+    source = sys.modules[package].__spec__.loader.get_source(package)  # type: ignore[union-attr]
+    imports = (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.ImportFrom))
+    return {
+        name.asname or name.name: (str(node.module), name.name) for node in imports for name in node.names
+    }

@@ -15,6 +15,8 @@ from typing import Final, LiteralString
 
 from evote.phrases import Phrase
 
+__all__ = ["Notices", "gathered", "notice"]
+
 
 @dataclass(slots=True)
 class Notices:

@@ -16,6 +16,8 @@ from datetime import UTC, datetime
 from gettext import NullTranslations
 from typing import Final, LiteralString
 
+__all__ = ["Phrase", "printable"]
+
 ENGLISH: Final = NullTranslations()
 _COMMAND: Final = re.compile(r"\bevote(?: (?:[\w.-]+|\{\w+\}))+")
 _OF: Final = re.compile(r"\bde (\{(name|names|who|others|wanted|silent|event)\})")

@@ -17,6 +17,8 @@ from evote.manifest import Software
 from evote.storage.files import is_folder, read_bounded, walk_files
 from evote.storage.location import name_below
 
+__all__ = ["client_folder", "software"]
+
 _PACKAGE: Final = Path(__file__).parent
 _MAX_SOURCE_BYTES: Final = 16 << 20
 _PAGES: Final = "specification/"  # documentation: inside the package in a wheel, outside it in a clone

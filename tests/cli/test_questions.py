@@ -19,8 +19,8 @@ from evote.encoding import canonical_json
 from evote.manifest.question_templates import KINDS
 from evote.manifest.templates import bureau_policy
 from evote.office.count.pipeline import Outcome
-from evote.office.setup.folder import voter_ids
 from evote.storage.files import write_durably
+from support.rolls import voter_ids
 from support.second_verifier import SECOND
 from support.shared import built_once
 from support.simulator import LAWFUL, dealt

@@ -15,8 +15,8 @@ from evote.errors import NotOpen
 from evote.manifest import Draft
 from evote.manifest.question_templates import works_council
 from evote.manifest.templates import bureau_policy, template_draft
-from evote.office.setup.folder import voter_ids
 from support.forgery import refused
+from support.rolls import voter_ids
 from support.shared import built_once
 
 from .conftest import present_draft, run, succeed

@@ -9,10 +9,10 @@ import pytest
 
 from evote.manifest.question_templates import KINDS
 from evote.manifest.templates import small
-from evote.office.setup.folder import voter_ids
 from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
 from support.form_client import text_of
+from support.rolls import voter_ids
 from voting_site.desk import voter_import, voter_table
 from voting_site.desk.election_templates import LICENCES, STAFF, VOTERS
 from voting_site.desk.elections import DeskElection

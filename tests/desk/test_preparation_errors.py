@@ -10,10 +10,10 @@ import time_machine
 
 from evote.manifest.question_templates import KINDS
 from evote.manifest.templates import small
-from evote.office.setup.folder import voter_ids
 from support.desk_client import NOW, Laptop
 from support.desk_data import workbook
 from support.form_client import text_of
+from support.rolls import voter_ids
 
 COUNCIL = {
     "b0-0-seats": 2,

@@ -9,8 +9,8 @@ import pytest
 
 from desk import general_meeting
 from evote.manifest.templates import small
-from evote.office.setup.folder import voter_ids
 from support.desk_client import NOW, Laptop, laptop
+from support.rolls import voter_ids
 from voting_site.desk.elections import DeskElection
 
 HAND_OVER = "Hand over to the voting site"

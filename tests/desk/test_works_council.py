@@ -7,9 +7,9 @@ from desk import works_council
 from evote import Office
 from evote.manifest.candidate_checks import PLACEHOLDER
 from evote.manifest.question_templates import KINDS
-from evote.office.setup.folder import voter_ids
 from evote.office.setup.second_round import create_second_round
 from support.desk_client import NOW, Laptop, laptop
+from support.rolls import voter_ids
 from voting_site.desk import voter_import
 from voting_site.desk.elections import DeskElection
 

@@ -10,10 +10,9 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import transaction
 
-from evote.record.attendance import MAX_VOTER
-from evote.storage.files import read_bounded
-from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_id, read_rows
-from evote.tables.cells import clean_cell
+from evote.record import MAX_VOTER_ID_LENGTH
+from evote.storage import read_bounded
+from evote.tables import FIRST_NAME, BadLine, Column, Faults, clean_cell, read_id, read_rows
 from voting_site.accounts.contacts import mail_address, phone_number, read_cell
 from voting_site.accounts.identifiers import normal_identifier, number_field
 from voting_site.accounts.models import Account, read_number, sign_out_everywhere
@@ -59,7 +58,7 @@ class RollIndex:
         for normalise in (str, clean_cell):
             if normalise(cell) in self.voters:
                 return str(normalise(cell))
-        voter = read_id(clean_cell(cell), "voter", MAX_VOTER)
+        voter = read_id(clean_cell(cell), "voter", MAX_VOTER_ID_LENGTH)
         if similar := self._by_normal_form.get(self._normal_form(voter)):
             raise BadLine(
                 "voter {voter} is on no roll, but {like} is: leading zeros and letter case count",

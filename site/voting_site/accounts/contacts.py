@@ -10,8 +10,7 @@ from django.core.exceptions import ValidationError
 from django.core.validators import validate_email
 
 from evote.notices import notice
-from evote.tables import BadLine
-from evote.tables.cells import verify_not_rounded
+from evote.tables import BadLine, verify_not_rounded
 
 _LONGEST_ADDRESS = 254
 

@@ -13,7 +13,7 @@ from typing import Any
 import click
 
 from evote.errors import EvoteError
-from evote.manifest.question_templates import KINDS
+from evote.manifest import QUESTION_TEMPLATES
 from evote.storage import require_posix
 from voting_site.configuration import FOLDER
 
@@ -101,7 +101,9 @@ def main() -> None:
 @main.command()
 @click.argument("folder", required=False, type=click.Path(file_okay=False, path_type=Path))
 @click.option("--count", is_flag=True, help="Close the vote in FOLDER, count it and publish the results.")
-@click.option("--template", type=click.Choice(list(KINDS)), help="Show another kind of election.")
+@click.option(
+    "--template", type=click.Choice(list(QUESTION_TEMPLATES)), help="Show another kind of election."
+)
 def demo(folder: Path | None, count: bool, template: str | None) -> None:
     """Serve a demonstration election on this machine.
 

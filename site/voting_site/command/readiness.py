@@ -11,8 +11,7 @@ from django.contrib.auth.models import User
 from django.core.mail import send_mail
 from django.utils.module_loading import import_string
 
-from evote.board.record_folder import RecordFolder
-from evote.office.setup.folder import voter_ids
+from evote import Office, RecordFolder
 from evote.software import software
 from voting_site.accounts.models import Account
 from voting_site.pages.custom_pages import TITLES, page_text
@@ -53,7 +52,7 @@ def _election_problems() -> Iterator[str]:
 
 def _account_problems() -> Iterator[str]:
     accounts = Account.objects.exclude(identifier=None)
-    roll = {voter for folder in settings.ELECTIONS for voter in voter_ids(folder)}
+    roll = {voter.id for folder in settings.ELECTIONS for voter in Office(folder).voters()}
     if without := len(roll - set(accounts.values_list("user__username", flat=True))):
         yield f"Voters without an account: {without} of {len(roll)}. See: evote-site load-accounts --help"
     if not settings.SEND_TEXT:

@@ -18,11 +18,11 @@ from string import Template
 
 import click
 
-from evote.ballot.qr import verify_host
-from evote.board.record_folder import RecordFolder
+from evote import RecordFolder
+from evote.ballot import verify_site_host
 from evote.errors import EvoteError
 from evote.record import layout
-from evote.storage.files import write_durably
+from evote.storage import write_durably
 from voting_site.configuration import FILE, SECRET_FILE
 
 PACKAGE = Path(__file__).parents[1]
@@ -78,7 +78,7 @@ def new_site(folder: Path, options: SetupOptions) -> Iterator[None]:
 
 def _site_files(folder: Path, options: SetupOptions) -> dict[str, bytes]:
     host = re.sub("^https?://|/$", "", options.host.strip().lower())
-    verify_host(host)
+    verify_site_host(host)
     for election in options.elections:
         verify_sealed(election)
     emblem = f"emblem{options.emblem.suffix.lower()}" if options.emblem else ""

@@ -21,16 +21,21 @@ import tempfile
 import time
 from pathlib import Path
 
+from evote import Office
 from evote.box import BallotBox
-from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
-from evote.demo.synthetic_voters import Plan, cast_all
+from evote.demo import (
+    VotingPlan,
+    cast_all,
+    demonstration_draft,
+    hold_ceremony,
+    hold_tally,
+    plan_answers,
+    sample_key_policy,
+)
 from evote.errors import EvoteError
-from evote.manifest import Draft
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import bureau_policy, demonstration
-from evote.office.setup.folder import configure_stores, create_election_folder, import_roll
-from evote.office.setup.sealing import seal_election
-from evote.verify.local_workers import local_engine
+from evote.manifest import QUESTION_TEMPLATES, Draft
+from evote.office import import_roll, seal_election
+from evote.verify import Engine
 from voting_site.configuration import FOLDER
 from voting_site.demo.statements import bind_professions
 
@@ -46,10 +51,10 @@ VOTERS = f"""{HEADER}
 """
 
 
-NO_SYNTHETIC_VOTERS = Plan({})
+NO_SYNTHETIC_VOTERS = VotingPlan({})
 _FIRST, _SECOND, _THIRD = "aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins"
 _CHOICES = (_FIRST, _SECOND, _FIRST, _THIRD, _FIRST, "blank", _SECOND, _FIRST)
-SYNTHETIC_VOTERS = Plan(  # so that the results of the demonstration do not tell how those four voted
+SYNTHETIC_VOTERS = VotingPlan(  # so that the results of the demonstration do not tell how those four voted
     {
         str(2000 + number): {f"cspm-{number % 3 + 1}": choice, "csn": choice, "cd": choice}
         for number, choice in enumerate(_CHOICES * 3)
@@ -67,7 +72,7 @@ def make_election(
     voters: str = VOTERS,
     opens_in: int = -60,
     stores: tuple[str, str] = ("", ""),
-    crowd: Plan = NO_SYNTHETIC_VOTERS,
+    crowd: VotingPlan = NO_SYNTHETIC_VOTERS,
     draft: Draft | None = None,
 ) -> None:
     """Create and seal a one-hour election in mode TEST, and open it unless `opens_in` is positive.
@@ -82,11 +87,11 @@ def make_election(
         draft: Another election than that of hospital practitioners, with its own hours and parameters.
     """
     if draft is None:
-        draft = demonstration(int(time.time()) + opens_in, parameters, 5)
+        draft = demonstration_draft(int(time.time()) + opens_in, parameters, 5)
         draft = draft.model_copy(update={"event": "Élections des praticiens hospitaliers"})
-    create_election_folder(folder, draft)
+    office = Office.create(folder, draft)
     if any(stores):
-        configure_stores(folder, *stores, spare="")
+        office.use_stores(*stores)
     bind_professions(folder, draft)
     hold_ceremony(folder)
     rows = csv.DictReader(io.StringIO(voters))
@@ -98,11 +103,10 @@ def make_election(
     with BallotBox.open(folder) as box:
         box.open_vote()
     if crowd.ballots:
-        with local_engine(1) as engine:
-            cast_all(folder, crowd, engine, lambda *_: None)
+        cast_all(folder, crowd, Engine(), lambda *_: None)
 
 
-def make_from_draft(folder: Path, draft: Draft, crowd: Plan) -> None:
+def make_from_draft(folder: Path, draft: Draft, crowd: VotingPlan) -> None:
     """Create the demonstration from a draft that is due to open; the four named voters may vote in every contest."""
     contests = ";".join(contest.id for contest in draft.contests)
     rows = [row | {"contests": contests} for row in csv.DictReader(io.StringIO(VOTERS))]
@@ -115,7 +119,9 @@ def make_demo(folder: Path, template: str | None) -> None:
     """Create the demonstration election and its table of voters in a folder, from a template if one is named."""
     parameters = os.environ.get("PARAMETERS", "evote-3072")
     if template:
-        draft = KINDS[template](int(time.time()) - 60).replace(parameters=parameters, policy=bureau_policy())
+        draft = QUESTION_TEMPLATES[template](int(time.time()) - 60).replace(
+            parameters=parameters, policy=sample_key_policy()
+        )
         make_from_draft(folder, draft, plan_answers(draft, len(SYNTHETIC_VOTERS.choices), random.Random(1)))  # noqa: S311 - a crowd
         (folder / TEMPLATE).write_text(template, encoding="utf-8")
     else:

@@ -6,8 +6,8 @@ from __future__ import annotations
 import tempfile
 from pathlib import Path
 
+from evote import Office
 from evote.manifest import Draft
-from evote.office.setup.candidate_lists import bind_profession
 
 _HEAD = (
     b"<</Type/Catalog/Pages 2 0 R>>",
@@ -48,4 +48,4 @@ def bind_professions(folder: Path, draft: Draft) -> None:
                 file.write_bytes(
                     one_page_pdf(candidate_option.name, question.title, "Profession de foi – démonstration")
                 )
-                bind_profession(folder, name, candidate_option.id, file)
+                Office(folder).add_profession(name, candidate_option.id, file)

@@ -11,9 +11,8 @@ from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
 from evote.manifest import Question
-from evote.office.setup.age_ranks import Ages
-from evote.tables import whole_number
-from evote.tables.dates import parse_birth_date
+from evote.office import AgeColumn
+from evote.tables import parse_birth_date, whole_number
 from voting_site.desk.ballot_form import OLDEST
 from voting_site.desk.form_errors import FaultsByLine, FormError, translated
 
@@ -67,7 +66,7 @@ def _ranked_afresh(old: Question, people: Mapping[int, CandidateAge], others: in
     faults = FaultsByLine("{reason}", "", "")
     by_age = old.replace(result=old.result.replace(tie_rule=[OLDEST]))
     with suppress(ParameterError):  # they are named below
-        ages = Ages({line: candidate.age for line, candidate in people.items()}, faults)
+        ages = AgeColumn({line: candidate.age for line, candidate in people.items()}, faults)
         ranks = ages.ranks(old.title, by_age, list(people), others)
         return [ranks[line] for line in people]
     form_errors = []

@@ -9,10 +9,10 @@ from pathlib import Path
 
 from django.utils.translation import gettext as _
 
-from evote.board.record_folder import ElectionFolder
+from evote.board import ElectionFolder
 from evote.manifest import Profession
-from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
-from evote.storage.files import is_file, read_bounded, write_durably
+from evote.office import MAX_PROFESSION_BYTES
+from evote.storage import is_file, read_bounded, write_durably
 from voting_site.desk.form_errors import FormError
 
 

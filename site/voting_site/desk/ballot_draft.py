@@ -11,13 +11,20 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
-from evote.encoding.characters import is_visible
-from evote.encoding.text import plain_words
-from evote.manifest import AnswerRule, Contest, CountsRule, Draft, MostVotesRule, Option, Question
-from evote.manifest.candidate_checks import without_candidates
-from evote.manifest.contests import AnyContest
-from evote.manifest.motions import abstentions
-from evote.office.setup.candidate_lists import in_drawn_order
+from evote.encoding import is_visible, plain_words
+from evote.manifest import (
+    AnswerRule,
+    AnyContest,
+    Contest,
+    CountsRule,
+    Draft,
+    MostVotesRule,
+    Option,
+    Question,
+    abstention_options,
+    without_candidates,
+)
+from evote.office import in_drawn_order
 from voting_site.desk import thresholds
 from voting_site.desk.attachments import attachment_entry
 from voting_site.desk.ballot_form import (
@@ -255,7 +262,7 @@ def _with_abstention(question: Question, question_form: QuestionForm) -> Questio
     rule = question.result
     if not isinstance(rule, AnswerRule):
         return question
-    found = {*abstentions(question), *(question.ids[-1:] if question_form.abstention else ())}
+    found = {*abstention_options(question), *(question.ids[-1:] if question_form.abstention else ())}
     return question.replace(
         result=rule.replace(
             abstentions=[option_id for option_id in question.ids if option_id in found] or None

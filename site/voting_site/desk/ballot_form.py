@@ -11,11 +11,19 @@ from typing import Any, Final, Literal
 
 from django.utils.translation import gettext as _
 
-from evote.manifest import AnswerRule, Candidate, Draft, MostVotesRule, Option, Question, SeatsRule
-from evote.manifest.candidate_checks import PLACEHOLDER
-from evote.manifest.contests import AnyContest
-from evote.manifest.motions import abstentions
-from evote.manifest.substitute_pairs import is_named_substitutes
+from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
+    AnswerRule,
+    AnyContest,
+    Candidate,
+    Draft,
+    MostVotesRule,
+    Option,
+    Question,
+    SeatsRule,
+    abstention_options,
+    is_titled_substitutes,
+)
 from voting_site.desk import thresholds
 from voting_site.desk.election_templates import ElectionTemplate
 from voting_site.desk.form_errors import clean_line
@@ -138,7 +146,7 @@ def _candidate_lines(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[s
 
 def final_abstention(question: Question) -> Option | None:
     """Return a question's last answer if it is the one that the abstention checkbox adds, otherwise None."""
-    last = (option for option in question.options[-1:] if option.id in abstentions(question))
+    last = (option for option in question.options[-1:] if option.id in abstention_options(question))
     return next((option for option in last if option.name == "Abstention"), None)  # in both languages
 
 
@@ -159,7 +167,9 @@ def from_question(question: Question) -> QuestionForm:
     """Return the form fields for a question of the draft."""
     rule, kind, ages = question.result, question_kind(question), OLDEST in question.tie_rule
     abstention = final_abstention(question)
-    options = [option for option in question.options if option.id != PLACEHOLDER and option != abstention]
+    options = [
+        option for option in question.options if option.id != PLACEHOLDER_OPTION_ID and option != abstention
+    ]
     entries = [_option_form(option, is_list=kind == "lists", ages=ages) for option in options]
     lines = (" + ".join(_candidate_lines(option.candidates, ages=ages)) or option.name for option in options)
     majority, other_majority = thresholds.to_fields(getattr(rule, "majority", None))
@@ -202,7 +212,7 @@ def _ballot_form(draft: Draft, contest: AnyContest, questions: list[QuestionForm
         was=contest.id, like=contest.id, title=contest.title, college=contest.college, parts=questions
     )
     if len(questions) == 1 and questions[0].struck:
-        ballot.role = SUBSTITUTES if contest.id in draft.pairs or is_named_substitutes(contest) else FULL
+        ballot.role = SUBSTITUTES if contest.id in draft.pairs or is_titled_substitutes(contest) else FULL
     return ballot
 
 

@@ -11,12 +11,18 @@ from typing import Any
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from evote.documents.fonts import missing_fonts
-from evote.manifest import Candidate, Draft, Option, verify_election
-from evote.manifest.candidate_checks import PLACEHOLDER, is_invented, person
-from evote.manifest.contests import AnyContest
-from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
-from evote.office.setup.list_import import MAX_LISTS_BYTES
+from evote.documents import missing_fonts
+from evote.encoding import name_key
+from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
+    AnyContest,
+    Candidate,
+    Draft,
+    Option,
+    is_invented,
+    verify_election,
+)
+from evote.office import MAX_LISTS_BYTES, MAX_PROFESSION_BYTES
 from voting_site.desk import ballot_form, thresholds, voter_import
 from voting_site.desk.attachments import is_stored, save_pdf
 from voting_site.desk.ballot_draft import with_ballots
@@ -146,7 +152,7 @@ def _verify_imported_lists(ballots: list[ballot_form.BallotForm], names: Special
 def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
     """Yield each candidate of a contest with the name of their list, if any. A lone candidate may be a bare option."""
     for question in (question for question in contest.questions if question.seats):
-        for option in (option for option in question.options if option.id != PLACEHOLDER):
+        for option in (option for option in question.options if option.id != PLACEHOLDER_OPTION_ID):
             party = option.name if ballot_form.question_kind(question) == "lists" else ""
             yield from ((candidate, party) for candidate in option.candidates or (option,))
 
@@ -154,7 +160,7 @@ def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, st
 def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
     """Return each ballot's title with the real candidates whom the new draft would remove from it."""
     staying = Counter(
-        (contest.id, person(candidate.name))
+        (contest.id, name_key(candidate.name))
         for contest in new.contests
         for candidate, _list in _candidates_of(contest)
     )
@@ -162,7 +168,7 @@ def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
     titles = titles_of(old)
     for contest in old.contests:
         for candidate, party in _candidates_of(contest):
-            staying[key := (contest.id, person(candidate.name))] -= 1
+            staying[key := (contest.id, name_key(candidate.name))] -= 1
             if staying[key] < 0 and not (isinstance(candidate, Candidate) and is_invented(candidate)):
                 found.setdefault(titles[contest.id], []).append(
                     f"{candidate.name} ({party})" if party else candidate.name

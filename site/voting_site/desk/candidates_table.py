@@ -9,9 +9,8 @@ from dataclasses import dataclass, field, replace
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from evote.encoding.text import plain_words
-from evote.manifest.candidate_checks import person
-from evote.office.setup.list_import import COLUMNS, MAX_LISTS_BYTES
+from evote.encoding import name_key, plain_words
+from evote.office import LIST_COLUMNS, MAX_LISTS_BYTES
 from evote.phrases import Phrase
 from evote.tables import BadLine, UnknownName, read_rows, whole_number, write_table
 from voting_site.desk.ballot_form import BallotForm, OptionForm, QuestionForm, candidates_in
@@ -50,7 +49,7 @@ def fill_from_table(ballots: list[BallotForm], table: bytes, invented: Collectio
     }
     columns = [
         replace(column, optional=True, filled=False) if optional.get(column.name) else column
-        for column in COLUMNS
+        for column in LIST_COLUMNS
     ]
     faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
     found: dict[int, dict[str, list[tuple[int, str]]]] = {}
@@ -117,11 +116,11 @@ def _fill_names(
     summary: ImportSummary,
 ) -> None:
     lines = [" + ".join(people) for people in groups.values()]
-    read = set(map(person, _names(lines)))
+    read = set(map(name_key, _names(lines)))
     kept = []
     for line in question_form.lines.splitlines():
         names = [name for name in _names([line]) if name not in invented]
-        absent = [name for name in names if person(name) not in read]
+        absent = [name for name in names if name_key(name) not in read]
         if names and absent == names:
             kept.append(line)
             summary.kept += names
@@ -136,7 +135,7 @@ def _fill_lists(
     invented: Collection[str],
     summary: ImportSummary,
 ) -> None:
-    read = {person(person_name) for people in lists.values() for person_name in _names(people)}
+    read = {name_key(person_name) for people in lists.values() for person_name in _names(people)}
     given = {tuple(plain_words(name)) or (name,): name for name in lists}
     entries = []
     for entry in question_form.parts:
@@ -144,7 +143,7 @@ def _fill_lists(
             person_name for person_name in _names(entry.people.splitlines()) if person_name not in invented
         ]
         if (name := given.pop(tuple(plain_words(entry.name)) or (entry.name,), None)) is not None:
-            summary.dropped += [person_name for person_name in people if person(person_name) not in read]
+            summary.dropped += [person_name for person_name in people if name_key(person_name) not in read]
             entries.append(replace(entry, name=name, people="\n".join(lists[name])))
         elif people:
             summary.kept.append(entry.name)

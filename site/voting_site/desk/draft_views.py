@@ -13,17 +13,15 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.board.draft_file import DRAFT_FILE
-from evote.board.record_folder import ElectionFolder
-from evote.encoding.characters import is_visible
-from evote.encoding.text import text_of as decoded
+from evote import Office
+from evote.board import DRAFT_FILE, ElectionFolder
+from evote.documents import describe_quorum, role_name
+from evote.encoding import decode_text_file as decoded
+from evote.encoding import is_visible
 from evote.languages import in_zone
 from evote.manifest import Draft, verify_election
-from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
-from evote.office.setup.folder import count_roll
-from evote.record.quorum import role_name
-from evote.storage.files import read_bounded
-from evote.wizard.bureau_summary import describe_quorum
+from evote.office import MAX_PROFESSION_BYTES
+from evote.storage import read_bounded
 from voting_site.desk import (
     candidates_table,
     second_round,
@@ -153,7 +151,7 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
         elif table and request.POST:
             voter_table.apply_corrections(table, request.POST)
         elif request.POST:
-            if not count_roll(desk_election.folder) or "read" in request.POST:
+            if not Office(desk_election.folder).voters() or "read" in request.POST:
                 raise FormError(_("First choose a file."), "table")
             return True
         if (
@@ -199,7 +197,7 @@ def _pending_table_context(
 def _roll_context(desk_election: DeskElection) -> dict[str, Any]:
     table = voter_import.imported_table(desk_election)
     return {
-        "voters": count_roll(desk_election.folder),
+        "voters": len(Office(desk_election.folder).voters()),
         "by_ballot": voter_table.voters_per_contest(table, desk_election.election) if table else [],
         "table": table,
         "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],

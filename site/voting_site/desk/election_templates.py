@@ -14,9 +14,7 @@ from typing import TYPE_CHECKING, Final
 from django.conf import settings
 from django.utils.translation import gettext_lazy as _
 
-from evote.manifest import Draft, Election, question_templates
-from evote.manifest.templates import small
-from evote.params import DEFAULT_PARAMETERS
+from evote.manifest import DEFAULT_PARAMETERS, QUESTION_TEMPLATES, Draft, Election, small_list_election
 from voting_site.desk.elections import slug
 from voting_site.time_formatting import language
 
@@ -54,39 +52,43 @@ TEMPLATES: Final = {
         _("A works council"),
         _("Voters choose a list, and may strike out names. Full members and substitutes have a ballot each."),
         "struck",
-        question_templates.works_council,
+        QUESTION_TEMPLATES["works-council"],
         STAFF,
         contests=(_("Full members"), _("Substitutes")),
     ),
     "lists": ElectionTemplate(
-        _("Whole lists"), _("Voters choose one list. For example: a faculty council."), "lists", small, VOTERS
+        _("Whole lists"),
+        _("Voters choose one list. For example: a faculty council."),
+        "lists",
+        small_list_election,
+        VOTERS,
     ),
     "board": ElectionTemplate(
         _("People"),
         _("Voters tick one or more names. For example: a board."),
         "names",
-        question_templates.board,
+        QUESTION_TEMPLATES["board"],
         MEMBERS,
     ),
     "order": ElectionTemplate(
         _("Pairs of people"),
         _("Voters tick pairs of candidates. For example: the council of a professional order."),
         "names",
-        question_templates.order,
+        QUESTION_TEMPLATES["order"],
         VOTERS,
     ),
     "referendum": ElectionTemplate(
         _("A referendum"),
         _("Voters answer yes or no. For example: a company agreement."),
         "answers",
-        question_templates.referendum,
+        QUESTION_TEMPLATES["referendum"],
         STAFF,
     ),
     "association": ElectionTemplate(
         _("A general meeting"),
         _("Motions and the committee on one ballot. For example: a sports club."),
         "meeting",
-        question_templates.association,
+        QUESTION_TEMPLATES["association"],
         MEMBERS,
         questions=(0, 2),
     ),

@@ -16,21 +16,15 @@ from django.conf import settings
 from django.http import Http404
 from django.urls import reverse
 
-from evote.board.draft_file import DRAFT_FILE, read_draft
-from evote.board.log_state import LOG_KEY
-from evote.board.record_folder import ElectionFolder
-from evote.box.context import BoxContext
-from evote.crypto.signed_notes import NoteSigner
-from evote.encoding.text import plain_words
+from evote import Office
+from evote.board import DRAFT_FILE, ElectionFolder
+from evote.encoding import plain_words
 from evote.errors import WrongFile
 from evote.manifest import Draft, Election
-from evote.office.office import Office
-from evote.office.setup.first_round_winners import follows_first_round
-from evote.office.setup.folder import create_election_folder
+from evote.office import follows_first_round
 from evote.phrases import printable
 from evote.record import layout
-from evote.storage.files import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
-from evote.storage.key_files import load_key
+from evote.storage import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
 from voting_site.configuration import ONLINE_FILE
 from voting_site.desk.usb_drives import mounted_drives
 
@@ -123,15 +117,14 @@ class DeskElection:
     @property
     def has_votes_in_progress(self) -> bool:
         """Whether some voters have a ballot open, which prevents a closing in the grace period."""
-        with BoxContext.open(self.folder) as context:
-            return context.register.connected() > 0
+        return Office(self.folder).connected_voters() > 0
 
     @property
     def election(self) -> Election:
         """The draft, or the manifest once the vote has begun."""
         if self.was_opened or not is_file(self.folder / DRAFT_FILE):
             return ElectionFolder(self.folder).election().manifest
-        return read_draft(self.folder)
+        return Office(self.folder).draft
 
     @property
     def office(self) -> Office:
@@ -163,8 +156,7 @@ class DeskElection:
 
     def secret(self, purpose: str) -> bytes:
         """Derive 32 secret bytes from the service's key, so that nothing more need be stored."""
-        key = load_key(ElectionFolder(self.folder).private / LOG_KEY, NoteSigner).key
-        return hashlib.sha256(key.sign(f"evote-site/desk/{purpose}".encode())).digest()
+        return Office(self.folder).derive_secret(f"evote-site/desk/{purpose}")
 
     @property
     def rehearsal(self) -> DeskElection:
@@ -251,5 +243,5 @@ def create(draft: Draft, **notes: Any) -> DeskElection:
     desk_election = DeskElection(free_folder(draft.event))
     make_folder(ElectionFolder(desk_election.folder).private, mode=0o700)
     desk_election.update_notes(id=secrets.token_hex(16), **notes)
-    create_election_folder(desk_election.folder, draft)
+    Office.create(desk_election.folder, draft)
     return desk_election

@@ -10,8 +10,7 @@ from typing import Any, Final
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
-from evote.encoding.characters import is_visible
-from evote.encoding.text import without_marks
+from evote.encoding import is_visible, strip_invisible_marks
 from evote.languages import say_in
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults
@@ -69,7 +68,7 @@ def as_sentence(text: object) -> str:
 
 def clean_line(typed: str) -> str:
     """Remove from a typed line the invisible marks and extra spaces that pasting adds."""
-    return " ".join(filter(None, without_marks(typed).replace("\t", " ").strip().split(" ")))
+    return " ".join(filter(None, strip_invisible_marks(typed).replace("\t", " ").strip().split(" ")))
 
 
 def parse_text(typed: str, field_id: str, *, missing: str) -> str:

@@ -25,7 +25,7 @@ from django.utils.translation import gettext as _
 
 from evote.errors import CouldNotCheck
 from evote.languages import own_zone
-from evote.storage.files import make_folder, remove_tree
+from evote.storage import make_folder, remove_tree
 from voting_site.configuration import FOLDER, NAMES
 from voting_site.desk import voter_import
 from voting_site.desk.elections import DeskElection, desk_file

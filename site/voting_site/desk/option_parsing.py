@@ -13,11 +13,9 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.encoding.text import plain_words
-from evote.manifest import Candidate, CandidateList, Option, Partner, Question
-from evote.manifest.lists import MAX_PARTS
-from evote.tables import whole_number
-from evote.tables.dates import contains_date
+from evote.encoding import plain_words
+from evote.manifest import MAX_UNION_PARTS, Candidate, CandidateList, Option, Partner, Question
+from evote.tables import contains_date, whole_number
 from voting_site.desk.age_ranking import CandidateAge, age_ranks, is_age
 from voting_site.desk.attachments import attachment_entry
 from voting_site.desk.ballot_form import (
@@ -222,7 +220,7 @@ def _parse_unions(entry: OptionForm) -> list[Partner]:
     for line in filter(str.strip, entry.unions.splitlines()):
         name, _semicolon, share = line.replace("\t", ";").rpartition(";")
         parts = whole_number(share.replace("%", "").strip()) or 0
-        if not (clean_line(name) and 1 <= parts <= MAX_PARTS) or len(found) == _MAX_UNIONS:
+        if not (clean_line(name) and 1 <= parts <= MAX_UNION_PARTS) or len(found) == _MAX_UNIONS:
             raise FormError(_("Write each union and its share on a line, as in “Alpha ; 70”."), field_id)
         found.append(Partner.make(name=parse_text(name, field_id, missing=""), parts=parts))
     if len(found) == 1 or len({union.name for union in found}) < len(found):

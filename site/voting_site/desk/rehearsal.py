@@ -9,18 +9,13 @@ from typing import Final
 
 from django.utils.translation import gettext_lazy as _
 
+from evote import Office
 from evote.box import Phase
-from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
-from evote.demo.synthetic_voters import Plan, cast_all
+from evote.demo import VotingPlan, cast_all, hold_ceremony, hold_tally, invent_candidates, plan_answers
 from evote.errors import StateError
-from evote.manifest import Draft, Timetable
-from evote.manifest.candidate_checks import SECOND_ROUND, is_second_round
-from evote.manifest.templates import made_up
-from evote.office.count.ties import open_ties
-from evote.office.setup.candidate_lists import profession_files
-from evote.office.setup.folder import create_election_folder
-from evote.storage.files import make_folder, remove_tree
-from evote.verify.parallel.engine import Engine
+from evote.manifest import SECOND_ROUND_SUFFIX, Draft, Timetable, is_second_round
+from evote.storage import make_folder, remove_tree
+from evote.verify import Engine
 from voting_site.desk import voter_import, voter_table
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
 from voting_site.desk.elections import DeskElection, desk_file
@@ -40,7 +35,7 @@ def rehearse(wizard: WizardThread) -> DeskElection:
         remove_tree(rehearsal.folder)
     make_folder(rehearsal.folder.parent, mode=0o700)
     draft, notes = _rehearsal_draft(real.office.draft), real.notes
-    create_election_folder(rehearsal.folder, draft, profession_files(real.folder, draft))
+    Office.create(rehearsal.folder, draft, attachments=real.office.attachments())
     number_name = voter_import.number_name(real) or notes.number_name  # made-up voters are no doctors
     rehearsal.update_notes(
         rehearsal=True, zone=notes.zone, organiser=notes.organiser, number_name=number_name
@@ -57,7 +52,7 @@ def rehearse(wizard: WizardThread) -> DeskElection:
     )
     choices = plan_answers(contested, _SYNTHETIC_VOTERS, random.Random()).choices.values()  # noqa: S311 - a crowd
     with wizard.working(_("Made-up voters are voting")) as progress:
-        cast_all(rehearsal.folder, Plan(dict(zip(crowd, choices, strict=True))), Engine(), progress)
+        cast_all(rehearsal.folder, VotingPlan(dict(zip(crowd, choices, strict=True))), Engine(), progress)
     if real.rehearsal.exists and real.rehearsal.notes.rehearsal:
         discard(real.rehearsal.folder)
     rehearsal.folder.rename(real.rehearsal.folder)
@@ -71,7 +66,7 @@ def _rehearsal_draft(draft: Draft) -> Draft:
     now = int(time.time())
     return Draft.make(
         parameters=parameters_for_tests(),
-        origin=new_origin(draft.event) + SECOND_ROUND * is_second_round(draft),
+        origin=new_origin(draft.event) + SECOND_ROUND_SUFFIX * is_second_round(draft),
         event=draft.event,
         title=draft.title,
         languages=draft.languages,
@@ -86,7 +81,7 @@ def _rehearsal_draft(draft: Draft) -> Draft:
 def _sample_voters(draft: Draft) -> voter_table.VoterTable:
     contests = ";".join(contest.id for contest in draft.contests)
     rows = {}
-    for number, person in enumerate(made_up(101, MANUAL_VOTERS + _SYNTHETIC_VOTERS), 101):
+    for number, person in enumerate(invent_candidates(101, MANUAL_VOTERS + _SYNTHETIC_VOTERS), 101):
         first, last = person.name.split()
         row = {"voter_id": str(number), "first_name": first, "name": last, "contests": contests}
         rows[str(number)] = row | {"email": f"voter-{number}@example.org"}
@@ -100,7 +95,7 @@ def count_rehearsal(wizard: WizardThread) -> None:
         if office.agenda().step in ("vote", "close_vote"):
             office.close_vote()
         while office.agenda().phase != Phase.TALLIED:
-            for tie in open_ties(office.folder, office.election):
+            for tie in office.open_ties():
                 order = random.sample(tie.subject.items, len(tie.subject.items))
                 tie.draw_by_hand(order, ["evote"], str(_("Drawn by the program, in a rehearsal.")))
             try:

@@ -11,22 +11,24 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.documents.fonts import missing_fonts, printed_texts
-from evote.manifest import AnswerRule, Draft, Question
-from evote.manifest.candidate_checks import (
-    PLACEHOLDER,
-    candidate_faults,
+from evote import Office
+from evote.documents import describe_quorum, missing_fonts, role_name
+from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
+    AnswerRule,
+    Draft,
+    Question,
+    abstention_options,
+    candidate_errors,
+    candidates_in_both,
+    describe_overlong_list,
     is_second_round,
-    namesakes,
-    say_too_long,
-    too_long,
+    motion_answers,
+    namesake_warnings,
+    overlong_lists,
+    spelling_variants,
 )
-from evote.manifest.motions import abstentions, motion_answers
-from evote.manifest.substitute_pairs import double_candidates, spelled_differently
-from evote.office.setup.first_round_winners import already_elected, barred
-from evote.office.setup.folder import count_roll
-from evote.record.quorum import role_name
-from evote.wizard.bureau_summary import describe_quorum
+from evote.office import reelection_errors, reelection_warnings
 from voting_site.desk import voter_import
 from voting_site.desk.ballot_form import question_kind
 from voting_site.desk.election_templates import titles_of
@@ -57,7 +59,7 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     must_choose = small == "publish" and "review" in status.notes.to_do and not status.is_test
     context |= {
         "left": left,
-        "voters": count_roll(desk_election.folder),
+        "voters": len(Office(desk_election.folder).voters()),
         "people": [(member.name, role_name(member.role)) for _group, member in draft.policy.members],
         "quorum": describe_quorum(draft.policy),
         "small": request.POST.get("small", "" if must_choose else small),
@@ -129,18 +131,18 @@ def _by_title(draft: Draft) -> dict[str, Question]:
 
 
 def _blocking_errors(desk_election: DeskElection, draft: Draft, *, long_lists_stay: bool) -> Iterator[str]:
-    yield from map(as_sentence, barred(desk_election.folder, draft))
+    yield from map(as_sentence, reelection_errors(desk_election.folder, draft))
     for title, question in _by_title(draft).items():
-        if PLACEHOLDER in question.ids:
+        if PLACEHOLDER_OPTION_ID in question.ids:
             yield _("“%(ballot)s” has no candidates yet. Enter them, or say that nobody stands.") % {
                 "ballot": title
             }
         else:
             yield from map(
-                as_sentence, candidate_faults({title: question}, draft.mode, second_round=long_lists_stay)
+                as_sentence, candidate_errors({title: question}, draft.mode, second_round=long_lists_stay)
             )
     for substitutes, full in draft.pairs.items():
-        for spelling, other in spelled_differently(draft.contest(full), draft.contest(substitutes)):
+        for spelling, other in spelling_variants(draft.contest(full), draft.contest(substitutes)):
             yield _(
                 "“%(one)s” stands as full member, and “%(other)s” as substitute. If this is one person, write the name "
                 "in the same way; if not, add a second first name."
@@ -153,24 +155,27 @@ def _warnings(desk_election: DeskElection, draft: Draft, *, long_lists_stay: boo
         people = sum(
             len(option.candidates) if question_kind(question) == "lists" else 1 for option in question.options
         )
-        if 0 < people < question.seats and PLACEHOLDER not in question.ids:
+        if 0 < people < question.seats and PLACEHOLDER_OPTION_ID not in question.ids:
             yield ngettext(
                 "“%(ballot)s” has %(seats)s seats and only %(people)s candidate, so some seats will stay vacant.",
                 "“%(ballot)s” has %(seats)s seats and only %(people)s candidates, so some seats will stay vacant.",
                 people,
             ) % {"ballot": title, "seats": question.seats, "people": people}
         if long_lists_stay:
-            yield from (as_sentence(say_too_long(title, question, option)) for option in too_long(question))
+            yield from (
+                as_sentence(describe_overlong_list(title, question, option))
+                for option in overlong_lists(question)
+            )
         yield from _joint_list_warnings(title, question)
         yield from _motion_warnings(title, question)
-    yield from map(as_sentence, namesakes(questions))
-    faults = set(map(as_sentence, barred(desk_election.folder, draft)))
+    yield from map(as_sentence, namesake_warnings(questions))
+    faults = set(map(as_sentence, reelection_errors(desk_election.folder, draft)))
     yield from (
         warning
-        for warning in map(as_sentence, already_elected(desk_election.folder, draft))
+        for warning in map(as_sentence, reelection_warnings(desk_election.folder, draft))
         if warning not in faults
     )
-    yield from map(as_sentence, missing_fonts(printed_texts(draft)))
+    yield from map(as_sentence, missing_fonts(draft))
 
 
 def _joint_list_warnings(title: str, question: Question) -> Iterator[str]:
@@ -184,7 +189,7 @@ def _joint_list_warnings(title: str, question: Question) -> Iterator[str]:
 
 
 def _motion_warnings(title: str, question: Question) -> Iterator[str]:
-    answers = [option.name for option in question.options if option.id not in abstentions(question)]
+    answers = [option.name for option in question.options if option.id not in abstention_options(question)]
     if isinstance(question.result, AnswerRule) and len(answers) == 2 and motion_answers(question) is None:
         yield _(
             "In “%(ballot)s”, “%(one)s” and “%(other)s” are not recognised as for and against, so the result will "
@@ -195,6 +200,6 @@ def _motion_warnings(title: str, question: Question) -> Iterator[str]:
 def _double_candidates(draft: Draft) -> dict[str, str]:
     """Return the candidates who stand both as full member and as substitute, by the substitutes' contest id."""
     return {
-        substitutes: ", ".join(double_candidates(draft.contest(full), draft.contest(substitutes)))
+        substitutes: ", ".join(candidates_in_both(draft.contest(full), draft.contest(substitutes)))
         for substitutes, full in draft.pairs.items()
     }

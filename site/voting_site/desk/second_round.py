@@ -6,11 +6,11 @@ from __future__ import annotations
 import secrets
 from contextlib import suppress
 
-from evote.board.record_folder import ElectionFolder
-from evote.documents.record_data import read_contest_result
+from evote import Office
+from evote.board import ElectionFolder
+from evote.documents import read_contest_result
 from evote.errors import EvoteError
-from evote.manifest.candidate_checks import SECOND_ROUND
-from evote.office.setup.second_round import create_second_round
+from evote.manifest import SECOND_ROUND_SUFFIX
 from voting_site.desk import voter_import
 from voting_site.desk.elections import DeskElection, free_folder, list_elections
 
@@ -37,14 +37,14 @@ def _with_origin(origin: str) -> DeskElection | None:
 
 def second_round_of(first: DeskElection) -> DeskElection | None:
     """Return an election's second round, if the desk has it."""
-    found = _with_origin(first.election.origin + SECOND_ROUND)
+    found = _with_origin(first.election.origin + SECOND_ROUND_SUFFIX)
     return found if found and found.is_second_round else None
 
 
 def create(first: DeskElection) -> DeskElection:
     """Make the second round of a counted election; its candidates and hours are still to be checked."""
     second = DeskElection(free_folder(f"{first.election.event[:30]} 2"))
-    create_second_round(second.folder, first.folder)
+    Office(first.folder).second_round(second.folder)
     second.update_notes(to_do=["ballots", "hours", "review"])
     _carry_over(first, second)
     return second
@@ -54,7 +54,7 @@ def complete_if_needed(desk_election: DeskElection) -> None:
     """Add the desk's data to a second round that was created on the command line, or whose creation was interrupted."""
     if desk_election.is_copy or desk_election.notes.id or desk_election.notes.rehearsal:
         return
-    origin = desk_election.election.origin.removesuffix(SECOND_ROUND)
+    origin = desk_election.election.origin.removesuffix(SECOND_ROUND_SUFFIX)
     if (
         origin != desk_election.election.origin
         and desk_election.is_second_round

@@ -24,7 +24,7 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 
 from evote.box import Phase
 from evote.errors import StateError
-from evote.storage.files import hold_lock, make_folder
+from evote.storage import hold_lock, make_folder
 from evote.tables import write_table
 from voting_site import serve
 from voting_site.accounts.account_import import ImportRefused, sync_accounts

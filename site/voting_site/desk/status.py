@@ -15,10 +15,9 @@ from django.utils.translation import gettext_lazy
 
 from evote.box import Phase
 from evote.errors import EvoteError
-from evote.languages import in_zone, own_zone, zone_in_words
+from evote.languages import describe_error, in_zone, own_zone, zone_in_words
 from evote.manifest import Election, Timetable
-from evote.office.agenda import Agenda
-from evote.wizard.prompts import describe_error
+from evote.office import Agenda
 from voting_site.desk.elections import DeskElection, DeskNotes, online
 from voting_site.desk.form_errors import translated
 from voting_site.desk.wizard_thread import running_wizard

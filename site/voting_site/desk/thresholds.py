@@ -10,7 +10,7 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from evote.manifest.questions import Threshold
+from evote.manifest import Threshold
 from voting_site.desk.form_errors import FormError
 
 COMMON_FRACTIONS: Final = {

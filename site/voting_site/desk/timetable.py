@@ -13,8 +13,7 @@ from zoneinfo import ZoneInfo, available_timezones
 from django.utils.translation import gettext as _
 
 from evote.languages import own_zone, zone_of
-from evote.manifest import Draft
-from evote.manifest.templates import daily_times
+from evote.manifest import Draft, daily_publication_times
 from voting_site.desk.form_errors import FormError, collect_errors
 from voting_site.time_formatting import time_of_day
 
@@ -67,7 +66,7 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
         return draft
     hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
     return draft.replace(
-        timetable=hours, publication=draft.publication.replace(times=daily_times(opens, closes))
+        timetable=hours, publication=draft.publication.replace(times=daily_publication_times(opens, closes))
     )
 
 

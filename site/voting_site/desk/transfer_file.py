@@ -27,21 +27,19 @@ from typing import IO, Any, Final
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote.board.record_folder import ElectionFolder
-from evote.box.stores.locations import STORES_FILE, has_stores_file
-from evote.crypto.password_encryption import (
+from evote.board import ElectionFolder
+from evote.box.stores import STORES_FILE
+from evote.crypto import (
     STANDARD_COST,
     TOY_COST,
-    SealedBox,
+    PasswordBox,
     decrypt_with_key,
+    decrypt_with_password,
     encrypt_with_key,
-    seal,
-    unseal,
+    encrypt_with_password,
 )
 from evote.errors import REFUSALS, StateError
-from evote.storage.files import is_file, make_folder, open_plain, paths_in, remove_tree, try_lock, walk_files
-from evote.storage.folder import sync_folder
-from evote.storage.location import name_below
+from evote.storage import file_names, is_file, make_folder, move, open_plain, paths_in, remove_tree, try_lock
 from voting_site.desk.elections import DeskElection, claim_unique_name, desk_file, list_elections, slug
 from voting_site.desk.form_errors import FormError
 
@@ -69,7 +67,7 @@ def _normal_password(password: str) -> str:
 
 def mark_transferred(desk_election: DeskElection) -> None:
     """Freeze an election on this desk, so that its transfer file can be downloaded."""
-    if has_stores_file(ElectionFolder(desk_election.folder).private):
+    if is_file(ElectionFolder(desk_election.folder).private / STORES_FILE):
         raise FormError(_("This election is kept in PostgreSQL, so it cannot travel as a file."))
     notes = desk_election.notes
     desk_election.update_notes(id=notes.id or secrets.token_hex(16), journey=notes.journey + 1, away=True)
@@ -79,7 +77,7 @@ def pack(desk_election: DeskElection) -> Iterator[bytes]:
     """Yield the bytes of the transfer file of an election that has been frozen by `mark_transferred`."""
     key, notes = secrets.token_bytes(32), desk_election.notes
     cost = TOY_COST if desk_election.election.sizes.toy else STANDARD_COST
-    wrapped_key = seal(key, _normal_password(password_of(desk_election)), MAGIC, cost=cost)
+    wrapped_key = encrypt_with_password(key, _normal_password(password_of(desk_election)), MAGIC, cost=cost)
     sealed = {name: getattr(wrapped_key, name) for name in wrapped_key.__slots__}
     sealed |= {name: sealed[name].hex() for name in _BINARY_FIELDS}
     header = json.dumps({"id": notes.id, "journey": notes.journey, "lock": sealed}).encode()
@@ -97,9 +95,8 @@ def _associated_data(header: bytes, number: int) -> bytes:
 
 
 def _chunks(folder: Path) -> Iterator[bytes]:
-    for entry in walk_files(folder):
-        name = name_below(folder, entry.path)
-        if _NAME.fullmatch(name) and not _EXCLUDED.fullmatch(name) and entry.kind == "file":
+    for name in file_names(folder):
+        if _NAME.fullmatch(name) and not _EXCLUDED.fullmatch(name):
             with _open_snapshot(folder / name) as file:
                 yield f"{name}\0".encode() + file.read(_CHUNK_BYTES)
                 while chunk := file.read(_CHUNK_BYTES):
@@ -142,8 +139,7 @@ def receive(file: IO[bytes], password: str) -> DeskElection:
         name = f"{slug(arriving.election.event) or 'election'}-{metadata['journey']}"
         folder = settings.DESK / claim_unique_name(name, {path.name for path in paths_in(settings.DESK)})
         os.sync()
-        arriving.folder.rename(folder)
-        sync_folder(settings.DESK)
+        move(arriving.folder, folder)
     return DeskElection(folder)
 
 
@@ -160,7 +156,7 @@ def _damaged() -> FormError:
     )
 
 
-def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], SealedBox]:
+def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], PasswordBox]:
     if file.read(len(MAGIC)) != MAGIC:
         raise FormError(
             _("This file was not handed over by a desk. Its name should end in .evote."), "parcel"
@@ -168,7 +164,7 @@ def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], SealedBox]:
     header = _read_frame(file)
     try:
         metadata = json.loads(header)
-        wrapped_key = SealedBox(
+        wrapped_key = PasswordBox(
             **metadata["lock"] | {name: bytes.fromhex(metadata["lock"][name]) for name in _BINARY_FIELDS}
         )
         numbers = (metadata["journey"], wrapped_key.memory_kib, wrapped_key.passes, wrapped_key.lanes)
@@ -195,9 +191,9 @@ def _verify_later(known: list[DeskElection], journey: int) -> None:
         )
 
 
-def _decrypt_key(wrapped_key: SealedBox, password: str) -> bytes:
+def _decrypt_key(wrapped_key: PasswordBox, password: str) -> bytes:
     try:
-        key = unseal(wrapped_key, _normal_password(password), MAGIC)
+        key = decrypt_with_password(wrapped_key, _normal_password(password), MAGIC)
     except StateError:
         raise FormError(_("Enter the transport password that the other desk shows."), "password") from None
     if len(key) != 32:

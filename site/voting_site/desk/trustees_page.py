@@ -11,9 +11,8 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.manifest import Group, KeyPolicy, Member
-from evote.manifest.candidate_checks import person
-from evote.params import MAX_GROUP_SIZE
+from evote.encoding import name_key
+from evote.manifest import MAX_GROUP_SIZE, Group, KeyPolicy, Member
 from voting_site.desk.elections import claim_unique_name, slug
 from voting_site.desk.form_errors import FormError, clean_line, collect_errors, parse_number, parse_text
 
@@ -111,7 +110,7 @@ def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
 
 def _verify_name(bureau: BureauForm, row: int) -> None:
     name = parse_text(bureau.people[row][0], f"name-{row}", missing="")
-    if any(person(earlier) == person(name) for earlier, _role in bureau.people[:row] if earlier.strip()):
+    if any(name_key(earlier) == name_key(name) for earlier, _role in bureau.people[:row] if earlier.strip()):
         raise FormError(_("%(name)s appears twice.") % {"name": name}, f"name-{row}")
 
 

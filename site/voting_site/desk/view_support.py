@@ -20,8 +20,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
 from evote.errors import EvoteError
-from evote.languages import in_zone, own_zone
-from evote.wizard.prompts import describe_error
+from evote.languages import describe_error, in_zone, own_zone
 from voting_site.desk.display_names import with_names
 from voting_site.desk.elections import DeskElection, find_election
 from voting_site.desk.form_errors import FormError, translated

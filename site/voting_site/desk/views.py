@@ -15,12 +15,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET, require_http_methods
 
-from evote.board.draft_file import DRAFT_FILE
-from evote.board.record_folder import ElectionFolder
+from evote import Office
+from evote.board import DRAFT_FILE, ElectionFolder
 from evote.box import BallotBox
 from evote.errors import EvoteError
-from evote.office.ceremony.share_handover import unclaimed_share_files
-from evote.storage.files import is_file, open_plain
+from evote.storage import is_file, open_plain
 from voting_site.configuration import ONLINE_FILE
 from voting_site.desk import local_test_site, second_round, transfer_file, voter_import
 from voting_site.desk.election_templates import titles_of
@@ -139,9 +138,7 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     elif desk_election.was_opened:
         context["turnout"] = _turnout(desk_election)
     if settings.DESK_IS_LOCAL:
-        context["left_together"] = ", ".join(
-            column.header.name for column in unclaimed_share_files(desk_election.folder).values()
-        )
+        context["left_together"] = ", ".join(Office(desk_election.folder).unclaimed_shares())
     if site := local_test_site.site_of(desk_election):
         voters = list(voter_import.accounts_of(desk_election).values())
         context |= {

@@ -11,11 +11,11 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.manifest.candidate_checks import person
-from evote.office.setup import roll_import
-from evote.office.setup.folder import voter_ids
-from evote.record.attendance import MAX_VOTER
-from evote.storage.files import remove_file
+from evote import Office
+from evote.encoding import name_key
+from evote.office import id_from_cell
+from evote.record import MAX_VOTER_ID_LENGTH
+from evote.storage import remove_file
 from evote.tables import read_id
 from voting_site.accounts.contacts import mail_address, phone_number
 from voting_site.accounts.identifiers import number_field
@@ -71,10 +71,10 @@ def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
     has_numbers = not (table.numbered or before.numbered)
     numbers = {row["voter_id"] for row in table.rows.values()} if has_numbers else set()
     known = {row["voter_id"] for row in before.rows.values()} if has_numbers else set()
-    names = Counter(person(full_name(row)) for row in table.rows.values() if row["voter_id"] not in known)
+    names = Counter(name_key(full_name(row)) for row in table.rows.values() if row["voter_id"] not in known)
     gone = []
     for row in (row for row in before.rows.values() if row["voter_id"] not in numbers):
-        names[key := person(full_name(row))] -= 1
+        names[key := name_key(full_name(row))] -= 1
         gone += [full_name(row)] * (names[key] < 0)
     return gone
 
@@ -91,12 +91,16 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
     table = imported_table(first)
     if table is None or imported_table(second):
         return
-    before, after, voters = first.election, second.election, set(voter_ids(second.folder))
+    before, after, voters = (
+        first.election,
+        second.election,
+        {voter.id for voter in Office(second.folder).voters()},
+    )
     table.rows = {line: row for line, row in table.rows.items() if row["voter_id"] in voters}
     ids = {contest.id for contest in after.contests}
     for row in (row for row in table.rows.values() if row.get("contests")):
         items = contest_ids(row["contests"], before).split(";")
-        kept = [heading for heading in items if roll_import.id_from(heading.partition(":")[0]) in ids]
+        kept = [heading for heading in items if id_from_cell(heading.partition(":")[0]) in ids]
         if named_contests(row["contests"], after) != kept:
             row["contests"] = ";".join(kept)
     write_json(second.desk_path(IMPORTED_FILE), vars(table))
@@ -104,7 +108,10 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
 
 def sign_in_warning(desk_election: DeskElection) -> str:
     """Return a warning if the desk has no address for some electors on the roll, as after a terminal's import."""
-    table, voters = imported_table(desk_election) or VoterTable(""), set(voter_ids(desk_election.folder))
+    table, voters = (
+        imported_table(desk_election) or VoterTable(""),
+        {voter.id for voter in Office(desk_election.folder).voters()},
+    )
     without = len(voters - {row["voter_id"] for row in table.rows.values()})
     if not without:
         return ""
@@ -133,7 +140,7 @@ def accounts_of(desk_election: DeskElection) -> dict[str, dict[str, str]]:
         row = defaultdict(str, cells_by_column)
         number = sign_in_number(row["voter_id"], doctors=doctors)
         derived = hmac.digest(key, f"{number} {row['email']} {row['phone']}".encode(), "sha256")
-        found[read_id(row["voter_id"], "voter_id", MAX_VOTER)] = {
+        found[read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)] = {
             "first_name": row["first_name"],
             "last_name": row["name"],
             "email": row["email"] and mail_address(row["email"]),

@@ -13,12 +13,10 @@ from typing import Any, Final
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from evote.encoding.text import plain_words
+from evote.encoding import plain_words
 from evote.manifest import Election
-from evote.office.setup import roll_import
-from evote.tables import BadLine, Column, write_table
-from evote.tables.cells import clean_cell
-from evote.tables.reading import read_cells
+from evote.office import ROLL_COLUMNS, id_from_cell, read_voter
+from evote.tables import BadLine, Column, clean_cell, read_cells, write_table
 from voting_site.accounts.contacts import mail_address, phone_number
 from voting_site.accounts.identifiers import plain_number
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF, titles_of
@@ -26,7 +24,7 @@ from voting_site.desk.form_errors import FormError, as_sentence
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
 
 MAX_TABLE_BYTES: Final = 64 << 20
-_NUMBER, _NAME, *_OTHERS = roll_import.COLUMNS
+_NUMBER, _NAME, *_OTHERS = ROLL_COLUMNS
 COLUMNS: Final = (
     replace(
         _NUMBER,
@@ -97,20 +95,20 @@ def read_table(name: str, data: bytes) -> VoterTable:
     """Parse a spreadsheet of voters, keeping invalid rows so that they can be corrected."""
     faults = FaultsWithHeadings("The roll was not imported: {reason}.", "", "", headings=VOTER_HEADINGS)
     header, lines = read_cells(data, COLUMNS, faults, MAX_TABLE_BYTES)
-    if not {"email", "phone"} & set(header.places):
+    if not {"email", "phone"} & set(header.positions):
         raise FormError(
             _(
                 "This table has no column called Email or Phone. Voters need one to receive their sign-in code."
             ),
             "table",
         )
-    found = VoterTable(name, numbered="voter_id" not in header.places)
+    found = VoterTable(name, numbered="voter_id" not in header.positions)
     heading = _words(header.heading("voter_id"))
     found.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
     for number, (line, cells) in enumerate(lines, 1001):
         row = {
             column: _tidied(cells[index]) if index < len(cells) else ""
-            for column, index in header.places.items()
+            for column, index in header.positions.items()
         }
         try:
             header.read(["x" if _cell_error(key) else key for key in cells], 1)
@@ -201,7 +199,7 @@ def _validate_row(row: Row, election: Election, *, doctors: bool) -> str:
             if row[column]:
                 read(row[column])
         column = "contests"
-        roll_import.read_voter(roll_row(row, election), election)
+        read_voter(roll_row(row, election), election)
     except BadLine as fault:
         raise FormError(as_sentence(with_headings(fault, VOTER_HEADINGS).phrase), column) from None
     except (ValueError, ValidationError):
@@ -245,7 +243,7 @@ def named_contests(cell: str, election: Election) -> list[str]:
     """Return the contests that a cell names by college, title or id; none unless every name matches in full."""
     found = []
     for item in filter(str.strip, cell.split(";")):
-        words, name = _words(item), roll_import.id_from(item.partition(":")[0])
+        words, name = _words(item), id_from_cell(item.partition(":")[0])
         colleges = [contest for contest in election.contests if _words(contest.college) == words]
         titled = [contest.id for contest in election.contests if _words(contest.title) == words]
         if len({contest.college for contest in colleges}) == 1:
@@ -292,7 +290,7 @@ def voters_per_contest(table: VoterTable, election: Election) -> list[tuple[str,
         for row in table.rows.values()
         for item in contest_ids(row.get("contests", ""), election).split(";")
     )
-    voters = Counter(roll_import.id_from(college.partition(":")[0]) for college in items)
+    voters = Counter(id_from_cell(college.partition(":")[0]) for college in items)
     return [(title, voters[name]) for name, title in titles_of(election).items()]
 
 

@@ -5,18 +5,16 @@ from __future__ import annotations
 
 from collections import Counter
 
-from evote.box.context import BoxContext
-from evote.office.setup.folder import count_roll
+from evote import Office
 from voting_site.desk.elections import DeskElection
 
 
 def weights_of(desk_election: DeskElection) -> dict[str, Counter[int]]:
     """Return how many electors have each weight, by contest."""
     found: dict[str, Counter[int]] = {}
-    if count_roll(desk_election.folder):
-        with BoxContext.open(desk_election.folder) as context:
-            for slot in (counts for voter in context.register.voters() for counts in voter.slots):
-                found.setdefault(slot.contest, Counter())[slot.weight] += 1
+    for voter in Office(desk_election.folder).voters():
+        for slot in voter.slots:
+            found.setdefault(slot.contest, Counter())[slot.weight] += 1
     return found
 
 

@@ -18,11 +18,10 @@ from django.utils import translation
 from django.utils.translation import gettext_lazy as _
 
 from evote.errors import EvoteError
-from evote.languages import Language, in_zone
+from evote.languages import Language, describe_error, in_zone
 from evote.manifest import Election
-from evote.verify.log_audit import Progress
-from evote.wizard.prompts import describe_error
-from evote.wizard.runner import QuitSession
+from evote.verify import Progress
+from evote.wizard import QuitSession
 from voting_site.desk.display_names import with_names
 from voting_site.desk.elections import DeskElection
 

@@ -11,16 +11,14 @@ from pathlib import Path
 from django.utils.translation import gettext_lazy as _
 
 from evote.errors import REFUSALS, EvoteError
-from evote.keys.activation_codes import random_code
+from evote.keys import random_code
 from evote.languages import Language
 from evote.manifest import Mode
-from evote.office.count.remarks import Remarks, publishable_remarks, tidy_remarks
+from evote.office import publishable_remarks, tidy_remarks
 from evote.phrases import Phrase, printable
-from evote.storage.files import exists, is_file, is_folder, make_folder, remove_tree, write_durably
-from evote.verify.log_audit import Progress
-from evote.verify.report import Report
-from evote.wizard.runner import QuitSession
-from evote.wizard.ui import GoBack, PathPurpose, ShareFinder, WizardUI
+from evote.storage import exists, is_file, is_folder, make_folder, remove_tree, write_durably
+from evote.verify import Progress, Report
+from evote.wizard import GoBack, PathPurpose, QuitSession, RemarksDraft, ShareFinder, WizardUI
 from voting_site.desk.elections import desk_file
 from voting_site.desk.form_errors import translated
 from voting_site.desk.usb_drives import mounted_drives
@@ -161,7 +159,7 @@ class WebWizardUI(WizardUI):
                 return typed
             self._wizard.say("failure", _("That was not it. Compare with your paper, spaces included."))
 
-    def ask_remarks(self, remarks: Remarks) -> str:
+    def ask_remarks(self, remarks: RemarksDraft) -> str:
         def keep(typed: str) -> None:
             remarks.save_draft(tidy_remarks("\n".join(filter(str.strip, typed.splitlines())))[0])
 

@@ -15,13 +15,9 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 
 from evote.errors import VerificationError
 from evote.phrases import printable
-from evote.record.key_share import KeyShareFile
-from evote.storage.files import read_bounded
-from evote.wizard.ceremony import CeremonySession
-from evote.wizard.share_prompt import SharePrompt
-from evote.wizard.tally import TallySession
-from evote.wizard.trustee import run_trustee_session
-from evote.wizard.ui import using_ui
+from evote.record import KeyShareFile
+from evote.storage import read_bounded
+from evote.wizard import run_ceremony, run_tally, run_trustee_session
 from voting_site.desk import local_test_site, transfer_file, voter_import
 from voting_site.desk.elections import DeskElection
 from voting_site.desk.form_errors import translated
@@ -40,12 +36,11 @@ _start_lock: Final = Lock()
 def _ceremony(wizard: WizardThread) -> None:
     if not wizard.desk_election.is_sealed:
         wizard.warning = voter_import.sign_in_warning(wizard.desk_election)
-    CeremonySession(wizard.desk_election.office, SharePrompt(wizard.desk_election.folder)).run()
+    run_ceremony(wizard.desk_election.office, WebWizardUI(wizard))
 
 
 def _tally(wizard: WizardThread) -> None:
-    office = wizard.desk_election.office
-    TallySession(office, office.election, SharePrompt(office.folder)).run()
+    run_tally(wizard.desk_election.office, WebWizardUI(wizard))
     _minutes(wizard)
 
 
@@ -78,7 +73,7 @@ _SESSIONS: Final[dict[str, tuple[object, Callable[[WizardThread], None]]]] = {
     "ceremony": (_("Key and sealing"), _ceremony),
     "tally": (_("Count"), _tally),
     "minutes": (_("Minutes"), _minutes),
-    "trustee": ("", lambda wizard: run_trustee_session(wizard.desk_election.folder)),
+    "trustee": ("", lambda wizard: run_trustee_session(wizard.desk_election.folder, WebWizardUI(wizard))),
     "rehearse": (_("Rehearsal"), _rehearse),
     "count-rehearsal": (_("Rehearsal"), _count_rehearsal),
     "serve": (_("Voting site"), _serve),
@@ -124,12 +119,10 @@ def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> Htt
 
 
 def _run_with_web_ui(wizard: WizardThread, session: Callable[[WizardThread], None]) -> None:
-    ui = WebWizardUI(wizard)
     try:
-        with using_ui(ui):
-            session(wizard)
+        session(wizard)
     finally:
-        ui.remove_transit_files()
+        WebWizardUI(wizard).remove_transit_files()
 
 
 @require_http_methods(["GET", "POST"])

@@ -19,8 +19,7 @@ from django.utils.translation import ngettext
 from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
-from evote.record import layout
-from evote.record.acts import Closing, MinutesAct, Opening
+from evote.record import Closing, MinutesAct, Opening, layout
 from voting_site.accounts.models import SignInCode
 from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport

@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.box import Phase
-from evote.storage.files import lock_file
+from evote.storage import try_lock
 from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.models import IntegrityReport
 from voting_site.office.alerts import file_report, mail_overdue, run_in_background
@@ -46,7 +46,7 @@ def next_check(served: ServedElection) -> float | None:
     election, now, seconds = served.box.public, time.time(), 0
     with suppress(DatabaseError):  # checks must still run while the database is down
         seconds = last.seconds if (last := last_check(served)) else 0
-    with lock_file(_lock_path(served)):  # makes it, the first time
+    with try_lock(_lock_path(served)):  # makes it, the first time
         since = _lock_path(served).stat().st_mtime
     clock_went_back = since > now + MARGIN_SECONDS
     return first_free_start(
@@ -76,12 +76,13 @@ def _lock_path(served: ServedElection) -> Path:
 @contextmanager
 def _try_check_lock(served: ServedElection) -> Iterator[bool]:
     """Try to take the election's check lock, and yield whether it was free."""
-    with lock_file(_lock_path(served)) as take:
-        for _attempt in range(3):  # a page that asks `is_checking` holds it for an instant
-            if free := take(wait=False):
-                break
-            time.sleep(0.02)
-        yield free
+    for _attempt in range(3):  # a page that asks `is_checking` holds the lock for an instant
+        with try_lock(_lock_path(served)) as free:
+            if free:
+                yield True
+                return
+        time.sleep(0.02)
+    yield False
 
 
 def is_checking(served: ServedElection) -> bool:

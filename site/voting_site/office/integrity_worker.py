@@ -7,7 +7,7 @@ import json
 import sys
 
 from evote import BallotBox
-from evote.box.alerts import Alert
+from evote.box import Alert
 from evote.errors import REFUSALS, EvoteError
 from evote.languages import say_in
 from evote.notices import gathered

@@ -10,9 +10,8 @@ from typing import Any
 
 from django.utils.timezone import localtime
 
-from evote.manifest.contests import AnyContest
-from evote.record import layout
-from evote.record.acts import Closing, Opening
+from evote.manifest import AnyContest
+from evote.record import Closing, Opening, layout
 from voting_site.ballot_boxes import ServedElection
 from voting_site.time_formatting import from_timestamp
 

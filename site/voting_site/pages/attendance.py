@@ -27,9 +27,9 @@ from django.utils.translation import gettext as _
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
-from evote.encoding.base64url import decode_base64url, encode_base64url
+from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
-from evote.record.attendance_note import FIRST_LINE, AttendanceNote
+from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
 from voting_site.accounts.messaging import send_mail, with_signature
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.asset_digests import PACKAGE, grouped_hex
@@ -199,7 +199,7 @@ def check(request: HttpRequest) -> HttpResponse:
         data = f"proof={request.GET['proof']}".encode()
     else:
         return render(request, "attendance-check.html")
-    readable = FIRST_LINE.encode() in data or data.startswith(b"proof=") or LINK.search(data)
+    readable = ATTENDANCE_NOTE_HEADER.encode() in data or data.startswith(b"proof=") or LINK.search(data)
     proof = next(_proofs_in(data), None)
     verdict = "right" if proof else "wrong" if readable else "unread"
     return render(request, "attendance-check.html", {"verdict": verdict, "proof": proof})
@@ -210,5 +210,8 @@ def _proofs_in(data: bytes) -> Iterator[VerifiedAttendance]:
     link = LINK.search(data)
     for served in served_elections():
         with suppress(*REFUSALS):
-            bare = data[max(0, data.find(FIRST_LINE.encode())) :].replace(b"\r\n", b"\n").strip() + b"\n"
+            bare = (
+                data[max(0, data.find(ATTENDANCE_NOTE_HEADER.encode())) :].replace(b"\r\n", b"\n").strip()
+                + b"\n"
+            )
             yield VerifiedAttendance.verified(served, decode_base64url(link[1].decode()) if link else bare)

@@ -18,9 +18,9 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 from markdown_it import MarkdownIt
 
-from evote.encoding.text import decode_text
+from evote.encoding import decode_text
 from evote.errors import EvoteError
-from evote.storage.files import read_bounded
+from evote.storage import read_bounded
 from voting_site import colours
 from voting_site.asset_digests import PACKAGE, static_file
 from voting_site.security_headers import CSP_HEADER, content_policy

@@ -9,12 +9,9 @@ from django.conf import settings
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.views.decorators.http import require_GET
 
-from evote.documents.candidate_lists import lists_printout
-from evote.documents.formatting import LocaleFormatter
-from evote.documents.layout_data import compose
-from evote.documents.pdf import render_pdf
+from evote.documents import render_candidate_lists
 from evote.errors import REFUSALS
-from evote.languages import Language, zone_of
+from evote.languages import Language, in_zone
 from voting_site.ballot_boxes import ServedElection, election_or_404
 from voting_site.question_text import file_kind
 from voting_site.time_formatting import language
@@ -34,12 +31,8 @@ def printed_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
 @cache
 def lists_pdf(served: ServedElection, contest: str, language: Language, amendments: int) -> bytes:
     """Render a contest's candidate lists as a PDF. `amendments` is only a cache key: each may change the hours."""
-    return render_pdf(
-        compose(
-            lists_printout(served.box.public, [contest]),
-            LocaleFormatter(language, zone_of(settings.TIME_ZONE)),
-        )
-    )
+    with in_zone(settings.TIME_ZONE):
+        return render_candidate_lists(served.box.public, language, [contest], pdf=True)
 
 
 @require_GET

@@ -7,7 +7,7 @@ import base64
 import json
 import re
 from collections.abc import Iterator
-from functools import cache, partial
+from functools import cache
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
@@ -16,13 +16,10 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.timezone import now
 from django.views.decorators.http import require_GET
 
-from evote.board.record_folder import log_key
 from evote.box import Phase
-from evote.documents.record_data import read_contest_result
+from evote.documents import read_contest_result
 from evote.errors import EvoteError
 from evote.record import layout
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_tiles import CHECKPOINT, entries_path, tile_path, tile_widths
 from voting_site.asset_digests import FONT, script_names, static_file, style_sheet
 from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.pages.counting_units import has_whole_log, units_of
@@ -68,14 +65,7 @@ def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
         yield name, record.bytes_of(name)
     names = [layout.amendment_path(number) for number in range(1, len(election.amendments) + 1)]
     if has_whole_log(served):
-        note = record.bytes_of(CHECKPOINT)
-        yield f"record/{CHECKPOINT}", note
-        size = Checkpoint.from_note(note, log_key(election)).size
-        names += [
-            path(number, width)
-            for path in (partial(tile_path, 0), entries_path)
-            for number, width in tile_widths(size)
-        ]
+        yield from ((f"record/{name}", data) for name, data in record.log_files(election))
     for name in names:
         yield f"record/{name}", record.bytes_of(name)
 

@@ -14,31 +14,31 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.board.record_folder import RecordFolder
-from evote.documents.labels import STRIKE_OUT_RULES
-from evote.documents.outcome_text import (
+from evote import PublicElection, RecordFolder
+from evote.documents import (
+    QuestionResult,
+    audience_title,
+    contest_name,
     decision_thresholds,
+    describe_audience_basis,
     describe_candidate_tie,
     describe_list_ties,
+    describe_mandates,
+    describe_strike_out_rule,
     describe_valid_votes,
     describe_verdict,
+    join_sentences,
+    percent_in_words,
     quorum_needed,
+    read_contest_result,
     valid_votes_label,
     winning_options,
 )
-from evote.documents.question_text import contest_name, join_sentences, percent_in_words
-from evote.documents.record_data import QuestionResult, read_contest_result
-from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
 from evote.languages import say_in
-from evote.manifest import AnswerRule, Base, Manifest, MostVotesRule, Option, SeatsRule
-from evote.manifest.contests import AnyContest
-from evote.manifest.substitute_pairs import shares_seats
+from evote.manifest import AnswerRule, AnyContest, Base, Manifest, MostVotesRule, Option, is_proportional
 from evote.phrases import Phrase
-from evote.record.election import PublicElection
-from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
-from evote.seats.audience import audience_contests, union_audience
-from evote.seats.majority import majority_of
-from evote.seats.motions import motion_result
+from evote.record import AnyOutcome, ListOutcome, QuestionOutcome
+from evote.seats import audience_contests, majority_of, motion_result, union_audience
 from voting_site.number_tags import hundredths, number, percent_of
 from voting_site.pages.seat_chart import draw_seat_chart
 from voting_site.question_text import QuestionText, question_texts
@@ -115,9 +115,7 @@ class DisplayedResult:
     def rules(self) -> str:
         """The sentences that explain how the verdict follows from the votes."""
         question = self.reading.question
-        rule = question.result
-        more = [STRIKE_OUT_RULES[rule.struck]] if isinstance(rule, SeatsRule) and rule.struck else []
-        notes = join_sentences([*more, *describe_valid_votes(question)])
+        notes = join_sentences([*describe_strike_out_rule(question), *describe_valid_votes(question)])
         return f"{self.text.rules} {say_in(language(), notes)}".strip()
 
     @property
@@ -252,7 +250,7 @@ def _same_college(manifest: Manifest, contest: AnyContest) -> list[AnyContest]:
         voter_contest
         for voter_contest in manifest.contests
         if voter_contest is not contest
-        and shares_seats(voter_contest)
+        and is_proportional(voter_contest)
         and (
             voter_contest.id in paired
             or (voter_contest.body, voter_contest.college) == (contest.body, contest.college)

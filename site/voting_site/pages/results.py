@@ -8,8 +8,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 
-from evote.record import layout
-from evote.record.acts import MinutesAct
+from evote.record import MinutesAct, layout
 from voting_site.ballot_boxes import served_elections
 from voting_site.page_context import overall_phase
 from voting_site.pages.outcomes import audience_context, contest_context

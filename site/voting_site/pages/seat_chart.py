@@ -9,7 +9,7 @@ from math import cos, pi, sin
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from evote.documents.seat_chart import MAX_CHART_SEATS, WIDTH, lay_out_seats
+from evote.documents import MAX_CHART_SEATS, lay_out_seats
 
 MAX_WEDGES = 12
 _CENTRE, _OUTER, _INNER = (500, 494), 475, 275
@@ -20,26 +20,22 @@ def draw_seat_chart(seats: Sequence[tuple[str, str]], summary: str, noun: str) -
     if len(seats) > MAX_CHART_SEATS:
         return SafeString()
     if len(seats) <= MAX_WEDGES:
-        height, shapes = (
-            506,
-            [_wedge(position, len(seats), label) for position, (label, _) in enumerate(seats)],
-        )
+        width, height = 1000, 506
+        shapes = [_wedge(position, len(seats), label) for position, (label, _) in enumerate(seats)]
         total = '<text class="total" x="500" y="394">{}</text><text class="noun" x="500" y="470">{}</text>'
     else:
         circle = lay_out_seats(len(seats))
-        height, total = (
-            circle.height + 90,
-            f'<text class="noun" x="500" y="{circle.height + 70}">{{}} {{}}</text>',
-        )
+        width, height = circle.width, circle.height + 90
+        total = f'<text class="noun" x="500" y="{circle.height + 70}">{{}} {{}}</text>'
         shapes = [
             _dot(*centre, circle.radius, label)
-            for centre, (label, _) in zip(circle.places, seats, strict=True)
+            for centre, (label, _) in zip(circle.centres, seats, strict=True)
         ]
     drawn = format_html_join(
         "", '<g class="seat {}">{}</g>', zip((kind for _, kind in seats), shapes, strict=True)
     )
     frame = '<svg class="chamber" viewBox="0 0 {} {}" role="img" aria-label="{}">{}{}</svg>'
-    return format_html(frame, WIDTH, height, summary, drawn, format_html(total, len(seats), noun))
+    return format_html(frame, width, height, summary, drawn, format_html(total, len(seats), noun))
 
 
 def _wedge(position: int, seat_count: int, label: str) -> SafeString:

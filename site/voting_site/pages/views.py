@@ -16,7 +16,7 @@ from django.utils.crypto import salted_hmac
 from django.views.decorators.http import require_GET, require_POST
 
 from evote.errors import REFUSALS, NotEligible
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest
 from voting_site.accounts.views import SIGNED_OUT_URLS
 from voting_site.ballot_boxes import ServedElection, election_or_404, served_elections
 from voting_site.page_context import voter_contests

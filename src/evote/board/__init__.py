@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from evote.board.log_reader import LogItem, LogReader, read_checkpoint
-from evote.lazy_imports import lazy_names
+from evote.lazy_imports import lazy_exports
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_entry import LogPhase as Phase
@@ -19,34 +19,17 @@ from evote.storage.files import read_bounded, write_durably
 
 if TYPE_CHECKING:
     from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict
+    from evote.board.draft_file import DRAFT_FILE
     from evote.board.log_writer import LogLine, LogWriter
+    from evote.board.record_folder import ElectionFolder
     from evote.board.witness.collector import CosignResult
     from evote.board.witness.quorum import Cosigned
     from evote.crypto.signed_notes import NoteKey
 
+
 __all__ = [
-    "Checkpoint",
-    "CosignResult",
-    "Cosigned",
-    "Entry",
-    "FoundBallot",
-    "Kind",
-    "LogItem",
-    "LogLine",
-    "LogReader",
-    "LogWriter",
-    "NoteKey",
-    "Phase",
-    "ReferenceVerdict",
-    "read_bounded",
-    "read_checkpoint",
-    "write_durably",
-]
-__getattr__ = lazy_names(
-    __all__,
-    "evote.crypto.signed_notes",
-    "evote.board.ballot_lookup",
-    "evote.board.witness.quorum",
-    "evote.board.witness.collector",
-    "evote.board.log_writer",
-)
+    "DRAFT_FILE", "Checkpoint", "CosignResult", "Cosigned", "ElectionFolder", "Entry", "FoundBallot", "Kind",
+    "LogItem", "LogLine", "LogReader", "LogWriter", "NoteKey", "Phase", "ReferenceVerdict", "read_bounded",
+    "read_checkpoint", "write_durably",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

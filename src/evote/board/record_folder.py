@@ -36,7 +36,7 @@ from evote.record.amendments import Amendment
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from evote.record.log_tiles import CHECKPOINT, is_log_name, is_log_path
+from evote.record.log_tiles import CHECKPOINT, entries_path, is_log_name, is_log_path, tile_path, tile_widths
 from evote.storage.files import (
     AnyDocument,
     exists,
@@ -258,6 +258,16 @@ class RecordFolder(Generic[Location_co]):
     def log(self, election: PublicElection) -> LogReader:
         """Open a reader of the record's log, verifying its checkpoint with the key that the seal pins."""
         return LogReader(self.path, log_key(election))
+
+    def log_files(self, election: PublicElection) -> Iterator[tuple[str, bytes]]:
+        """Yield the name and contents of the files in which a client looks up a ballot.
+
+        These are the checkpoint, and the tiles of leaf hashes and of entries that it covers.
+        """
+        yield CHECKPOINT, (note := self.bytes_of(CHECKPOINT))
+        for number, width in tile_widths(Checkpoint.from_note(note, log_key(election)).size):
+            for name in (tile_path(0, number, width), entries_path(number, width)):
+                yield name, self.bytes_of(name)
 
     def closing_checkpoint(self, election: PublicElection) -> Checkpoint:
         """Read the checkpoint saved at the closing and verify its signature, but not that the log extends it."""

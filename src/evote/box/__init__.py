@@ -6,9 +6,13 @@ Spec: BOX
 
 from __future__ import annotations
 
-from evote.box.alerts import Alert, AlertKind, IntegrityReport
+from evote.box.alerts import Alert, AlertKind, IntegrityReport, log_alert
 from evote.box.phase import Phase
 from evote.box.proof_pool import ProofProcesses
 from evote.box.service import BallotBox, VoterStatus
+from evote.box.stores.operator_log import log_for_operator
 
-__all__ = ["Alert", "AlertKind", "BallotBox", "IntegrityReport", "Phase", "ProofProcesses", "VoterStatus"]
+__all__ = [
+    "Alert", "AlertKind", "BallotBox", "IntegrityReport", "Phase", "ProofProcesses", "VoterStatus", "log_alert",
+    "log_for_operator",
+]  # fmt: skip

@@ -28,6 +28,7 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.cli.terminal.share_unlock import check_share, unlock_share
+from evote.documents.bureau_text import describe_member
 from evote.keys.activation_codes import random_code
 from evote.manifest import Draft
 from evote.notices import notice
@@ -41,7 +42,6 @@ from evote.record import layout
 from evote.record.key_share import KeyShareFile
 from evote.record.quorum import names_at
 from evote.storage.files import make_folder, read_document
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dealing import show_key_fingerprint
 from evote.wizard.dkg_steps import show_dkg_participants
 from evote.wizard.prompts import confirm

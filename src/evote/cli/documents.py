@@ -17,7 +17,7 @@ from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, workers_option
 from evote.documents.blocks import Printout
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.cerfa import cerfa_csv
-from evote.documents.fonts import missing_fonts, printed_texts
+from evote.documents.fonts import missing_fonts
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.layout_data import LayoutData, compose
 from evote.documents.minutes import minutes_printout
@@ -128,7 +128,7 @@ def _write_documents(documents: Mapping[str, LayoutData], forms: Sequence[str], 
                 write_durably(out / file, data)
                 say("Wrote {path}", path=str(out / file))
     if set(forms) != {"html"}:
-        for doubt in missing_fonts(printed_texts(list(documents.values()))):
+        for doubt in missing_fonts(list(documents.values())):
             click.echo(translated("{doubt}.", doubt=doubt), err=True)
 
 
@@ -183,7 +183,7 @@ def results(folder: Path, form: str, out: Path | None, workers: int | None, *, e
     else:
         if would_replace(reading.report, [out]):
             say("The earlier {path} is kept.", path=str(out))
-            out = as_unverified(out)
+            out = out.with_name(as_unverified(out).name)
         write_durably(out, data)
         say("Wrote {path}", path=str(out))
     _exit_if_unverified(reading)

@@ -19,12 +19,12 @@ from evote.errors import StateError
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
-from evote.wizard.ceremony import CeremonySession
+from evote.wizard.ceremony import run_ceremony
 from evote.wizard.runner import PROGRESS_SAVED, QuitSession, quit_session
 from evote.wizard.sealing import show_election_id
-from evote.wizard.share_prompt import SharePrompt
-from evote.wizard.tally import TallySession
+from evote.wizard.tally import run_tally
 from evote.wizard.trustee import run_trustee_session
+from evote.wizard.ui import current_ui
 
 
 def run_ceremony_wizard(directory: Path, actor: str) -> None:
@@ -43,7 +43,7 @@ def run_ceremony_wizard(directory: Path, actor: str) -> None:
     )
     office = Office(directory, actor, signed=True)
     with resumable_session(Phrase("evote ceremony {directory}", directory=directory)):
-        CeremonySession(office, SharePrompt(directory)).run()
+        run_ceremony(office, current_ui())
     _say_end_of_ceremony(office)
 
 
@@ -63,7 +63,7 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
     if not ElectionFolder(directory).is_office:
         _run_trustee_wizard(directory, Phrase("evote tally {directory}", directory=directory))
         return
-    election = ElectionFolder(directory).election()
+    ElectionFolder(directory).election()  # refuses an election that is not sealed
     if log_phase(ElectionFolder(directory).private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise StateError(
             "The vote has not been opened; first run: evote ceremony {directory}",
@@ -72,7 +72,7 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
         )
     office = Office(directory, actor, signed=True, workers=None)
     with resumable_session(Phrase("evote tally {directory}", directory=directory)):
-        TallySession(office, election, SharePrompt(directory)).run()
+        run_tally(office, current_ui())
     tell("Next, print the minutes, and sign them by hand:")
     show_command("evote minutes {directory} --out minutes", directory=office.folder)
     tell("Publish the record folder so that others can verify it:")
@@ -89,7 +89,7 @@ def _run_trustee_wizard(directory: Path, command: Phrase) -> None:
         Phrase("evote tally decrypt {directory} --share FILE --code-file FILE", directory=directory),
     )
     with resumable_session(command):
-        run_trustee_session(directory)
+        run_trustee_session(directory, current_ui())
 
 
 @contextmanager

@@ -1,2 +1,51 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Documents that people read, sign and keep: minutes, operations, results, the contents of an archive."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from evote.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:
+    from evote.documents.bureau_text import describe_quorum
+    from evote.documents.fonts import missing_fonts
+    from evote.documents.outcome_text import (
+        decision_thresholds,
+        describe_candidate_tie,
+        describe_list_ties,
+        describe_valid_votes,
+        describe_verdict,
+        quorum_needed,
+        valid_votes_label,
+        winning_options,
+    )
+    from evote.documents.percent import rounded_percent
+    from evote.documents.question_text import (
+        contest_name,
+        describe_affiliation,
+        describe_no_candidates,
+        describe_seats,
+        describe_strike_out_rule,
+        describe_winning_rule,
+        join_sentences,
+        percent_in_words,
+    )
+    from evote.documents.record_data import ContestResult, QuestionResult, read_contest_result
+    from evote.documents.render import render_candidate_lists, render_documents
+    from evote.documents.seat_chart import MAX_CHART_SEATS, SeatLayout, lay_out_seats
+    from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
+    from evote.record.event_translation import read_detail as translate_event_detail
+    from evote.record.quorum import role_name
+
+
+__all__ = [
+    "MAX_CHART_SEATS", "ContestResult", "QuestionResult", "SeatLayout", "audience_title", "contest_name",
+    "decision_thresholds", "describe_affiliation", "describe_audience_basis", "describe_candidate_tie",
+    "describe_list_ties", "describe_mandates", "describe_no_candidates", "describe_quorum", "describe_seats",
+    "describe_strike_out_rule", "describe_valid_votes", "describe_verdict", "describe_winning_rule", "join_sentences",
+    "lay_out_seats", "missing_fonts", "percent_in_words", "quorum_needed", "read_contest_result",
+    "render_candidate_lists", "render_documents", "role_name", "rounded_percent", "translate_event_detail",
+    "valid_votes_label", "winning_options",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

@@ -34,12 +34,12 @@ def printed_texts(value: object) -> Iterator[str]:
         yield value
     elif isinstance(value, Part | Mapping):
         yield from printed_texts(list(dict(value).values()))
-    elif isinstance(value, list | tuple):
+    elif isinstance(value, Iterable) and not isinstance(value, bytes):
         for one in value:
             yield from printed_texts(one)
 
 
-def missing_fonts(texts: Iterable[str]) -> list[Phrase]:
+def missing_fonts(content: object) -> list[Phrase]:
     """Return a warning for each font package that some texts need and this machine lacks; none without typst.
 
     Spec: DOC-3
@@ -51,7 +51,7 @@ def missing_fonts(texts: Iterable[str]) -> list[Phrase]:
             texts=", ".join(examples),
             package=package,
         )
-        for package, examples in missing_packages(texts).items()
+        for package, examples in missing_packages(printed_texts(content)).items()
     ]
 
 

@@ -184,7 +184,9 @@ class _Composer:
         number, shades = len(chart.seats), _shades(filter(None, chart.seats))
         draw = lay_out_wedges if number <= MAX_WEDGES else lay_out_seats
         drawn = draw(number) if 0 < number <= MAX_CHART_SEATS else None
-        places = zip(drawn.places, drawn.outlines or [()] * number, chart.seats, strict=True) if drawn else ()
+        places = (
+            zip(drawn.centres, drawn.outlines or [()] * number, chart.seats, strict=True) if drawn else ()
+        )
         return {
             "type": "seats",
             "title": self.write(chart.title),

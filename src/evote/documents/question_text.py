@@ -194,5 +194,10 @@ def describe_question(question: Question) -> Iterator[Phrase]:
     """Say all that a bureau seals about a question, but for its text and options."""
     yield how_to_vote(question)
     yield from describe_winning_rule(question)
+    yield from describe_strike_out_rule(question)
+
+
+def describe_strike_out_rule(question: Question) -> Iterator[Phrase]:
+    """Yield the sentence on how strike-outs reorder a list's candidates; nothing if names cannot be struck out."""
     if isinstance(question.result, SeatsRule) and question.strike and question.options:
         yield STRIKE_OUT_RULES[question.result.struck]

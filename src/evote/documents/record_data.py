@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from pathlib import Path
 
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import RecordFolder, fallback_count_folder
@@ -26,6 +25,7 @@ from evote.record.share_statements import ShareDestruction
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats.mandates import elected_places
 from evote.seats.strike_outs import order_names
+from evote.storage.location import Location
 from evote.verify import VerifyOptions, audit_record
 from evote.verify.audit import audit_count, run_audit
 from evote.verify.file_inventory import verify_entries
@@ -159,7 +159,7 @@ class RecordContents:
         return self.contests[place]
 
 
-def verify_so_far(path: Path, progress: Progress, means: VerifyOptions) -> Report:
+def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> Report:
     """Verify an untrusted record: in full if it is final, otherwise up to the closing plus any published count.
 
     Spec: DOC-4
@@ -188,7 +188,7 @@ def _folder_with_count(record: RecordFolder, election: PublicElection) -> Record
     return fallback_count_folder(record.path.parent, election.manifest) or record
 
 
-def read_record(path: Path, report: Report) -> RecordContents:
+def read_record(path: Location, report: Report) -> RecordContents:
     """Read an untrusted record strictly and within size limits, and attach its verification report.
 
     Raises:

@@ -3,13 +3,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from evote.board.record_folder import ElectionFolder
+from evote.documents.candidate_lists import lists_printout
 from evote.documents.cerfa import cerfa_csv
-from evote.documents.fonts import missing_fonts, printed_texts
+from evote.documents.fonts import missing_fonts
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.html import render_html
 from evote.documents.layout_data import LayoutData, compose
@@ -22,32 +23,35 @@ from evote.errors import ParameterError, StateError
 from evote.languages import Language, own_zone
 from evote.phrases import printable
 from evote.record import layout
+from evote.record.election import PublicElection
 from evote.storage.files import exists, is_file, write_durably
+from evote.storage.location import Location, RecordSource, as_location, suffix_of
 from evote.verify.local_workers import local_engine
 from evote.verify.log_audit import Progress
 from evote.verify.options import VerifyOptions
 from evote.verify.report import Report, no_progress
 
 
-def find_record(folder: Path) -> Path:
+def find_record(folder: RecordSource) -> Location:
     """Return the record's path, given it or its election folder; raise `StateError` if there is no seal (ACT-1)."""
-    for place in (folder, ElectionFolder(folder).record.path):
-        if is_file(place / layout.SEAL):
-            return place
-    raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")
+    top = as_location(folder)
+    for record in (top, ElectionFolder(top).record.path):
+        if is_file(record / layout.SEAL):
+            return record
+    raise StateError("{folder} holds no sealed election.", folder=printable(top), check="ACT-1")
 
 
 def read_verified(
-    folder: Path, workers: int | None = None, progress: Progress = no_progress
+    folder: RecordSource, workers: int | None = None, progress: Progress = no_progress
 ) -> RecordContents:
     """Verify and read a record, given it or its election folder."""
     record = find_record(folder)
-    with local_engine(workers) as engine:
+    with local_engine(workers if isinstance(record, Path) else 1) as engine:
         return read_record(record, verify_so_far(record, progress, VerifyOptions(engine)))
 
 
 def render_documents(
-    folder: Path, workers: int | None, progress: Progress = no_progress
+    folder: RecordSource, workers: int | None = 1, progress: Progress = no_progress
 ) -> tuple[dict[str, bytes], bool]:
     """Return the minutes and results by file name, and whether the record verified (the documents say if not).
 
@@ -67,6 +71,23 @@ def render_documents(
     return found, reading.report.verified
 
 
+def render_candidate_lists(
+    election: PublicElection, language: Language, contests: Sequence[str] | None = None, *, pdf: bool = False
+) -> bytes:
+    """Return the sealed lists of candidates and the questions, for display before the vote, as one HTML or PDF file.
+
+    Args:
+        contests: The ids of the contests to print; by default all.
+        pdf: Return PDF, which needs the extra `documents`.
+
+    Raises:
+        ParameterError: A contest is unknown (MAN-1).
+        StateError: PDF is asked for, and typst is not installed (DOC-3).
+    """
+    document = compose(lists_printout(election, contests), LocaleFormatter(language, own_zone()))
+    return render_pdf(document) if pdf else render_html(document)
+
+
 def render(document: LayoutData, form: str, name: str) -> list[tuple[str, bytes]]:
     """Return a document as «html», «pdf» or «png»: the name and the bytes of each file."""
     if form == "html":
@@ -78,10 +99,10 @@ def render(document: LayoutData, form: str, name: str) -> list[tuple[str, bytes]
 
 
 def write_minutes(
-    folder: Path, file: Path, language: Language | None, workers: int | None, progress: Progress
+    folder: RecordSource, file: Location, language: Language | None, workers: int | None, progress: Progress
 ) -> Report:
     """Write the minutes as one file; see `Office.write_minutes`."""
-    form = file.suffix.lower()[1:]
+    form = suffix_of(file).lower()[1:]
     if form not in ("html", "pdf"):
         raise ParameterError("The file name must end in .html or .pdf.")
     reading = read_verified(folder, workers, progress)
@@ -91,19 +112,20 @@ def write_minutes(
         report.note("The earlier minutes are kept; these are in {path}.", path=printable(file))
     write_durably(file, data)
     if form == "pdf":
-        for doubt in missing_fonts(printed_texts(reading.election.manifest)):
+        for doubt in missing_fonts(reading.election.manifest):
             report.note("{doubt}.", doubt=doubt)
     return report
 
 
-def would_replace(report: Report, files: Iterable[Path]) -> bool:
+def would_replace(report: Report, files: Iterable[Location]) -> bool:
     """Tell whether documents of a record that did not verify would replace earlier ones, which may be good (DOC-4)."""
     return not report.verified and any(map(exists, files))
 
 
-def as_unverified(file: Path) -> Path:
+def as_unverified(file: Location) -> Location:
     """Return the name under which a document that is not verified is written beside an earlier one."""
-    return file.with_stem(f"{file.stem}.unverified")
+    suffix = suffix_of(file)
+    return file.with_name(f"{file.name.removesuffix(suffix)}.unverified{suffix}")
 
 
 def render_minutes(reading: RecordContents, form: str, language: Language | None) -> bytes:

@@ -26,8 +26,9 @@ class SeatLayout:
 
     height: int
     radius: int
-    places: tuple[tuple[int, int], ...]
+    centres: tuple[tuple[int, int], ...]
     outlines: tuple[tuple[tuple[int, int], ...], ...] = ()
+    width: int = WIDTH
 
 
 def lay_out_wedges(seats: int) -> SeatLayout:

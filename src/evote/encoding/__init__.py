@@ -6,6 +6,8 @@ Spec: ENC
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from pydantic import Field
 
 from evote.encoding.base64url import decode_base64url, encode_base64url
@@ -22,22 +24,18 @@ from evote.encoding.fields import (
     Text,
     Time,
 )
+from evote.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:
+    from evote.encoding.characters import is_visible
+    from evote.encoding.text import decode_text, name_key, plain_words
+    from evote.encoding.text import text_of as decode_text_file
+    from evote.encoding.text import without_marks as strip_invisible_marks
+
 
 __all__ = [
-    "Bytes",
-    "Count",
-    "Digest",
-    "Document",
-    "Field",
-    "Identifier",
-    "LongRemark",
-    "Part",
-    "PublicKeyBytes",
-    "Remark",
-    "SignatureBytes",
-    "Text",
-    "Time",
-    "canonical_json",
-    "decode_base64url",
-    "encode_base64url",
-]
+    "Bytes", "Count", "Digest", "Document", "Field", "Identifier", "LongRemark", "Part", "PublicKeyBytes", "Remark",
+    "SignatureBytes", "Text", "Time", "canonical_json", "decode_base64url", "decode_text", "decode_text_file",
+    "encode_base64url", "is_visible", "name_key", "plain_words", "strip_invisible_marks",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

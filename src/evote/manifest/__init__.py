@@ -6,19 +6,15 @@ Spec: MAN
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
+from evote.lazy_imports import lazy_exports
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
 from evote.manifest.counting_plan import merge_small_units
 from evote.manifest.draft_completion import complete_draft
 from evote.manifest.key_policy import Group, KeyPolicy, Member
 from evote.manifest.lists import Candidate, CandidateList, Option, Partner, Profession
-from evote.manifest.lots import (
-    Attempt,
-    Drawing,
-    DrawingSubject,
-    Participant,
-    drawn_by_hand,
-    verify_drawing,
-)
+from evote.manifest.lots import Attempt, Drawing, DrawingSubject, Participant, drawn_by_hand, verify_drawing
 from evote.manifest.model import (
     MAX_GRACE,
     CountingPlan,
@@ -52,58 +48,40 @@ from evote.manifest.roll_commitment import (
 )
 from evote.manifest.templates import toy_draft
 from evote.manifest.validation import check_capacity, verify_drawn, verify_election, verify_manifest
-from evote.params import ParameterSet
+from evote.params import DEFAULT_PARAMETERS, MAX_GROUP_SIZE, ParameterSet
+
+if TYPE_CHECKING:
+    from evote.manifest.candidate_checks import PLACEHOLDER as PLACEHOLDER_OPTION_ID
+    from evote.manifest.candidate_checks import SECOND_ROUND as SECOND_ROUND_SUFFIX
+    from evote.manifest.candidate_checks import candidate_faults as candidate_errors
+    from evote.manifest.candidate_checks import is_invented, is_second_round, without_candidates
+    from evote.manifest.candidate_checks import namesakes as namesake_warnings
+    from evote.manifest.candidate_checks import say_too_long as describe_overlong_list
+    from evote.manifest.candidate_checks import too_long as overlong_lists
+    from evote.manifest.lists import MAX_PARTS as MAX_UNION_PARTS
+    from evote.manifest.motions import MotionAnswers, motion_answers
+    from evote.manifest.motions import abstentions as abstention_options
+    from evote.manifest.question_templates import KINDS as QUESTION_TEMPLATES
+    from evote.manifest.substitute_pairs import double_candidates as candidates_in_both
+    from evote.manifest.substitute_pairs import is_named_substitutes as is_titled_substitutes
+    from evote.manifest.substitute_pairs import shares_seats as is_proportional
+    from evote.manifest.substitute_pairs import spelled_differently as spelling_variants
+    from evote.manifest.templates import daily_times as daily_publication_times
+    from evote.manifest.templates import small as small_list_election
+
 
 __all__ = [
-    "MAX_GRACE",
-    "Answer",
-    "AnswerRule",
-    "AnyContest",
-    "Attempt",
-    "Base",
-    "Candidate",
-    "CandidateList",
-    "Contest",
-    "CountingPlan",
-    "CountsRule",
-    "Draft",
-    "Drawing",
-    "DrawingSubject",
-    "Election",
-    "Group",
-    "KeyPolicy",
-    "Manifest",
-    "Member",
-    "Method",
-    "Mode",
-    "MostVotesRule",
-    "Option",
-    "ParameterSet",
-    "Participant",
-    "Partner",
-    "Profession",
-    "Publication",
-    "Question",
-    "QuestionContest",
-    "RollCommitment",
-    "SeatsRule",
-    "Section",
-    "Software",
-    "Threshold",
-    "Timetable",
-    "Unit",
-    "UnitCommitment",
-    "WeightCount",
-    "Witness",
-    "check_capacity",
-    "complete_draft",
-    "count_weights",
-    "drawn_by_hand",
-    "merge_small_units",
-    "roll_digest",
-    "toy_draft",
-    "verify_drawing",
-    "verify_drawn",
-    "verify_election",
-    "verify_manifest",
-]
+    "DEFAULT_PARAMETERS", "MAX_GRACE", "MAX_GROUP_SIZE", "MAX_UNION_PARTS", "PLACEHOLDER_OPTION_ID",
+    "QUESTION_TEMPLATES", "SECOND_ROUND_SUFFIX", "Answer", "AnswerRule", "AnyContest", "Attempt", "Base", "Candidate",
+    "CandidateList", "Contest", "CountingPlan", "CountsRule", "Draft", "Drawing", "DrawingSubject", "Election",
+    "Group", "KeyPolicy", "Manifest", "Member", "Method", "Mode", "MostVotesRule", "MotionAnswers", "Option",
+    "ParameterSet", "Participant", "Partner", "Profession", "Publication", "Question", "QuestionContest",
+    "RollCommitment", "SeatsRule", "Section", "Software", "Threshold", "Timetable", "Unit", "UnitCommitment",
+    "WeightCount", "Witness", "abstention_options", "candidate_errors", "candidates_in_both", "check_capacity",
+    "complete_draft", "count_weights", "daily_publication_times", "describe_overlong_list", "drawn_by_hand",
+    "is_invented", "is_proportional", "is_second_round", "is_titled_substitutes", "merge_small_units",
+    "motion_answers", "namesake_warnings", "overlong_lists", "roll_digest", "small_list_election",
+    "spelling_variants", "toy_draft", "verify_drawing", "verify_drawn", "verify_election", "verify_manifest",
+    "without_candidates",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

@@ -5,47 +5,39 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.lazy_imports import lazy_names
+from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.clock import Clock
     from evote.languages import Language
     from evote.office.agenda import Agenda, Wait
     from evote.office.count.pipeline import Outcome
+    from evote.office.count.remarks import publishable_remarks, tidy_remarks
     from evote.office.file_exchange import Collected, Exported
     from evote.office.lots.commit_reveal import DrawingTable
     from evote.office.office import Settings
     from evote.office.return_types import Archived, CheckList
+    from evote.office.setup.age_ranks import Ages as AgeColumn
+    from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES, in_drawn_order
     from evote.office.setup.checklist import CheckItem
+    from evote.office.setup.first_round_winners import already_elected as reelection_warnings
+    from evote.office.setup.first_round_winners import barred as reelection_errors
+    from evote.office.setup.first_round_winners import follows_first_round
     from evote.office.setup.folder import Table, import_roll
-    from evote.office.setup.list_import import ImportedLists
+    from evote.office.setup.list_import import COLUMNS as LIST_COLUMNS
+    from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists
+    from evote.office.setup.roll_import import COLUMNS as ROLL_COLUMNS
+    from evote.office.setup.roll_import import id_from as id_from_cell
+    from evote.office.setup.roll_import import read_voter
     from evote.office.setup.sealing import seal_election
     from evote.office.trustee import Duty, Proposal
 
+
 __all__ = [
-    "Agenda",
-    "Archived",
-    "CheckItem",
-    "CheckList",
-    "Clock",
-    "Collected",
-    "DrawingTable",
-    "Duty",
-    "Exported",
-    "ImportedLists",
-    "Language",
-    "Outcome",
-    "Proposal",
-    "Settings",
-    "Table",
-    "Wait",
-    "import_roll",
-    "seal_election",
-]
-__getattr__ = lazy_names(
-    __all__,
-    "evote.office.office",
-    "evote.office.agenda",
-    "evote.office.setup.checklist",
-    "evote.office.trustee",
-)
+    "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Archived",
+    "CheckItem", "CheckList", "Clock", "Collected", "DrawingTable", "Duty", "Exported", "ImportedLists", "Language",
+    "Outcome", "Proposal", "Settings", "Table", "Wait", "follows_first_round", "id_from_cell", "import_roll",
+    "in_drawn_order", "publishable_remarks", "read_voter", "reelection_errors", "reelection_warnings",
+    "seal_election", "tidy_remarks",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

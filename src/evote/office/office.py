@@ -7,16 +7,20 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from hashlib import sha256
 from pathlib import Path
 from typing import Any, Generic, Self, TypedDict, Unpack, cast, overload
 
 from evote.board.act_repair import repair_acts
 from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
+from evote.box.context import BoxContext
 from evote.box.stores.locations import private_folder
 from evote.clock import Clock, system_clock
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
+from evote.crypto.signed_notes import NoteSigner
 from evote.errors import ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.languages import Language
@@ -28,9 +32,10 @@ from evote.office.act_withdrawal import withdraw_act
 from evote.office.agenda import Agenda, read_agenda
 from evote.office.ceremony.dealing import dealing_lock, generate_share_files, read_verified_keys, save_deal
 from evote.office.ceremony.drill import complete_drill
-from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer
+from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks import Remarks
+from evote.office.count.ties import open_ties
 from evote.office.file_exchange import Collected, Exported, collect_posts, export_election
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.return_types import Archived, CheckList
@@ -39,6 +44,7 @@ from evote.office.setup.candidate_lists import (
     attach_text,
     bind_profession,
     drawing_tables,
+    profession_files,
     verify_lists_editable,
 )
 from evote.office.setup.checklist import check_set_up
@@ -47,6 +53,7 @@ from evote.office.setup.folder import (
     configure_stores,
     create_election_folder,
     import_roll,
+    read_voters,
     table_bytes,
 )
 from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
@@ -58,10 +65,11 @@ from evote.record import amendment_changes, layout
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
-from evote.record.roll import Roll
+from evote.record.roll import RegisteredVoter, Roll
 from evote.software import software
 from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file
+from evote.storage.key_files import load_key
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import audit_record
 from evote.verify.local_workers import local_engine, options_with_cache, workers_for
@@ -70,6 +78,7 @@ from evote.verify.options import VerifyOptions
 from evote.verify.report import Report, Stage, no_progress
 
 Codes = Mapping[str, str]
+Files = Mapping[str, bytes] | None
 
 
 class Settings(TypedDict, total=False):
@@ -110,20 +119,27 @@ class Office(Generic[LocationT_co]):
 
     @overload
     @classmethod
-    def create(cls, folder: Path | str, draft: Draft, **settings: Unpack[Settings]) -> Self: ...
+    def create(
+        cls, folder: Path | str, draft: Draft, *, attachments: Files = None, **settings: Unpack[Settings]
+    ) -> Self: ...
     @overload
     @classmethod
-    def create(cls, folder: LocationLike, draft: Draft, **settings: Unpack[Settings]) -> Office[Location]: ...
+    def create(
+        cls, folder: LocationLike, draft: Draft, *, attachments: Files = None, **settings: Unpack[Settings]
+    ) -> Office[Location]: ...
     @classmethod
-    def create(cls, folder: Any, draft: Draft, **settings: Unpack[Settings]) -> Office[Location]:
+    def create(
+        cls, folder: Any, draft: Draft, *, attachments: Files = None, **settings: Unpack[Settings]
+    ) -> Office[Location]:
         """Create a new election in a folder or `Storage`, and return its office.
 
         Raises `StateError` if an election is already there (BOX-12), and `ParameterError` for an invalid draft (MAN).
+        `attachments` holds the files that the draft already names, by file name; see `Office.attachments`.
         """
         office = cls(folder, **settings)
         verify_type("draft", draft, Draft)
         verify_election(draft)
-        create_election_folder(office.folder, draft)
+        create_election_folder(office.folder, draft, attachments)
         return office
 
     @overload
@@ -190,6 +206,15 @@ class Office(Generic[LocationT_co]):
         """
         return import_roll(self.folder, table, actor=self.actor, clock=self.clock)
 
+    def voters(self) -> list[RegisteredVoter]:
+        """Return all voters on the roll, with their contests and weights; none if no roll was imported."""
+        return read_voters(self.folder)
+
+    def connected_voters(self) -> int:
+        """Return how many voters have signed in and not finished; they may vote until the grace period ends."""
+        with BoxContext.open(self.folder) as context:
+            return context.register.connected()
+
     def import_lists(
         self,
         table: Table,
@@ -230,6 +255,14 @@ class Office(Generic[LocationT_co]):
     def add_profession(self, contest: str, list_id: str, file: Location | str) -> Profession:
         """Attach a campaign statement (profession de foi) to a candidate list; the seal covers its digest."""
         return bind_profession(self.folder, contest, list_id, file)
+
+    def attachments(self) -> dict[str, bytes]:
+        """Return the professions de foi and attached texts that the draft names, by file name."""
+        return profession_files(self.folder, self.draft)
+
+    def open_ties(self) -> tuple[DrawingTable, ...]:
+        """Return the drawings of lots that must be finished before `count` can allocate the seats (SEA-6)."""
+        return open_ties(self.folder, self.election)
 
     def drawing(self, contest: str) -> DrawingTable:
         """Return a contest's pending drawing of lots, to be held by commit and reveal; see `DrawingTable`."""
@@ -283,6 +316,10 @@ class Office(Generic[LocationT_co]):
             paths = {file.header.trustee: write(file) for file in files}
             save_deal(self.folder, keys, actor=self.actor, clock=self.clock)
         return paths
+
+    def unclaimed_shares(self) -> list[str]:
+        """Return the names of the trustees whose share files are still in the common folder they were dealt into."""
+        return [file.header.name for file in unclaimed_share_files(self.folder).values()]
 
     def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
         """Run a test decryption, which shows that every required quorum of trustees can use the key.
@@ -411,6 +448,21 @@ class Office(Generic[LocationT_co]):
         """Verify the public record as anybody can, and return the report; `until` is as in `audit_record`."""
         with local_engine(workers_for(self.folder, self.workers)) as engine:
             return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
+
+    def pack_record(self, out: Path) -> None:
+        """Write the record of a closed vote as one tar file for download, replacing any earlier one (ARC-4)."""
+        from evote.office.archive.writer import pack_record
+
+        pack_record(self.folder, out)
+
+    def derive_secret(self, purpose: str) -> bytes:
+        """Return 32 secret bytes for a front end's own use, derived from the log's private key and `purpose`.
+
+        They are the same wherever the office's folder is moved, and differ for each purpose. Prefix `purpose` with
+        the name of your application. Raises `StorageError` in a trustee's copy, which has no such key.
+        """
+        key = load_key(ElectionFolder(self.folder).private / LOG_KEY, NoteSigner).key
+        return sha256(key.sign(purpose.encode())).digest()  # the signature itself must not leave
 
     def write_minutes(
         self, file: Location | str, *, language: Language | None = None, progress: Progress = no_progress

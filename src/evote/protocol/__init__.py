@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.lazy_imports import lazy_names
+from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.crypto.signed_notes import NoteKey, NoteSigner
@@ -21,36 +21,10 @@ if TYPE_CHECKING:
     from evote.record.checkpoint import Checkpoint
     from evote.record.log_entry import Entry, Kind
 
+
 __all__ = [
-    "Checkpoint",
-    "ContestCount",
-    "Entry",
-    "Kind",
-    "MerkleLog",
-    "NoteKey",
-    "NoteSigner",
-    "QuestionCount",
-    "ServiceKeys",
-    "derive_outcomes",
-    "verify_ballot",
-    "verify_consistency",
-    "verify_drill",
-    "verify_inclusion",
-    "verify_key_record",
-    "verify_tally",
-]
-__getattr__ = lazy_names(
-    __all__,
-    "evote.crypto.signed_notes",
-    "evote.manifest.ballot_plan",
-    "evote.protocol.counts",
-    "evote.protocol.drill",
-    "evote.protocol.keys",
-    "evote.protocol.merkle_log",
-    "evote.protocol.outcome",
-    "evote.protocol.sealing",
-    "evote.protocol.tally",
-    "evote.protocol.ballots",
-    "evote.record.checkpoint",
-    "evote.record.log_entry",
-)
+    "Checkpoint", "ContestCount", "Entry", "Kind", "MerkleLog", "NoteKey", "NoteSigner", "QuestionCount",
+    "ServiceKeys", "derive_outcomes", "verify_ballot", "verify_consistency", "verify_drill", "verify_inclusion",
+    "verify_key_record", "verify_tally",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

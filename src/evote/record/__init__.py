@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.lazy_imports import lazy_names
+from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
+    from evote.record import layout
     from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, Opening, Seal, UnitMarks
     from evote.record.amendment_changes import (
         Cause,
@@ -22,9 +23,14 @@ if TYPE_CHECKING:
     )
     from evote.record.amendments import Amendment
     from evote.record.archive import Archive, ArchivedFile
+    from evote.record.attendance import MAX_VOTER as MAX_VOTER_ID_LENGTH
     from evote.record.attendance import AttendanceLine, AttendanceProof
+    from evote.record.attendance_note import FIRST_LINE as ATTENDANCE_NOTE_HEADER
+    from evote.record.attendance_note import AttendanceNote
     from evote.record.effective_terms import InForce, ReferenceKey
+    from evote.record.key_share import KeyShareFile
     from evote.record.keys import Absence, CircleRecord, Drill, KeyGroup, TrusteeRecord, Voucher
+    from evote.record.minutes import AnyMinutes
     from evote.record.signatures import SignedAct, TrusteeSignature
     from evote.record.tally import (
         AnyOutcome,
@@ -40,58 +46,14 @@ if TYPE_CHECKING:
     )
     from evote.record.turnout import ContestTurnout, TurnoutCell
 
+
 __all__ = [
-    "Absence",
-    "Amendment",
-    "AnyOutcome",
-    "Archive",
-    "ArchivedFile",
-    "AttendanceLine",
-    "AttendanceProof",
-    "BallotsHead",
-    "Cause",
-    "CircleRecord",
-    "Claim",
-    "Closing",
-    "ContestMinutes",
-    "ContestTurnout",
-    "Drill",
-    "HoursChange",
-    "InForce",
-    "KeyGroup",
-    "ListOutcome",
-    "MinutesAct",
-    "Opening",
-    "QuestionOutcome",
-    "QuestionsRecord",
-    "ReferenceKey",
-    "ReferenceKeyChange",
-    "Result",
-    "ResumeChange",
-    "Seal",
-    "SeatStep",
-    "SeatsRecord",
-    "SignedAct",
-    "SoftwareChange",
-    "Sum",
-    "SuspendChange",
-    "TrusteeRecord",
-    "TrusteeSignature",
-    "TurnoutCell",
-    "UnionVotes",
-    "UnitMarks",
-    "Voucher",
-]
-__getattr__ = lazy_names(
-    __all__,
-    "evote.record.acts",
-    "evote.record.amendments",
-    "evote.record.archive",
-    "evote.record.attendance",
-    "evote.record.amendment_changes",
-    "evote.record.effective_terms",
-    "evote.record.keys",
-    "evote.record.signatures",
-    "evote.record.tally",
-    "evote.record.turnout",
-)
+    "ATTENDANCE_NOTE_HEADER", "MAX_VOTER_ID_LENGTH", "Absence", "Amendment", "AnyMinutes", "AnyOutcome", "Archive",
+    "ArchivedFile", "AttendanceLine", "AttendanceNote", "AttendanceProof", "BallotsHead", "Cause", "CircleRecord",
+    "Claim", "Closing", "ContestMinutes", "ContestTurnout", "Drill", "HoursChange", "InForce", "KeyGroup",
+    "KeyShareFile", "ListOutcome", "MinutesAct", "Opening", "QuestionOutcome", "QuestionsRecord", "ReferenceKey",
+    "ReferenceKeyChange", "Result", "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange",
+    "Sum", "SuspendChange", "TrusteeRecord", "TrusteeSignature", "TurnoutCell", "UnionVotes", "UnitMarks", "Voucher",
+    "layout",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

@@ -18,33 +18,15 @@ from evote.seats.allocation import (
     Step,
     allocate_seats,
 )
-from evote.seats.audience import Audience, UnionAudience, union_audience
+from evote.seats.audience import Audience, UnionAudience, audience_contests, union_audience
 from evote.seats.majority import Majority, majority_of
 from evote.seats.mandates import DoubleMandate, double_mandates, elected_places, passed_over_places
 from evote.seats.motions import MotionResult, motion_result
 from evote.seats.unions import votes_of_unions
 
 __all__ = [
-    "HIGHEST_AVERAGE",
-    "INCOMPLETE_RULES",
-    "LARGEST_REMAINDER",
-    "METHODS",
-    "TIE_RULES",
-    "Allocation",
-    "Audience",
-    "Claim",
-    "DoubleMandate",
-    "ListTally",
-    "Majority",
-    "MotionResult",
-    "Step",
-    "UnionAudience",
-    "allocate_seats",
-    "double_mandates",
-    "elected_places",
-    "majority_of",
-    "motion_result",
-    "passed_over_places",
-    "union_audience",
-    "votes_of_unions",
-]
+    "HIGHEST_AVERAGE", "INCOMPLETE_RULES", "LARGEST_REMAINDER", "METHODS", "TIE_RULES", "Allocation", "Audience",
+    "Claim", "DoubleMandate", "ListTally", "Majority", "MotionResult", "Step", "UnionAudience", "allocate_seats",
+    "audience_contests", "double_mandates", "elected_places", "majority_of", "motion_result", "passed_over_places",
+    "union_audience", "votes_of_unions",
+]  # fmt: skip

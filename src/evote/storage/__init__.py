@@ -7,24 +7,30 @@ Spec: STO
 from __future__ import annotations
 
 from evote.storage.file_lock import require_posix
+from evote.storage.files import (
+    exists,
+    hold_lock,
+    is_file,
+    is_folder,
+    make_folder,
+    move,
+    open_plain,
+    paths_in,
+    read_bounded,
+    remove_file,
+    remove_tree,
+    try_lock,
+    write_durably,
+)
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
 from evote.storage.location import Location, LocationLike, RecordSource, StoragePath
 from evote.storage.memory import MemoryStorage
-from evote.storage.transfer import copy_files, read_files
+from evote.storage.transfer import copy_files, file_names, read_files
 
 __all__ = [
-    "AcquireLock",
-    "FileInfo",
-    "FileKind",
-    "FolderStorage",
-    "Location",
-    "LocationLike",
-    "MemoryStorage",
-    "RecordSource",
-    "Storage",
-    "StoragePath",
-    "copy_files",
-    "read_files",
-    "require_posix",
-]
+    "AcquireLock", "FileInfo", "FileKind", "FolderStorage", "Location", "LocationLike", "MemoryStorage",
+    "RecordSource", "Storage", "StoragePath", "copy_files", "exists", "file_names", "hold_lock", "is_file",
+    "is_folder", "make_folder", "move", "open_plain", "paths_in", "read_bounded", "read_files", "remove_file",
+    "remove_tree", "require_posix", "try_lock", "write_durably",
+]  # fmt: skip

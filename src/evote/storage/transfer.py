@@ -24,6 +24,12 @@ def _files_under(folder: LocationLike | Mapping[str, bytes]) -> Iterator[tuple[s
         yield name_below(top, entry.path), read_bounded(entry.path, _MAX_FILE_BYTES)
 
 
+def file_names(folder: LocationLike) -> list[str]:
+    """Return the relative names of all regular files under a folder, with slashes; links are left out."""
+    top = as_location(folder)
+    return [name_below(top, entry.path) for entry in walk_files(top) if entry.kind == "file"]
+
+
 def read_files(folder: LocationLike) -> dict[str, bytes]:
     """Return the contents of every file under a folder, by relative name."""
     return dict(_files_under(folder))

@@ -6,20 +6,14 @@ Spec: BOX-1, MAN-16
 
 from __future__ import annotations
 
-from evote.tables.cells import read_id, whole_number
-from evote.tables.header import FIRST_NAME, Column
-from evote.tables.reading import read_rows
+from evote.tables.cells import clean_cell, read_id, verify_not_rounded, whole_number
+from evote.tables.dates import contains_date, parse_birth_date
+from evote.tables.header import FIRST_NAME, Column, Header
+from evote.tables.reading import read_cells, read_rows
 from evote.tables.row_errors import BadLine, Faults, UnknownName
 from evote.tables.writing import write_table
 
 __all__ = [
-    "FIRST_NAME",
-    "BadLine",
-    "Column",
-    "Faults",
-    "UnknownName",
-    "read_id",
-    "read_rows",
-    "whole_number",
-    "write_table",
-]
+    "FIRST_NAME", "BadLine", "Column", "Faults", "Header", "UnknownName", "clean_cell", "contains_date",
+    "parse_birth_date", "read_cells", "read_id", "read_rows", "verify_not_rounded", "whole_number", "write_table",
+]  # fmt: skip

@@ -54,30 +54,32 @@ class Header:
     def __init__(self, line: int, cells: Sequence[str], columns: Sequence[Column]) -> None:
         keys = [_normalise(cell) for cell in cells]
         self.line = line
-        self.places: dict[str, int] = {}
+        self.positions: dict[str, int] = {}
         self.twice: list[str] = []
         for column in columns:
             names = map(_normalise, (column.name, *column.also[-1:], *column.also))
             if key := next((key for key in names if key in keys), None):
-                self.places[column.name] = keys.index(key)
+                self.positions[column.name] = keys.index(key)
                 if keys.count(key) > 1:
                     self.twice.append(column.name)
         self.missing = [
             " / ".join([one.name, *one.also[-1:]])
             for one in columns
-            if not one.optional and one.name not in self.places
+            if not one.optional and one.name not in self.positions
         ]
         named = [place for place, cell in enumerate(cells) if cell.strip()]
         self.unread = [
-            cells[place].strip()[:_MAX_HEADING_LENGTH] for place in named if place not in self.places.values()
+            cells[place].strip()[:_MAX_HEADING_LENGTH]
+            for place in named
+            if place not in self.positions.values()
         ]
         self._cells, self._width = cells, max(named, default=-1) + 1
-        self._read = [(one, self.places[one.name]) for one in columns if one.name in self.places]
-        self._empty = dict.fromkeys(self.places, "")
+        self._read = [(one, self.positions[one.name]) for one in columns if one.name in self.positions]
+        self._empty = dict.fromkeys(self.positions, "")
 
     def heading(self, column: str) -> str:
         """Return what the table calls a column; nothing if it is absent."""
-        return self._cells[self.places[column]] if column in self.places else ""
+        return self._cells[self.positions[column]] if column in self.positions else ""
 
     def is_repeated(self, cells: Sequence[str]) -> bool:
         """Tell whether a row repeats this header, as in concatenated files."""
@@ -86,7 +88,7 @@ class Header:
     def read(self, cells: Sequence[str], least: int = 2) -> dict[str, str]:
         """Return a row by column name, with "" for absent columns; raise `BadLine` if it is misaligned or corrupt."""
         beyond = self._width
-        if len(cells) > len(self._cells) and beyond - 1 not in self.places.values():
+        if len(cells) > len(self._cells) and beyond - 1 not in self.positions.values():
             beyond -= 1  # a split cell may have spilled into an ignored column
         if any(map(str.strip, cells[beyond:])):
             raise BadLine(

@@ -66,7 +66,7 @@ def read_cells(data: bytes, columns: Sequence[Column], faults: Faults, limit: in
 
 
 def _match_score(header: Header) -> tuple[int, int]:
-    return -len(header.missing), len(header.places)
+    return -len(header.missing), len(header.positions)
 
 
 def _find_header(rows: Rows, columns: Sequence[Column]) -> Header:
@@ -164,7 +164,7 @@ def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Fa
 
 def _has_merged_rows(cells: Sequence[str], separator: str, header: Header) -> bool:
     """Tell whether two stray quotation marks have merged several rows into one cell."""
-    read = header.places.values()
+    read = header.positions.values()
     return any(
         (cell if place in read else cell.partition("\n")[2]).count(separator) >= len(read) - 1
         for place, cell in enumerate(cells)

@@ -6,6 +6,9 @@ Spec: the catalogue of checks in checks.md
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
+from evote.lazy_imports import lazy_exports
 from evote.protocol import (
     verify_ballot,
     verify_consistency,
@@ -30,37 +33,19 @@ from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine
 from evote.verify.report import Finding, Report, Stage, Step
 
-__all__ = [
-    "Certificates",
-    "ClosingPoint",
-    "Engine",
-    "Finding",
-    "Means",
-    "Progress",
-    "Report",
-    "Stage",
-    "Step",
-    "VerificationCache",
-    "VerifiedClosing",
-    "VerifyOptions",
-    "audit_record",
-    "audit_since",
-    "verify_ballot",
-    "verify_closing",
-    "verify_consistency",
-    "verify_drill",
-    "verify_inclusion",
-    "verify_key_record",
-    "verify_proposed_closing",
-    "verify_proposed_minutes",
-    "verify_proposed_opening",
-    "verify_proposed_seal",
-    "verify_record",
-    "verify_reference",
-    "verify_tally",
-]
+if TYPE_CHECKING:
+    from evote.verify.report import no_progress
 
 Means = VerifyOptions
 """The former name of `VerifyOptions`."""
 Certificates = VerificationCache
 """The former name of `VerificationCache`."""
+
+__all__ = [
+    "Certificates", "ClosingPoint", "Engine", "Finding", "Means", "Progress", "Report", "Stage", "Step",
+    "VerificationCache", "VerifiedClosing", "VerifyOptions", "audit_record", "audit_since", "no_progress",
+    "verify_ballot", "verify_closing", "verify_consistency", "verify_drill", "verify_inclusion", "verify_key_record",
+    "verify_proposed_closing", "verify_proposed_minutes", "verify_proposed_opening", "verify_proposed_seal",
+    "verify_record", "verify_reference", "verify_tally",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

@@ -1,2 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The guided sessions: their steps, words and order. A `Front` decides only how to ask."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from evote.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:
+    from evote.wizard.ceremony import run_ceremony
+    from evote.wizard.runner import QuitSession
+    from evote.wizard.tally import run_tally
+    from evote.wizard.trustee import run_trustee_session
+    from evote.wizard.ui import GoBack, PathPurpose, RemarksDraft, ShareFinder, WizardUI
+
+
+__all__ = [
+    "GoBack", "PathPurpose", "QuitSession", "RemarksDraft", "ShareFinder", "WizardUI", "run_ceremony", "run_tally",
+    "run_trustee_session",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

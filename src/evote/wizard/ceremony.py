@@ -13,6 +13,7 @@ from functools import partial
 from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import DRAFT_FILE, odd_hours
 from evote.documents.act_text import describe_warnings
+from evote.documents.bureau_text import describe_quorum
 from evote.errors import FaultyTrustee, ProtocolError, StateError
 from evote.manifest import Draft
 from evote.manifest.anonymity import ballots_to_cast
@@ -32,7 +33,6 @@ from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import names_at
-from evote.wizard.bureau_summary import describe_quorum
 from evote.wizard.dealing import (
     current_keys,
     deal_guided,
@@ -58,7 +58,24 @@ from evote.wizard.sealing import SealingSteps
 from evote.wizard.share_operations import take_part_in_drill
 from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
 from evote.wizard.signing import AT_THIS_MACHINE, trustee_menu, usb_drive_entry
-from evote.wizard.ui import current_ui
+from evote.wizard.ui import WizardUI, current_ui, using_ui
+
+
+def run_ceremony(office: Office, ui: WizardUI) -> None:
+    """Guide the bureau from the draft to the open vote: roll, order of the lists, key, drill, sealing and opening.
+
+    It resumes at the first unfinished step, and returns once the vote is open, or sealed and not yet due to open.
+    A step that fails is reported through `ui`, with an offer to try again.
+
+    Args:
+        office: The election, in a folder on a disk.
+        ui: Shows the steps and asks the questions.
+
+    Raises:
+        QuitSession: The bureau stopped early; call again to continue.
+    """
+    with using_ui(ui):
+        CeremonySession(office, SharePrompt(office.folder)).run()
 
 
 @dataclass(slots=True)

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.ceremony_folder import is_key_dealt, read_keys
+from evote.documents.bureau_text import describe_member
 from evote.errors import EvoteError
 from evote.manifest import Draft, Member
 from evote.office.ceremony.dealing import verify_trustee_code
@@ -27,7 +28,6 @@ from evote.phrases import Phrase, printable
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord
 from evote.storage.files import make_folder, remove_file
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dkg import host_dkg
 from evote.wizard.dkg_steps import DkgInterrupted
 from evote.wizard.prompts import (

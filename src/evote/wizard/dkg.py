@@ -7,6 +7,7 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
+from evote.documents.bureau_text import describe_member
 from evote.errors import StateError
 from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
 from evote.keys.dkg.participant import DkgParticipant
@@ -20,7 +21,6 @@ from evote.phrases import Phrase
 from evote.record.key_share import KeyShareFile
 from evote.storage.files import is_folder, paths_in
 from evote.wizard import dkg_steps
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.file_transfer import export_to_usb_drive
 from evote.wizard.prompts import BACK, MenuEntry, ask, ask_folder, choose, confirm, show_fingerprint, tell
 from evote.wizard.runner import LATER, quit_session, run_with_retry

@@ -4,10 +4,10 @@
 from __future__ import annotations
 
 from evote.documents.act_text import describe_questions, group_by_lists
+from evote.documents.bureau_text import describe_member, describe_quorum
 from evote.languages import hour_in_words
 from evote.manifest import Draft, QuestionContest
 from evote.phrases import Phrase
-from evote.wizard.bureau_summary import describe_member, describe_quorum
 from evote.wizard.prompts import tell, tell_each
 
 

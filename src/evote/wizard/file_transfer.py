@@ -9,11 +9,12 @@ from typing import Final
 from evote.board.operations_journal import SERVICE
 from evote.board.trustee_inbox import INBOX
 from evote.errors import StateError
+from evote.languages import describe_error
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.file_exchange import Collected
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.wizard.prompts import BACK, ask_folder, choose, confirm, describe_error, tell, tell_in_terminal
+from evote.wizard.prompts import BACK, ask_folder, choose, confirm, tell, tell_in_terminal
 from evote.wizard.ui import GoBack, current_ui
 
 USB_DRIVE_LABEL: Final = Phrase("A trustee uses their own machine: carry the files on a spare USB stick")

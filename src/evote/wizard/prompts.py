@@ -10,7 +10,8 @@ from typing import Final, LiteralString
 
 from evote.encoding.characters import is_visible
 from evote.encoding.text import without_marks
-from evote.errors import EvoteError, reason_of
+from evote.errors import EvoteError
+from evote.languages import describe_error
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists
 from evote.wizard.ui import PathPurpose, current_ui
@@ -55,14 +56,6 @@ def show_lines(lines: Iterable[Phrase | bytes]) -> None:
 def show_fingerprint(what: LiteralString | Phrase, digest: bytes, compare: LiteralString | Phrase) -> None:
     """Show a labelled fingerprint to read aloud, followed by instructions for comparing it."""
     show_lines([Phrase("{what}, to be read aloud:", what=_phrase(what)), digest, _phrase(compare)])
-
-
-def describe_error(error: EvoteError | OSError) -> Phrase:
-    """Return an error as one sentence, with its subject and check."""
-    if not isinstance(error, EvoteError):
-        return Phrase("{path}: {reason}.", path=str(error.filename or ""), reason=reason_of(error))
-    where = "" if error.subject in str(error) else f"{error.subject}: "
-    return Phrase("{where}{text}{check}", where=where, text=error, check=error.check and f" [{error.check}]")
 
 
 def show_failure(error: EvoteError | OSError) -> None:

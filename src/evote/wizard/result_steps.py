@@ -10,6 +10,7 @@ from typing import Final
 
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
+from evote.documents.bureau_text import describe_members
 from evote.errors import StateError
 from evote.languages import say_in
 from evote.office.ceremony.share_statements import read_destructions
@@ -21,7 +22,6 @@ from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.storage.files import is_file
-from evote.wizard.bureau_summary import describe_members
 from evote.wizard.lots import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, tell

@@ -8,13 +8,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Final, NoReturn
 
+from evote.documents.bureau_text import describe_bureau
 from evote.errors import EvoteError
 from evote.manifest.model import Election
 from evote.notices import gathered, leave_alone
 from evote.office.agenda import Agenda
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.wizard.bureau_summary import describe_bureau
 from evote.wizard.prompts import choose, show_failure, tell, tell_in_terminal
 from evote.wizard.ui import GoBack, current_ui
 

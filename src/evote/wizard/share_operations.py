@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from evote.documents.bureau_text import describe_member
 from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.prompts import progress_bar, show_lines, tell, tell_in_terminal, waiting
 
 

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from evote.documents.bureau_text import describe_member
 from evote.errors import ParameterError, StateError
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
@@ -14,7 +15,6 @@ from evote.office.trustee import Trustee
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_folder
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.prompts import confirm, show_failure, tell, tell_in_terminal, working
 from evote.wizard.ui import GoBack, current_ui
 

@@ -9,13 +9,13 @@ from functools import partial
 from pathlib import Path
 
 from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.documents.bureau_text import describe_member
 from evote.errors import StateError
 from evote.office.count.remarks import Remarks
 from evote.office.trustee import Proposal
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import is_wanted
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose, tell
 from evote.wizard.runner import LATER, quit_session, run_with_retry

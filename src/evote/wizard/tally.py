@@ -13,6 +13,7 @@ from functools import partial
 
 from evote.board.record_folder import RecordFolder
 from evote.board.witness.quorum import count_cosignatures
+from evote.documents.bureau_text import describe_member
 from evote.errors import StateError
 from evote.languages import hour_in_words
 from evote.office.agenda import Agenda
@@ -25,7 +26,6 @@ from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum import describe_need, describe_replacements, is_wanted
 from evote.verify import VerifiedClosing
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.prompts import (
     BACK,
     MenuEntry,
@@ -50,7 +50,24 @@ from evote.wizard.runner import (
 )
 from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, OTHER_TRUSTEE, usb_drive_entry, with_signatures
-from evote.wizard.ui import current_ui
+from evote.wizard.ui import WizardUI, current_ui, using_ui
+
+
+def run_tally(office: Office, ui: WizardUI) -> None:
+    """Guide the bureau from the closing to the verified record: decryption, result, minutes and the end of the log.
+
+    It resumes at the first unfinished step. A step that fails is reported through `ui`, with an offer to try again.
+
+    Args:
+        office: A sealed election, in a folder on a disk.
+        ui: Shows the steps and asks the questions.
+
+    Raises:
+        QuitSession: The bureau stopped early; call again to continue.
+        StateError: The election is not sealed (ACT-1).
+    """
+    with using_ui(ui):
+        TallySession(office, office.election, SharePrompt(office.folder)).run()
 
 
 @dataclass(slots=True)

@@ -14,6 +14,7 @@ from evote.board.ceremony_folder import SENT_FILE, ceremony_folder, is_key_dealt
 from evote.board.draft_file import read_draft
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
+from evote.documents.bureau_text import describe_member
 from evote.errors import StateError
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
@@ -32,7 +33,6 @@ from evote.record import layout
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file, is_folder
-from evote.wizard.bureau_summary import describe_member
 from evote.wizard.dealing import show_key_fingerprint
 from evote.wizard.dkg import fetch_share_guided, trustee_dkg_menu
 from evote.wizard.dkg_steps import show_dkg_participants
@@ -51,13 +51,31 @@ from evote.wizard.share_operations import destroy_share, show_pending_act, take_
 from evote.wizard.share_prompt import open_with_code
 from evote.wizard.share_retention import warn_before_destroying
 from evote.wizard.signing import HELP_SHARES
-from evote.wizard.ui import current_ui
+from evote.wizard.ui import WizardUI, current_ui, using_ui
 
 ShareAction = Callable[[Trustee], None]
 
 
-def run_trustee_session(directory: Path) -> None:
-    """Run a trustee's tasks in an exported election folder (BOX-12)."""
+def run_trustee_session(directory: Path, ui: WizardUI) -> None:
+    """Guide one trustee, on their own machine, through whatever is due: the drill, signing, decrypting, destroying.
+
+    Everything is verified and shown before the activation code is asked for.
+
+    Args:
+        directory: The copy of the election that `Office.export` wrote. The trustee's files are added to it, for
+            `Office.collect`.
+        ui: Shows the tasks and asks the questions.
+
+    Raises:
+        QuitSession: The trustee declined or stopped early.
+        StateError: The folder holds no election (BOX-12).
+    """
+    with using_ui(ui):
+        _run_session(directory)
+
+
+def _run_session(directory: Path) -> None:
+    """Ask for the share file and perform its duties; before a dealerless key is sealed, offer a menu instead."""
     record = ElectionFolder(directory).record
     sealed = record.has(layout.SEAL)
     mode = record.election().manifest.mode if sealed else read_draft(directory).mode

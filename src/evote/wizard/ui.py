@@ -8,14 +8,13 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Literal
+from typing import TYPE_CHECKING, Final, Literal, Protocol
 
 from evote.languages import Language
 from evote.phrases import Phrase
 
 if TYPE_CHECKING:  # every command loads this module
     from evote.manifest import Mode
-    from evote.office.count.remarks import Remarks
     from evote.verify.log_audit import Progress
     from evote.verify.report import Report
 
@@ -27,6 +26,16 @@ ShareFinder = Callable[[Path], Path | None]
 
 class GoBack(Exception):
     """The user cancels a question and returns to the previous menu."""
+
+
+class RemarksDraft(Protocol):
+    """The bureau's observations for the minutes, kept in the election folder while they are typed."""
+
+    def load_draft(self) -> str:
+        """Return the text so far, including that of an interrupted session."""
+
+    def save_draft(self, text: str) -> None:
+        """Replace the text so far."""
 
 
 class WizardUI(ABC):
@@ -112,7 +121,7 @@ class WizardUI(ABC):
         """Let a holder choose a code that `verify` accepts, or take a random one (KEY-13)."""
 
     @abstractmethod
-    def ask_remarks(self, remarks: Remarks) -> str:
+    def ask_remarks(self, remarks: RemarksDraft) -> str:
         """Let the bureau write its observations, saving them as it types."""
 
     @abstractmethod

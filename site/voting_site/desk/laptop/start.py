@@ -22,7 +22,7 @@ from starlette.routing import Mount, Router
 from starlette.staticfiles import StaticFiles
 
 from evote.languages import language_of_locale
-from evote.storage.files import make_folder, remove_tree, try_lock, write_durably
+from evote.storage import make_folder, remove_tree, try_lock, write_durably
 from voting_site.asset_digests import FOLDERS
 from voting_site.desk.laptop.middleware import LocalAccessMiddleware, new_entry_path
 

@@ -6,6 +6,8 @@ Spec: BOX-2
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from evote.box.stores.interfaces import (
     Attendance,
     Attendee,
@@ -19,26 +21,20 @@ from evote.box.stores.interfaces import (
     SealedBallot,
     SealedHead,
 )
-from evote.box.stores.locations import StoreLocations
+from evote.box.stores.locations import STORES_FILE, StoreLocations
+from evote.lazy_imports import lazy_exports
 from evote.record.roll import RegisteredVoter, Roll
+
+if TYPE_CHECKING:
+    from evote.box.stores.postgresql import TIMEOUT_OPTIONS as POSTGRESQL_TIMEOUTS
+    from evote.box.stores.postgresql import pool_size as postgresql_pool_size
 
 Places = StoreLocations
 """The former name of `StoreLocations`."""
 
 __all__ = [
-    "Attendance",
-    "Attendee",
-    "BoxState",
-    "BoxStore",
-    "Entitlement",
-    "InFlight",
-    "MarkCount",
-    "Places",
-    "PublishedBallot",
-    "RegisterStore",
-    "RegisteredVoter",
-    "Roll",
-    "SealedBallot",
-    "SealedHead",
-    "StoreLocations",
-]
+    "POSTGRESQL_TIMEOUTS", "STORES_FILE", "Attendance", "Attendee", "BoxState", "BoxStore", "Entitlement", "InFlight",
+    "MarkCount", "Places", "PublishedBallot", "RegisterStore", "RegisteredVoter", "Roll", "SealedBallot",
+    "SealedHead", "StoreLocations", "postgresql_pool_size",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

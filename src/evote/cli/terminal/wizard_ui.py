@@ -7,13 +7,13 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from evote.cli.terminal import console, new_code_prompt, prompts
 from evote.cli.terminal.i18n import language_in_use, translated
 from evote.languages import Language
 from evote.phrases import Phrase, printable
-from evote.wizard.ui import PathPurpose, ShareFinder, WizardUI
+from evote.wizard.ui import PathPurpose, RemarksDraft, ShareFinder, WizardUI
 
 if TYPE_CHECKING:  # every command loads this module
     from evote.manifest import Mode
@@ -79,10 +79,10 @@ class TerminalUI(WizardUI):
     def ask(self, question: Phrase) -> str:
         return prompts.ask_line(translated(question))
 
-    def ask_remarks(self, remarks: Remarks) -> str:
+    def ask_remarks(self, remarks: RemarksDraft) -> str:
         from evote.cli.terminal.remarks_prompt import write_observations
 
-        return write_observations(remarks)
+        return write_observations(cast("Remarks", remarks))  # it also offers the file to an editor
 
     def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
         return prompts.ask_path(question)

@@ -30,7 +30,7 @@ from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.validation import plan_with_roll, verify_separate_database_users
 from evote.phrases import printable
 from evote.record.log_entry import LogPhase
-from evote.record.roll import Roll
+from evote.record.roll import RegisteredVoter, Roll
 from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
 from evote.storage.location import Location, LocationLike, as_location, locate
 from evote.storage.memory import MemoryStorage
@@ -132,17 +132,17 @@ def import_roll(
 
 def count_roll(directory: Location) -> int:
     """Return the number of voters on the roll, or 0 if there is no roll."""
-    return len(voter_ids(directory))
+    return len(read_voters(directory))
 
 
-def voter_ids(directory: Location) -> list[str]:
-    """Return the ids of all voters on the roll; an empty list if no roll was imported."""
+def read_voters(directory: Location) -> list[RegisteredVoter]:
+    """Return all voters on the roll; none if no roll was imported."""
     folder = ElectionFolder(directory)
     in_memory = folder.is_office and isinstance(locate(directory)[0], MemoryStorage)
     if not (in_memory or is_file(folder.private / "register.db") or has_stores_file(folder.private)):
         return []  # opening the databases would create their files
     with BoxContext.open(directory) as context:
-        return [voter.id for voter in context.register.voters()]
+        return list(context.register.voters())
 
 
 def roll_commitments(

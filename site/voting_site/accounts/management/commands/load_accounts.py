@@ -9,9 +9,9 @@ from pathlib import Path
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
+from evote import Office
 from evote.errors import EvoteError
 from evote.notices import gathered
-from evote.office.setup.folder import voter_ids
 from voting_site.accounts.account_import import ImportRefused, RollIndex, read_table, sync_accounts
 from voting_site.accounts.models import Account
 
@@ -38,7 +38,7 @@ class Command(BaseCommand):
     def handle(self, *, file: Path, add: bool, all: bool, **_: object) -> None:
         """Import the accounts atomically, and report voters on the roll who have none."""
         try:
-            roll = RollIndex(voter for folder in settings.ELECTIONS for voter in voter_ids(folder))
+            roll = RollIndex(voter.id for folder in settings.ELECTIONS for voter in Office(folder).voters())
             with gathered() as noticed:
                 table = read_table(file, roll)
             changed, gone = sync_accounts(table, partial=add, complete=all)

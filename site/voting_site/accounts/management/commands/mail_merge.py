@@ -9,7 +9,7 @@ from pathlib import Path
 from django.core.management.base import BaseCommand, CommandError
 
 from evote.errors import StorageError
-from evote.storage.files import write_durably
+from evote.storage import write_durably
 from evote.tables import write_table
 from voting_site.accounts.models import Account
 
