@@ -233,6 +233,10 @@ class Schemata(ast.NodeTransformer):
         self.generic_visit(node)
         if not CHECKS.fullmatch(name):
             return node
+        if any(
+            isinstance(part, ast.NamedExpr) for part in ast.walk(node)
+        ):  # a lambda would hide the name it binds
+            return ast.If(ast.UnaryOp(ast.Not(), self.asked("lives", "check", note)), [node], [])
         papers = [
             one
             for one in ast.walk(node.value)

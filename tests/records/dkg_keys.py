@@ -34,28 +34,28 @@ class Made:
     @property
     def keyed(self) -> tuple[KeyRecord, Mapping[str, KeyShare], Drill]:
         """What a `World` takes."""
-        return self.result.keys, self.shares, self.drill
+        return self.finished.keys, self.shares, self.drill
 
     def with_observer(self, name: str) -> CircleRecord:
         """Return `circle.json` as the trustees who took part can rewrite it, with an observer whom they invent."""
-        *present, observer = self.result.circle.participants
+        *present, observer = self.finished.circle.participants
         keys = [
             *(self.shares[one.trustee].signing_key for one in present),
             SigningKey.from_seed(seeded(name)),
         ]
         people = (*present, observer.replace(name=name, key=keys[-1].public))
-        statement = self.result.circle.replace(participants=people).statement()
+        statement = self.finished.circle.replace(participants=people).statement()
         signed = [one.replace(signature=key.sign(statement)) for one, key in zip(people, keys, strict=True)]
-        return self.result.circle.replace(participants=signed)
+        return self.finished.circle.replace(participants=signed)
 
     def unsigned(self) -> CircleRecord:
         """Return it as it would be if the observer had opened the attempt instead of signing."""
-        *present, observer = self.result.circle.participants
-        return self.result.circle.replace(participants=(*present, observer.replace(signature=bytes(64))))
+        *present, observer = self.finished.circle.participants
+        return self.finished.circle.replace(participants=(*present, observer.replace(signature=bytes(64))))
 
     def without_second(self) -> CircleRecord:
         """Return it as the first trustee can rewrite it alone, calling the second absent."""
-        circle = self.result.circle
+        circle = self.finished.circle
         first, second, observer = circle.participants
         keys = [self.shares[first.trustee].signing_key, *(SigningKey.from_seed(seeded(n)) for n in (1, 2))]
         people = [first, *(observer.replace(name=f"Observer {n}", key=keys[n].public) for n in (1, 2))]
