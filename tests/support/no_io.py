@@ -15,11 +15,18 @@ _REFUSED = (
     "os.truncate", "os.utime",
 )  # fmt: skip
 _attempts: list[list[str]] = []
+_allowed: tuple[str, ...] = ()
 _installed = False
+
+
+def _is_allowed(path: object) -> bool:
+    return isinstance(path, str | os.PathLike) and os.fspath(path).startswith(_allowed)
 
 
 def _hook(event: str, arguments: tuple) -> None:
     if not _attempts:
+        return
+    if _allowed and (event == "fcntl.flock" or (arguments and _is_allowed(arguments[0]))):
         return
     if (
         (event == "open" and arguments[2] & _WRITING)
@@ -31,13 +38,17 @@ def _hook(event: str, arguments: tuple) -> None:
 
 
 @contextmanager
-def without_io() -> Iterator[None]:
-    """Fail if the block tries any of it, in any thread, even if it catches the refusal."""
-    global _installed  # noqa: PLW0603 - a hook cannot be removed, and slows every test that follows
+def without_io(*databases: str) -> Iterator[None]:
+    """Fail if the block tries any of it, in any thread, even if it catches the refusal.
+
+    `databases` are the paths of SQLite files that may be used, with their lock files.
+    """
+    global _installed, _allowed  # noqa: PLW0603 - a hook cannot be removed, and slows every test that follows
     if not _installed:
         sys.addaudithook(_hook)
         _installed = True
     wrote_bytecode, sys.dont_write_bytecode = sys.dont_write_bytecode, True
+    _allowed = databases
     _attempts.append([])
     try:
         yield

@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 
 from evote.board.operations_journal import Journal
@@ -18,6 +16,8 @@ from evote.office.amendments import apply_amendment, propose_change, propose_ref
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.amendment_changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.storage import copy_files
+from evote.storage.files import exists, remove_tree
 from evote.verify import audit_record
 from support import honest_server as office
 from support.forgery import refused
@@ -157,7 +157,7 @@ def test_vote_extension_is_rejected_from_closing_time_on(world) -> None:
     ):
         with refused(StateError, "AMD-1"):
             step()
-    assert not (world.record / layout.AMENDMENTS).exists()
+    assert not exists(world.record / layout.AMENDMENTS)
     apply_amendment(world.directory, actor="bea", now=CLOSES - 1)
     assert world.enter().public.timetable.closes == LATER
 
@@ -193,7 +193,7 @@ def test_interrupted_vote_extension_is_completed_after_original_closing_time(wor
     assert box.phase == Phase.OPEN
     with refused(StateError, "ACT-7"):  # another one cannot come first
         propose_change(world.directory, suspend(), reason="r", now=CLOSES + 60)
-    shutil.rmtree(world.directory / "acts")
+    remove_tree(world.directory / "acts")
     apply_amendment(world.directory, actor="bea", now=CLOSES + 60)
     assert failures(world) == []
     assert promised(box, "cyd", "council") == LATER_GRACE
@@ -301,7 +301,7 @@ def test_invalid_amendment_raises_invalid_proposal(world) -> None:
             propose_change(world.directory, change, reason="r", now=OPENS + 120)
     with refused(InvalidProposal, "AMD-1"):
         propose_change(world.directory, hours(CLOSES, GRACE_ENDS), reason="r", now=OPENS + 120)
-    assert not (world.directory / "acts").exists()
+    assert not exists(world.directory / "acts")
 
 
 # Software
@@ -352,5 +352,5 @@ def test_every_amendment_is_journalled_with_actor_and_reason(world) -> None:
     ]
     assert {(one.actor, one.reason) for one in noted} == {("bea", "the reason")}
     copied = world.directory.parent / "copy"
-    shutil.copytree(world.record, copied)
+    copy_files(world.record, copied)
     assert audit_record(copied, until="open").verified

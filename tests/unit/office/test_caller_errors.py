@@ -11,6 +11,7 @@ import pytest
 from evote import Office, RecordFolder, audit_record, verify_record
 from evote.errors import NotEligible, ParameterError, StateError, VerificationError, WrongFile
 from evote.office import Proposal
+from evote.storage.files import remove_file
 from evote.verify import verify_closing
 from support.small_election import CLOSES, World, encrypt, make_draft
 
@@ -26,6 +27,7 @@ def raised(call: Callable[[], object], *kinds: type[Exception]) -> str:
 
 
 @pytest.mark.parametrize("path", ["recrod", "manifest.json", "ceremony/..", "private"])
+@pytest.mark.on_disk
 def test_verifying_path_without_record_raises_wrong_file(world: World, path: str) -> None:
     for verify in (audit_record, verify_record, verify_closing):
         assert (
@@ -40,7 +42,7 @@ def test_mistyped_record_path_is_reported_as_nonexistent(world: World) -> None:
 
 
 def test_audit_of_record_without_seal_reports_failure(world: World) -> None:
-    (world.record / "seal.json").unlink()
+    remove_file(world.record / "seal.json")
     assert [one.check for one in audit_record(world.record, until="open").failures] == ["ACT-1"]
 
 

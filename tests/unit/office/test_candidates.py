@@ -18,6 +18,7 @@ from evote.manifest.templates import small
 from evote.notices import gathered
 from evote.office.setup import candidate_lists, list_import
 from evote.office.setup.from_rehearsal import create_from_rehearsal
+from evote.storage import MemoryStorage
 from support.forgery import refused
 
 OPENS = 1_900_000_000
@@ -28,9 +29,9 @@ FIRST = (
 NEWCOMER = HEAD + "titulaires,Libre,Dan,1965-01-01\n"
 
 
-def council(tmp_path: Path, *, second: bool = False) -> Office:
+def council(*, second: bool = False) -> Office:
     draft = works_council(OPENS)
-    office = Office.create(tmp_path / "e", draft)
+    office = Office.create(MemoryStorage(), draft)
     office.import_lists(FIRST)
     if second:
         name, question = office.draft.question("titulaires")
@@ -48,16 +49,16 @@ def ranks(office: Office) -> dict[str, int]:
     return {each.name: each.age_rank for one in options for each in one.candidates}
 
 
-def test_unattended_list_import_reports_removed_candidates(tmp_path: Path) -> None:
-    office = council(tmp_path)
+def test_unattended_list_import_reports_removed_candidates() -> None:
+    office = council()
     with gathered() as told:
         found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n")
     assert list(told.sentences) == ["Taken off the ballot: Ada, Bea (titulaires.listes)."]
     assert (found.removed, found.kept) == ({"titulaires.listes": ("Ada", "Bea")}, {})
 
 
-def test_list_import_removes_candidates_only_after_confirmation(tmp_path: Path) -> None:
-    office, asked = council(tmp_path), []
+def test_list_import_removes_candidates_only_after_confirmation() -> None:
+    office, asked = council(), []
     before = office.draft
     with refused(ParameterError, "MAN-16"):
         list_import.import_lists(office.folder, NEWCOMER.encode(), removing=asked.append)
@@ -67,13 +68,13 @@ def test_list_import_removes_candidates_only_after_confirmation(tmp_path: Path) 
     assert ranks(office) == {"Dan": 1}
 
 
-def test_list_import_replaces_template_candidates_without_confirmation(tmp_path: Path) -> None:
-    office = Office.create(tmp_path / "e", works_council(OPENS))
+def test_list_import_replaces_template_candidates_without_confirmation() -> None:
+    office = Office.create(MemoryStorage(), works_council(OPENS))
     assert list_import.import_lists(office.folder, FIRST.encode(), removing=pytest.fail).removed == {}
 
 
-def test_second_round_list_import_keeps_first_round_lists(tmp_path: Path) -> None:
-    office = council(tmp_path, second=True)
+def test_second_round_list_import_keeps_first_round_lists() -> None:
+    office = council(second=True)
     with gathered() as told:
         found = office.import_lists(NEWCOMER)
     assert ranks(office) == {"Ada": 1, "Cyd": 2, "Bea": 3, "Dan": 4}
@@ -85,8 +86,8 @@ def test_second_round_list_import_keeps_first_round_lists(tmp_path: Path) -> Non
     assert withdrawn.removed == {"titulaires.listes": ("Dan",)}
 
 
-def test_second_round_import_adds_new_candidate_to_existing_list(tmp_path: Path) -> None:
-    office = council(tmp_path, second=True)
+def test_second_round_import_adds_new_candidate_to_existing_list() -> None:
+    office = council(second=True)
     before = office.draft.contest("titulaires").questions[0].options[1]
     found = office.import_lists(HEAD + "titulaires,sud,Eve,1\n", removing=pytest.fail)
     assert ranks(office) == {"Eve": 1, "Ada": 2, "Cyd": 3, "Bea": 4}
@@ -99,51 +100,49 @@ def test_second_round_import_adds_new_candidate_to_existing_list(tmp_path: Path)
     assert office.import_lists(HEAD + "titulaires,Sud,Eve,1\n").removed == {"titulaires.listes": ("Cyd",)}
 
 
-def test_origin_ending_in_2_is_not_treated_as_second_round(tmp_path: Path) -> None:
-    office = Office.create(tmp_path / "e", small(OPENS).replace(origin="vote.example.org/college/2"))
+def test_origin_ending_in_2_is_not_treated_as_second_round() -> None:
+    office = Office.create(MemoryStorage(), small(OPENS).replace(origin="vote.example.org/college/2"))
     assert office.import_lists(HEAD + "comite,Nord,Ada,1\n", removing=pytest.fail).kept == {}
     assert office.import_lists(HEAD + "comite,Sud,Bea,1\n").removed == {"comite": ("Ada",)}
 
 
-def test_additive_list_import_drops_template_lists(tmp_path: Path) -> None:
+def test_additive_list_import_drops_template_lists() -> None:
     """They would get other age ranks, and so pass for real candidates."""
-    office = Office.create(tmp_path / "e", small(OPENS))
+    office = Office.create(MemoryStorage(), small(OPENS))
     office.import_lists(HEAD + "comite,Nord,Ada,1\n", add=True)
     office.import_lists(HEAD + "comite,Sud,Bea,1\n", add=True)
     assert [one.name for one in office.draft.options] == ["Nord", "Sud"]
 
 
-def test_existing_candidates_keep_age_order_when_list_grows(tmp_path: Path) -> None:
-    office = council(tmp_path, second=True)
+def test_existing_candidates_keep_age_order_when_list_grows() -> None:
+    office = council(second=True)
     office.import_lists(HEAD + "titulaires,Sud,Cyd,1970-01-01\ntitulaires,Sud,Eve,1969-01-01\n")
     assert ranks(office) == {"Ada": 1, "Eve": 2, "Cyd": 3, "Bea": 4}
 
 
-def test_maximum_selections_follow_number_of_imported_candidates(tmp_path: Path) -> None:
-    office = Office.create(tmp_path / "e", board(OPENS))
+def test_maximum_selections_follow_number_of_imported_candidates() -> None:
+    office = Office.create(MemoryStorage(), board(OPENS))
     for number, most in ((1, 1), (5, 3)):
         office.import_lists(HEAD + "".join(f"conseil,,P{age},{age}\n" for age in range(1, number + 1)))
         assert office.draft.question("conseil")[1].most == most
 
 
-def test_works_council_list_with_more_candidates_than_seats_is_rejected(tmp_path: Path) -> None:
-    office = council(tmp_path)
+def test_works_council_list_with_more_candidates_than_seats_is_rejected() -> None:
+    office = council()
     five = "".join(f"titulaires,Nord,P{age},{age}\n" for age in range(1, 6))
     with pytest.raises(ParameterError, match=r"line 2.*Nord .* 5 names for 4 seats"):
         office.import_lists(HEAD + five)
-    other = Office.create(tmp_path / "other", small(OPENS))
+    other = Office.create(MemoryStorage(), small(OPENS))
     other.import_lists(HEAD + five.replace("titulaires", "comite"))
     assert other.check_list()[0].right
 
 
 @pytest.mark.parametrize("origin", ["vote.example.org/cse", "vote.example.org/college/2"])
-def test_checklist_and_sealing_reject_list_with_more_candidates_than_seats(
-    tmp_path: Path, origin: str
-) -> None:
+def test_checklist_and_sealing_reject_list_with_more_candidates_than_seats(origin: str) -> None:
     draft = works_council(OPENS).replace(origin=origin)
     name, question = draft.question("suppleants")
     office = Office.create(
-        tmp_path / "e", draft.with_question(name, question.replace(result=question.result.replace(seats=3)))
+        MemoryStorage(), draft.with_question(name, question.replace(result=question.result.replace(seats=3)))
     )
     office.import_roll("voter_id,name,contests\n1,Ada,titulaires;suppleants\n")
     assert "4 names for 3 seats" in str(office.check_list()[0].failure)
@@ -152,8 +151,8 @@ def test_checklist_and_sealing_reject_list_with_more_candidates_than_seats(
 
 
 @pytest.mark.parametrize("template", [small, works_council, board, KINDS["order"], association])
-def test_template_placeholder_candidates_are_rejected_in_real_election(tmp_path: Path, template) -> None:
-    office = Office.create(tmp_path / "e", template(OPENS))
+def test_template_placeholder_candidates_are_rejected_in_real_election(template) -> None:
+    office = Office.create(MemoryStorage(), template(OPENS))
     assert office.check_list()[0].right
     office.revise(office.draft.replace(mode="REAL"))
     assert "invented candidates of the template" in str(office.check_list()[0].failure)
@@ -163,18 +162,16 @@ def test_template_placeholder_candidates_are_rejected_in_real_election(tmp_path:
         office.seal()
 
 
-def test_real_candidate_may_share_name_with_template_placeholder(tmp_path: Path) -> None:
-    office = Office.create(tmp_path / "e", small(OPENS).replace(mode="REAL"))
+def test_real_candidate_may_share_name_with_template_placeholder() -> None:
+    office = Office.create(MemoryStorage(), small(OPENS).replace(mode="REAL"))
     name = office.draft.options[0].candidates[0].name
     office.import_lists(HEAD + f"comite,a,Ada,1\ncomite,a,{name},2\n")
     assert office.check_list()[0].right
 
 
 @pytest.mark.parametrize(("template", "contest"), [(small, "comite"), (board, "conseil")])
-def test_no_candidates_declaration_empties_contest_until_next_import(
-    tmp_path: Path, template, contest: str
-) -> None:
-    office = Office.create(tmp_path / "e", template(OPENS))
+def test_no_candidates_declaration_empties_contest_until_next_import(template, contest: str) -> None:
+    office = Office.create(MemoryStorage(), template(OPENS))
     table = HEAD + f"{contest},a,Ada,1\n"
     office.import_lists(table)
     assert office.declare_no_candidates(contest) == ("Ada",)
@@ -186,19 +183,19 @@ def test_no_candidates_declaration_empties_contest_until_next_import(
     assert office.draft.contest(contest).has_candidates
 
 
-def test_declaring_no_candidates_for_referendum_is_rejected(tmp_path: Path) -> None:
+def test_declaring_no_candidates_for_referendum_is_rejected() -> None:
     with refused(ParameterError, "MAN-16"):
-        Office.create(tmp_path / "e", referendum(OPENS)).declare_no_candidates("referendum")
+        Office.create(MemoryStorage(), referendum(OPENS)).declare_no_candidates("referendum")
 
 
-def test_checklist_rejects_candidate_name_in_two_spellings(tmp_path: Path) -> None:
-    office = council(tmp_path)
+def test_checklist_rejects_candidate_name_in_two_spellings() -> None:
+    office = council()
     office.import_lists(HEAD + "suppleants,a,ADA,1\n")
     assert office.check_list()[0].failure.check == "MAN-18"
 
 
-def test_names_differing_in_vowel_sign_are_distinct_candidates(tmp_path: Path) -> None:
-    office = Office.create(tmp_path / "e", works_council(OPENS))
+def test_names_differing_in_vowel_sign_are_distinct_candidates() -> None:
+    office = Office.create(MemoryStorage(), works_council(OPENS))
     office.import_lists(HEAD + "titulaires,a,கமல்,1\nsuppleants,a,கமலா,1\n")
     assert office.check_list()[0].right
     assert office.import_lists(HEAD + "titulaires,a,கமலா,1\n").removed == {"titulaires.listes": ("கமல்",)}
@@ -228,7 +225,7 @@ def test_works_council_template_links_substitutes_to_full_members() -> None:
     assert [one.substitutes_of for one in works_council(OPENS).contests] == [None, "titulaires"]
 
 
-def test_checklist_shows_short_voting_period_in_minutes(tmp_path: Path) -> None:
+def test_checklist_shows_short_voting_period_in_minutes() -> None:
     draft = small(OPENS)
     short = draft.replace(timetable=draft.timetable.replace(closes=OPENS + 1800, grace_ends=OPENS + 1800))
-    assert str(Office.create(tmp_path / "e", short).check_list()[3].found).endswith("30 minutes of voting")
+    assert str(Office.create(MemoryStorage(), short).check_list()[3].found).endswith("30 minutes of voting")

@@ -19,29 +19,31 @@ from evote.office.setup.checklist import check_set_up
 from evote.office.setup.from_rehearsal import create_from_rehearsal
 from evote.office.setup.sealing import seal_election
 from evote.protocol.keys import verify_key_record
-from support.honest_server import set_up
+from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.files import exists, write_durably
+from support.honest_server import copy_into_memory, set_up
 from support.small_election import World, make_draft
 
 
-def wrong(directory: Path) -> dict[str, str]:
+def wrong(directory: Path | StoragePath) -> dict[str, str]:
     """Return the items that are wrong, with the rule that each breaks."""
     return {
         str(item.name): item.failure.check for item in check_set_up(directory) if item.failure is not None
     }
 
 
-def test_checklist_passes_valid_setup_and_modifies_no_json_file(
+def test_checklist_passes_valid_setup_and_modifies_no_file(
     world_of: Callable[[Path], World], drafted: Path
 ) -> None:
     world = world_of(drafted)
-    before = {path: path.read_bytes() for path in world.directory.rglob("*.json")}
+    before = read_files(world.directory)
     items = check_set_up(world.directory)
     assert [str(item.name) for item in items] == [
         "Lists and candidates", "Order of the lists", "Electoral roll", "Timetable", "Key", "Drill", "Counting plan", "Software",
         "Box and attendance list", "Register and box separate",
     ]  # fmt: skip
     assert all(item.right and item.found for item in items)
-    assert {path: path.read_bytes() for path in world.directory.rglob("*.json")} == before
+    assert read_files(world.directory) == before
     seal_election(world.directory)
 
 
@@ -67,10 +69,12 @@ def test_checklist_names_contests_opened_below_minimum_ballots(
     assert never.startswith("3 units, results of at least 10 ballots.")
 
 
-def test_checklist_warns_of_withheld_or_revealing_results_with_few_voters(tmp_path: Path) -> None:
+def test_checklist_warns_of_withheld_or_revealing_results_with_few_voters() -> None:
     """WGT: there is no result, or one that tells how they voted. Units that are merged can have other weights."""
     voters = [f"{one},V,two:{'xy'[one % 2]}:{1 + one % 2}" for one in range(60)]
-    folder = set_up(tmp_path / "election", roll="\n".join(("voter_id,name,contests", *voters, "ada,Ada,one")))
+    folder = set_up(
+        StoragePath(MemoryStorage()), roll="\n".join(("voter_id,name,contests", *voters, "ada,Ada,one"))
+    )
     draft = read_draft(folder)
     said = []
     for accepted in (False, True):
@@ -84,6 +88,7 @@ def test_checklist_warns_of_withheld_or_revealing_results_with_few_voters(tmp_pa
     assert said[1].endswith("FEW VOTERS, so the result may reveal how they voted: one-all (1 voter)")
 
 
+@pytest.mark.on_disk
 def test_checklist_reports_all_failures_at_once(world_of: Callable[[Path], World], drafted: Path) -> None:
     world = world_of(drafted)
     (world.directory / "private" / "register.db").unlink()
@@ -95,10 +100,9 @@ def test_checklist_reports_invalid_manifest_as_single_failure(
     world_of: Callable[[Path], World], drafted: Path
 ) -> None:
     world = world_of(drafted)
-    path = world.directory / "manifest.json"
-    fields = json.loads(path.read_text())
+    fields = json.loads(read_files(world.directory)["manifest.json"])
     fields["counting"]["units"] = fields["counting"]["units"][1:]
-    path.write_text(json.dumps(fields))
+    write_durably(world.directory / "manifest.json", json.dumps(fields).encode())
     assert set(wrong(world.directory)) == {"Manifest"}
 
 
@@ -110,20 +114,17 @@ def test_rehearsal_key_is_rejected_in_real_election(drafted: Path) -> None:
     assert refused.value.check == "KEY-14"
 
 
-def test_real_election_from_rehearsal_copies_manifest_but_no_keys_or_roll(
-    tmp_path: Path, drafted: Path
-) -> None:
-    rehearsal, real = tmp_path / "rehearsal", tmp_path / "real"
-    shutil.copytree(drafted, rehearsal)
+def test_real_election_from_rehearsal_copies_manifest_but_no_keys_or_roll(drafted: Path) -> None:
+    rehearsal, real = copy_into_memory(drafted), StoragePath(MemoryStorage())
     draft = create_from_rehearsal(real, rehearsal)
     tried = read_draft(rehearsal)
     strict = tuple(one.replace(accept_small=False) for one in tried.contests)
     assert strict != tried.contests
     assert read_draft(real) == draft == tried.replace(mode="REAL", parameters="evote-3072", contests=strict)
-    assert not list((real / "ceremony").glob("*"))
+    assert not exists(real / "ceremony")
     assert setup.count_roll(real) == 0
     for name in ("log.key", "reference.key", "register.key"):
-        assert (real / "private" / name).read_bytes() != (rehearsal / "private" / name).read_bytes()
+        assert read_files(real / "private")[name] != read_files(rehearsal / "private")[name]
 
 
 def test_create_from_rehearsal_rejects_real_election_as_source(tmp_path: Path, drafted: Path) -> None:

@@ -24,6 +24,7 @@ from evote import (
 )
 from evote.manifest import Contest, Timetable
 from evote.office.trustee import Proposal
+from evote.storage import MemoryStorage
 
 CODES = {"a": "tilleul où dort Ésope", "b": "sept carafes à l'ombre"}
 HOUR = 3600
@@ -38,7 +39,7 @@ class ManualClock:
         return self.now
 
 
-def create_office(folder: Path, clock: ManualClock) -> Office:
+def create_office(folder: Path | MemoryStorage, clock: ManualClock) -> Office:
     draft = Draft.make(
         mode="TEST",
         parameters="toy-512",
@@ -118,9 +119,9 @@ def test_whole_election_takes_all_timestamps_from_injected_clock(tmp_path, start
     }  # fmt: skip
 
 
-def test_birth_dates_are_validated_against_injected_clock(tmp_path) -> None:
+def test_birth_dates_are_validated_against_injected_clock() -> None:
     lists = "contest,list,candidate,born\ncouncil,X,One,2060-05-31\ncouncil,Y,Two,2010-05-31\n"
     with pytest.raises(ParameterError, match="2010-05-31"):
-        create_office(tmp_path / "early", ManualClock(YEAR_2001)).import_lists(lists)
-    imported = create_office(tmp_path / "late", ManualClock(YEAR_2090)).import_lists(lists)
+        create_office(MemoryStorage(), ManualClock(YEAR_2001)).import_lists(lists)
+    imported = create_office(MemoryStorage(), ManualClock(YEAR_2090)).import_lists(lists)
     assert [one.candidates[0].age_rank for one in imported.contests["council"]] == [2, 1]

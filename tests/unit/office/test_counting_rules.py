@@ -21,6 +21,7 @@ from evote.manifest import (
 )
 from evote.manifest.candidate_checks import without_candidates
 from evote.office.archive.purge import read_purge, unknown_files
+from evote.storage import MemoryStorage, copy_files
 from evote.verify import audit_record
 from support.second_verifier import SECOND
 
@@ -29,7 +30,7 @@ FAR = 4_000_000_000
 TWO_THIRDS = Threshold(numerator=2, denominator=3)
 
 
-def decrypted(folder, contests, ballots, voters=12, *, accept_small=True):
+def decrypted(contests, ballots, voters=12, *, accept_small=True):
     """Return the office of an election, ready to count; `ballots` has the choices for each contest id."""
     draft = Draft.make(
         title="Election",
@@ -39,14 +40,14 @@ def decrypted(folder, contests, ballots, voters=12, *, accept_small=True):
         contests=[one.replace(accept_small=accept_small) for one in contests],
         policy=KeyPolicy.of({"chair": "The chair"}, threshold=1),
     )
-    office = Office.create(folder / "election", draft)
+    office = Office.create(MemoryStorage(), draft)
     everywhere = ";".join(one.id for one in contests)
     office.import_roll({"voter_id": n, "name": f"Voter {n}", "contests": everywhere} for n in range(voters))
-    return voted(office, folder, ballots)
+    return voted(office, ballots)
 
 
-def voted(office, folder, ballots):
-    chair = Trustee.open(office.folder, office.deal_keys({"chair": CODE}, folder / "shares")["chair"], CODE)
+def voted(office, ballots):
+    chair = Trustee.open(office.folder, office.deal_keys({"chair": CODE}, MemoryStorage())["chair"], CODE)
     office.drill([chair])
     office.seal()
     office.open_vote()
@@ -79,56 +80,54 @@ def counted(office):
     return {contest: one.questions[0] for contest, one in seats.items()}
 
 
-def test_empty_ballots_do_not_count_toward_majority_base(tmp_path) -> None:
+def test_empty_ballots_do_not_count_toward_majority_base() -> None:
     rule = MostVotesRule.make(seats=2, majority=Threshold(numerator=1, denominator=2))
     contest = asking(["First", "Second"], rule, least=0, most=2)
-    office = decrypted(tmp_path, [contest], marking([0], [0, 1], [0], [], [], []))
+    office = decrypted([contest], marking([0], [0, 1], [0], [], [], []))
     result = counted(office)["meeting"]
     assert (result.blank, result.votes_cast, result.winners) == (3, 3, ("o0",))
     assert office.election.manifest.version == 2
 
 
-def test_abstention_never_wins_and_is_not_counted_as_valid_vote(tmp_path) -> None:
+def test_abstention_never_wins_and_is_not_counted_as_valid_vote() -> None:
     contest = asking(["Oui", "Non", "Abstention", "Ne prend pas part au vote"], AnswerRule.make())
-    result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [2], [2], [2], [2], [3])))[
-        "meeting"
-    ]
+    result = counted(decrypted([contest], marking([0], [0], [1], [2], [2], [2], [2], [3])))["meeting"]
     assert (result.votes, result.votes_cast, result.winners) == ((2, 1, 4, 1), 3, ("o0",))
 
 
-def test_majority_of_all_voters_includes_blank_ballots_in_base(tmp_path) -> None:
+def test_majority_of_all_voters_includes_blank_ballots_in_base() -> None:
     contest = asking(["Oui", "Non"], AnswerRule.make(majority=TWO_THIRDS, of="voters"))
-    result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [])))["meeting"]
+    result = counted(decrypted([contest], marking([0], [0], [1], [])))["meeting"]
     assert (result.blank, result.votes, result.winners) == (1, (2, 1), ())
 
 
-def test_separate_lists_with_same_affiliation_are_not_summed(tmp_path) -> None:
+def test_separate_lists_with_same_affiliation_are_not_summed() -> None:
     contest = Contest.of_lists("Council", {"North": ["One"], "South": ["Two"]}, seats=1)
     contest = contest.replace(lists=[one.replace(affiliation="Union") for one in contest.lists])
     choices = [Choice.list(one) for one in ("north", "north", "south")]
-    result = counted(decrypted(tmp_path, [contest], {"council": choices}))["council"]
+    result = counted(decrypted([contest], {"council": choices}))["council"]
     assert [(one.union, one.numerator) for one in result.unions] == [("North", 2), ("South", 1)]
 
 
-def test_elected_full_member_gets_no_substitute_seat(tmp_path) -> None:
+def test_elected_full_member_gets_no_substitute_seat() -> None:
     contests = [
         Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Only"]}, seats=2),
         Contest.of_lists("Titulaires", {"A": ["Both"], "B": ["Only"]}, seats=2),
     ]
     choices = [Choice.list("a"), Choice.list("b")]
-    results = counted(decrypted(tmp_path, contests, {"titulaires": choices, "suppleants": choices}))
+    results = counted(decrypted(contests, {"titulaires": choices, "suppleants": choices}))
     assert [one.elected for one in results["titulaires"].lists] == [("Both",), ("Only",)]
     assert [one.elected for one in results["suppleants"].lists] == [("Next",), ()]
     assert results["suppleants"].vacant == 1
 
 
-def test_substitute_seats_wait_for_tie_break_among_full_members(tmp_path) -> None:
+def test_substitute_seats_wait_for_tie_break_among_full_members() -> None:
     contests = [
         Contest.of_lists("Titulaires", {"A": ["Both"], "B": ["Other"]}, seats=1),
         Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Last"]}, seats=1),
     ]
     choices = [Choice.list("a"), Choice.list("b")]
-    office = decrypted(tmp_path, contests, {"titulaires": choices, "suppleants": choices})
+    office = decrypted(contests, {"titulaires": choices, "suppleants": choices})
     for contest in ("titulaires", "suppleants"):
         with pytest.raises(StateError) as caught:
             office.count()
@@ -138,7 +137,7 @@ def test_substitute_seats_wait_for_tie_break_among_full_members(tmp_path) -> Non
     assert [one.elected for one in counted(office)["suppleants"].lists] == [("Next",), ()]
 
 
-def test_audit_reports_tie_breaks_in_contest_order(tmp_path) -> None:
+def test_audit_reports_tie_breaks_in_contest_order() -> None:
     """LOT-8: the digest that was read aloud for several drawings depends on their order."""
     contests = [
         Contest.of_lists("Titulaires", {"A": ["Both"]}, seats=1),
@@ -146,7 +145,7 @@ def test_audit_reports_tie_breaks_in_contest_order(tmp_path) -> None:
         Contest.of_lists("Other", {"A": ["One"], "B": ["Two"]}, seats=1),
     ]
     tied = dict.fromkeys(("suppleants", "other"), (Choice.list("a"), Choice.list("b")))
-    office = decrypted(tmp_path, contests, tied)
+    office = decrypted(contests, tied)
     with pytest.raises(StateError):
         office.count()
     for contest in tied:
@@ -156,24 +155,23 @@ def test_audit_reports_tie_breaks_in_contest_order(tmp_path) -> None:
     assert [contest for one in told for contest in tied if contest in one] == list(tied)
 
 
-def test_renamed_second_round_keeps_lists_and_leaves_no_stray_file(tmp_path) -> None:
-    first = decrypted(tmp_path, [Contest.of_lists("Council", {"A": ["One"]}, seats=2)], {})
+def test_renamed_second_round_keeps_lists_and_leaves_no_stray_file() -> None:
+    first = decrypted([Contest.of_lists("Council", {"A": ["One"]}, seats=2)], {})
     first.count()
-    second = first.second_round(tmp_path / "second" / "election")
+    second = first.second_round(MemoryStorage())
     second.revise(second.draft.replace(origin="vote.example.org/again", title="Again"))
     assert second.import_lists("contest,list,candidate\ncouncil,B,Two\n").kept == {"council": ("A",)}
-    voted(second, tmp_path / "second", {})
+    voted(second, {})
     assert unknown_files(second.folder, read_purge(second.folder)) == []
 
 
 def test_second_verifier_notes_withheld_and_candidateless_contests(tmp_path, monkeypatch, capsys) -> None:
     few, empty = (Contest.of_lists(title, {"A": ["One"]}, seats=1) for title in ("Few", "Empty"))
-    office = decrypted(
-        tmp_path, [few, without_candidates(empty)], {"few": [Choice.list("a")]}, accept_small=False
-    )
+    office = decrypted([few, without_candidates(empty)], {"few": [Choice.list("a")]}, accept_small=False)
     office.count()
     monkeypatch.setattr(SECOND, "ProcessPoolExecutor", lambda **_: ThreadPoolExecutor(1))
-    monkeypatch.setattr("sys.argv", ["verify_record.py", str(office.record)])
+    copy_files(office.record, tmp_path)
+    monkeypatch.setattr("sys.argv", ["verify_record.py", str(tmp_path)])
     assert SECOND.main() == 0
     assert {"Note: few: withheld", "Note: empty.lists: no candidates"} <= set(
         capsys.readouterr().out.splitlines()

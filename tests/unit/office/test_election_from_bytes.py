@@ -6,11 +6,12 @@ from __future__ import annotations
 import pytest
 
 from evote import Choice, EncodingError, Office, PublicElection, VerificationError, encrypt_ballot
+from evote.storage import read_files
 from support.small_election import World
 
 
 def fetched(world: World) -> list[bytes]:
-    return [(world.record / name).read_bytes() for name in ("seal.json", "manifest.json", "keys.json")]
+    return [read_files(world.record)[name] for name in ("seal.json", "manifest.json", "keys.json")]
 
 
 def test_election_loaded_from_bytes_encrypts_acceptable_ballot(world: World) -> None:

@@ -16,6 +16,7 @@ from evote.manifest import Contest, Partner, drawn_by_hand
 from evote.office.setup import folder as setup
 from evote.office.setup.candidate_lists import bind_profession, put_in_drawn_order
 from evote.office.setup.list_import import import_lists
+from evote.storage import MemoryStorage, StoragePath, read_files
 from support.forgery import refused
 from support.honest_server import open_office, two_contests
 
@@ -31,18 +32,18 @@ one,south,South,Union C,,Dan Dumas,1980-02-29
 
 
 @pytest.fixture
-def folder(tmp_path: Path) -> Path:
-    """An election folder with two contests, whose first list has a profession de foi."""
-    setup.create_election_folder(tmp_path / "election", two_contests())
-    return tmp_path / "election"
+def folder() -> StoragePath:
+    """An election in memory with two contests, whose first list has a profession de foi."""
+    setup.create_election_folder(made := StoragePath(MemoryStorage()), two_contests())
+    return made
 
 
-def imported(folder: Path, text: str) -> Contest:
+def imported(folder: StoragePath, text: str) -> Contest:
     import_lists(folder, text.encode())
     return read_draft(folder).contest("one")
 
 
-def test_list_import_reads_lists_unions_and_age_ranks(folder: Path) -> None:
+def test_list_import_reads_lists_unions_and_age_ranks(folder: StoragePath) -> None:
     one = imported(folder, GOOD)
     north, south = one.lists
     assert (north.id, north.name, north.affiliation) == ("north", "North together", "Unions A and B")
@@ -56,30 +57,30 @@ def test_list_import_reads_lists_unions_and_age_ranks(folder: Path) -> None:
     ]
 
 
-def test_list_import_stores_no_birth_date(folder: Path) -> None:
+def test_list_import_stores_no_birth_date(folder: StoragePath) -> None:
     imported(folder, GOOD)
-    text = (folder / "manifest.json").read_text()
+    text = read_files(folder)["manifest.json"].decode()
     assert not any(year in text for year in ("1964", "1971", "1959", "1980"))
 
 
-def test_list_import_leaves_other_contests_unchanged(folder: Path) -> None:
+def test_list_import_leaves_other_contests_unchanged(folder: StoragePath) -> None:
     before = read_draft(folder)
     imported(folder, GOOD)
     assert read_draft(folder).contest("two") == before.contest("two")
 
 
 @pytest.mark.parametrize("data", [b"\xef\xbb\xbf" + GOOD.encode(), GOOD.replace("\n", "\r\n").encode()])
-def test_list_import_accepts_bom_and_crlf(folder: Path, data: bytes) -> None:
+def test_list_import_accepts_bom_and_crlf(folder: StoragePath, data: bytes) -> None:
     import_lists(folder, data)
     assert [one.id for one in read_draft(folder).contest("one").lists] == ["north", "south"]
 
 
-def test_list_import_strips_spaces_around_cells(folder: Path) -> None:
+def test_list_import_strips_spaces_around_cells(folder: StoragePath) -> None:
     spaced = GOOD.replace(",", " ,  ")
     assert imported(folder, spaced) == imported(folder, GOOD)
 
 
-def test_list_import_gives_unions_without_number_equal_parts(folder: Path) -> None:
+def test_list_import_gives_unions_without_number_equal_parts(folder: StoragePath) -> None:
     one = imported(folder, GOOD.replace("Union A:3;Union B:2", "Union A; Union B ;CGT: santé:1"))
     assert [(union.name, union.parts) for union in one.lists[0].unions] == [
         ("Union A", 1),
@@ -88,7 +89,7 @@ def test_list_import_gives_unions_without_number_equal_parts(folder: Path) -> No
     ]
 
 
-def test_list_import_accepts_age_ranks_instead_of_birth_dates(folder: Path) -> None:
+def test_list_import_accepts_age_ranks_instead_of_birth_dates(folder: StoragePath) -> None:
     text = GOOD
     for rank, born in enumerate(("1964-05-31", "12/01/1971", "1959-11-02", "1980-02-29"), 1):
         text = text.replace(born, str(rank))
@@ -96,14 +97,14 @@ def test_list_import_accepts_age_ranks_instead_of_birth_dates(folder: Path) -> N
     assert ranks == [1, 2, 3, 4]
 
 
-def by_lot(folder: Path) -> None:
+def by_lot(folder: StoragePath) -> None:
     """Let ages not matter in contest «one»."""
     draft = read_draft(folder)
     one = draft.contest("one").replace(tie_rule=("most-votes", "lot"))
     write_draft(folder, draft.replace(contests=(one, draft.contest("two"))))
 
 
-def test_list_import_allows_missing_or_equal_ages_when_ties_go_by_lot(folder: Path) -> None:
+def test_list_import_allows_missing_or_equal_ages_when_ties_go_by_lot(folder: StoragePath) -> None:
     by_lot(folder)
     for born in ("", "1964-05-31"):
         text = GOOD
@@ -147,21 +148,21 @@ BAD = {
 
 
 @pytest.mark.parametrize("name", BAD)
-def test_list_import_reports_bad_line_and_imports_nothing(folder: Path, name: str) -> None:
+def test_list_import_reports_bad_line_and_imports_nothing(folder: StoragePath, name: str) -> None:
     good, bad, where, why = BAD[name]
     assert good in GOOD
-    before = (folder / "manifest.json").read_bytes()
+    before = read_files(folder)["manifest.json"]
     with pytest.raises(ParameterError) as caught:
         import_lists(folder, GOOD.replace(good, bad, 1).encode())
     said = str(caught.value)
     assert caught.value.check in ("MAN-16", "MAN-1", "MAN-15")
     assert where in said, said
     assert why in said, said
-    assert (folder / "manifest.json").read_bytes() == before
+    assert read_files(folder)["manifest.json"] == before
     imported(folder, GOOD)
 
 
-def test_list_import_reports_bad_lines_even_when_no_list_is_valid(folder: Path) -> None:
+def test_list_import_reports_bad_lines_even_when_no_list_is_valid(folder: StoragePath) -> None:
     """MAN-16"""
     text = GOOD.replace("Union A:3;Union B:2", "Union A:x;Union B:2").replace("Union C", "Union C", 1)
     text = text.replace("one,south,South,Union C,,", "one,south,South,Union C,Union D:0;Union C:1,")
@@ -171,7 +172,7 @@ def test_list_import_reports_bad_lines_even_when_no_list_is_valid(folder: Path) 
     assert all(words in str(caught.value) for words in ("line 2", "Union A:x", "line 4", "Union D:0"))
 
 
-def test_list_import_reports_several_bad_lines_at_once(folder: Path) -> None:
+def test_list_import_reports_several_bad_lines_at_once(folder: StoragePath) -> None:
     text = GOOD.replace("Union C,,Cyd", "Union C,,").replace("1980-02-29", "never")
     text = text.replace("one,north,,,,", "three,north,,,,")
     with pytest.raises(ParameterError) as caught:
@@ -189,7 +190,7 @@ WHOLE = {
 
 
 @pytest.mark.parametrize("name", WHOLE)
-def test_list_import_rejects_file_that_is_not_list_table(folder: Path, name: str) -> None:
+def test_list_import_rejects_file_that_is_not_list_table(folder: StoragePath, name: str) -> None:
     data, why = WHOLE[name]
     with pytest.raises(ParameterError, match=why) as caught:
         import_lists(folder, data)
@@ -197,16 +198,16 @@ def test_list_import_rejects_file_that_is_not_list_table(folder: Path, name: str
 
 
 @pytest.mark.parametrize("separator", [";", "\t"])
-def test_list_import_accepts_semicolon_and_tab_separators(folder: Path, separator: str) -> None:
+def test_list_import_accepts_semicolon_and_tab_separators(folder: StoragePath, separator: str) -> None:
     import_lists(folder, GOOD.encode())
-    plain = (folder / "manifest.json").read_bytes()
+    plain = read_files(folder)["manifest.json"]
     written = io.StringIO(newline="")
     csv.writer(written, delimiter=separator).writerows(csv.reader(io.StringIO(GOOD)))
     import_lists(folder, written.getvalue().encode())
-    assert (folder / "manifest.json").read_bytes() == plain
+    assert read_files(folder)["manifest.json"] == plain
 
 
-def test_list_import_keeps_drawn_order_unless_set_of_lists_changes(folder: Path) -> None:
+def test_list_import_keeps_drawn_order_unless_set_of_lists_changes(folder: StoragePath) -> None:
     one = imported(folder, GOOD)
     drawing = drawn_by_hand(one.list_drawing(read_draft(folder).origin), ("south", "north"), ("Ada",), "")
     put_in_drawn_order(folder, drawing)
@@ -222,7 +223,7 @@ def test_list_import_keeps_drawn_order_unless_set_of_lists_changes(folder: Path)
 
 
 def test_list_import_and_statements_are_rejected_after_vote_opens(tmp_path: Path) -> None:
-    folder = open_office(tmp_path / "open")
+    folder = open_office(StoragePath(MemoryStorage()))
     statement = tmp_path / "statement.pdf"
     statement.write_bytes(b"%PDF")
     with refused(StateError, "BOX-3", "lists"):
@@ -234,12 +235,12 @@ def test_list_import_and_statements_are_rejected_after_vote_opens(tmp_path: Path
 # Professions de foi
 
 
-def test_list_statement_is_copied_and_bound_by_digest(folder: Path, tmp_path: Path) -> None:
+def test_list_statement_is_copied_and_bound_by_digest(folder: StoragePath, tmp_path: Path) -> None:
     statement = tmp_path / "Notre Programme.PDF"
     statement.write_bytes(b"%PDF our programme")
     made = bind_profession(folder, "one", "b", statement)
     assert made.digest == hashlib.sha256(b"%PDF our programme").digest()
-    assert (folder / "professions" / made.file).read_bytes() == b"%PDF our programme"
+    assert read_files(folder / "professions")[made.file] == b"%PDF our programme"
     assert made.file.startswith("b-")
     assert made.file.endswith(".pdf")
     assert read_draft(folder).contest("one").lists[1].professions == (made,)
@@ -249,7 +250,7 @@ def test_list_statement_is_copied_and_bound_by_digest(folder: Path, tmp_path: Pa
     assert read_draft(folder).contest("one").lists[1].professions == (again,)
 
 
-def test_list_reimport_keeps_attached_statement(folder: Path, tmp_path: Path) -> None:
+def test_list_reimport_keeps_attached_statement(folder: StoragePath, tmp_path: Path) -> None:
     imported(folder, GOOD)
     statement = tmp_path / "statement"
     statement.write_bytes(b"words")
@@ -266,7 +267,7 @@ def test_list_reimport_keeps_attached_statement(folder: Path, tmp_path: Path) ->
     ],
 )
 def test_attaching_statement_rejects_unknown_list_or_missing_file(
-    folder: Path, tmp_path: Path, contest: str, entry: str, kind: type[EvoteError], check: str
+    folder: StoragePath, tmp_path: Path, contest: str, entry: str, kind: type[EvoteError], check: str
 ) -> None:
     statement = tmp_path / "statement.txt"
     statement.write_bytes(b"words")

@@ -16,20 +16,22 @@ from evote.office import office as office_module
 from evote.office.trustee import Duty
 from evote.record import layout
 from evote.software import software
+from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.files import exists, write_durably
 from support.simulator import contest, small_world
 from support.small_election import OPENS, Clock, World
 from unit.office.test_clock import CODES, HOUR, YEAR_2001, ManualClock, create_office
 
 
 @pytest.fixture
-def office(tmp_path: Path) -> Office:
-    made = create_office(tmp_path / "election", ManualClock(YEAR_2001))
+def office() -> Office:
+    made = create_office(MemoryStorage(), ManualClock(YEAR_2001))
     made.import_roll({"voter_id": number, "name": "Voter"} for number in range(10))
     return made
 
 
 def draft_of(office: Office) -> Draft:
-    return Draft.from_edited_text((office.folder / "manifest.json").read_bytes())
+    return Draft.from_edited_text(read_files(office.folder)["manifest.json"])
 
 
 def steps(duties: list[Duty]) -> list[tuple[str, str]]:
@@ -51,7 +53,7 @@ def test_draft_can_be_revised_only_before_vote_opens(office: Office, world: Worl
 
 
 def test_added_statement_is_bound_to_list_by_digest(office: Office, tmp_path: Path) -> None:
-    (file := tmp_path / "statement.txt").write_bytes(b"Vote for us.")
+    write_durably(file := tmp_path / "statement.txt", b"Vote for us.")
     added = office.add_profession("council", "y", file)
     assert added.digest == hashlib.sha256(b"Vote for us.").digest()
     assert [one.professions for one in draft_of(office).contests[0].lists] == [(), (added,)]
@@ -79,17 +81,15 @@ def test_finished_drawing_of_lots_sets_list_order(office: Office) -> None:
     assert (council.drawing, tuple(one.id for one in council.lists)) == ((drawing,), drawing.order)
 
 
-def test_trustee_duties_on_usb_drive_and_in_office_advance_agenda_to_opening(
-    office: Office, tmp_path: Path
-) -> None:
-    clock, stick = office.clock, tmp_path / "stick"
+def test_trustee_duties_on_usb_drive_and_in_office_advance_agenda_to_opening(office: Office) -> None:
+    clock, stick = office.clock, StoragePath(MemoryStorage())
     office.draw_by_hand("council", ["x", "y"], witnesses=["Holder a"])
-    files = office.deal_keys(CODES, tmp_path / "shares")
+    files = office.deal_keys(CODES, MemoryStorage())
     assert (turn(office.agenda()), office.agenda().missing("drill")) == (("drill", "trustees"), ("a", "b"))
 
     exported = office.export(stick)
     assert exported.files > 0
-    assert not (stick / "private").exists()
+    assert not exists(stick / "private")
     away = Trustee.open(stick, files["a"], CODES["a"], clock=clock)
     assert steps(away.duties()) == [("drill", "")]
     away.drill()

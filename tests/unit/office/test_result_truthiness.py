@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Callable
 from pathlib import Path
 
@@ -15,6 +14,7 @@ from evote.board.witness.collector import CosignResult
 from evote.board.witness.quorum import Cosigned
 from evote.errors import StateError
 from evote.office import Collected, Outcome
+from evote.storage.files import remove_tree, write_durably
 from evote.verify.claims.dispute import Settlement
 from evote.verify.claims.share_availability import share_availability
 from support.small_election import World, encrypt
@@ -24,7 +24,7 @@ def test_audit_report_is_truthy_only_if_record_verifies(world: World) -> None:
     assert audit_record(world.record, until="open")
     assert not audit_record(world.record)  # it has not ended
     assert not audit_record(world.record, until="open", election=bytes(32))
-    (world.record / "stray.json").write_bytes(b"{}")
+    write_durably(world.record / "stray.json", b"{}")
     report = audit_record(world.record, until="open")
     assert not report
     assert [step.checks for step in report.steps if not step] == ["REC"]
@@ -33,7 +33,7 @@ def test_audit_report_is_truthy_only_if_record_verifies(world: World) -> None:
 def test_integrity_report_is_truthy_only_without_alerts(world: World) -> None:
     box = world.enter()
     assert box.check_integrity()
-    (world.record / "stray.json").write_bytes(b"{}")
+    write_durably(world.record / "stray.json", b"{}")
     assert not box.check_integrity()
 
 
@@ -75,7 +75,7 @@ def test_checklist_is_truthy_only_if_every_item_passes(
 ) -> None:
     office = Office(world_of(drafted).directory)
     assert office.check_list()
-    shutil.rmtree(office.folder / "ceremony")
+    remove_tree(office.folder / "ceremony")
     items = office.check_list()
     assert not items
     assert [str(item.name) for item in items if not item] == ["Key", "Drill"]

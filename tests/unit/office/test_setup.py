@@ -20,6 +20,7 @@ from evote.manifest import Draft, Manifest, Profession
 from evote.office.setup import folder, resealing
 from evote.office.setup.sealing import seal_election
 from evote.software import software_digest
+from evote.storage.files import remove_file, write_durably
 from evote.verify import audit_record
 from support.shortcuts import read_sources
 from support.small_election import OPENS, ROLL, World, make_draft
@@ -129,10 +130,11 @@ def test_sealing_without_key_ceremony_or_drill_is_rejected(
     world_of: Callable[[Path], World], drafted: Path, missing: str
 ) -> None:
     world = world_of(drafted)
-    (ceremony_folder(world.directory) / missing).unlink()
+    remove_file(ceremony_folder(world.directory) / missing)
     _seal_refused(world, StateError, "ACT-1")
 
 
+@pytest.mark.on_disk
 def test_sealing_without_roll_is_rejected(world_of: Callable[[Path], World], drafted: Path) -> None:
     world = world_of(drafted)
     (world.directory / "private" / "register.db").unlink()
@@ -175,11 +177,11 @@ def test_sealing_checks_list_statement_digests_and_publishes_files(
     profession = Profession.make(file="a.pdf", digest=hashlib.sha256(text).digest())
     lists = (contest.lists[0].replace(professions=(profession,)), *contest.lists[1:])
     write_draft(world.directory, draft.replace(contests=(contest.replace(lists=lists), *draft.contests[1:])))
-    (world.directory / "professions" / "a.pdf").write_bytes(text + b"!")
+    write_durably(world.directory / "professions" / "a.pdf", text + b"!")
     _seal_refused(world, StateError, "REC-4")
-    (world.directory / "professions" / "a.pdf").write_bytes(text)
+    write_durably(world.directory / "professions" / "a.pdf", text)
     seal_election(world.directory)
-    assert (world.record / "professions" / "a.pdf").read_bytes() == text
+    assert world.files()["professions/a.pdf"] == text
     assert audit_record(world.record, until="sealed").verified
 
 
@@ -205,6 +207,7 @@ def test_resealing_requires_reason_and_starts_new_log(
 
 
 @pytest.mark.parametrize("steps", range(5))
+@pytest.mark.on_disk
 def test_resealing_resumes_after_crash(world_of: Callable[[Path], World], sealed: Path, steps: int) -> None:
     world = world_of(sealed)
     private = world.directory / "private"
@@ -230,6 +233,7 @@ def test_resealing_resumes_after_crash(world_of: Callable[[Path], World], sealed
     assert seal_election(world.directory).id == new.id
 
 
+@pytest.mark.on_disk
 def test_interrupted_first_sealing_succeeds_on_retry(world_of: Callable[[Path], World], sealed: Path) -> None:
     world = world_of(sealed)
     (world.directory / "private" / "log.json").unlink()
