@@ -3,120 +3,79 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from collections.abc import Iterable
-from collections.abc import Mapping
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass
-from dataclasses import field
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
+from hashlib import sha256
+from pathlib import Path
+from typing import Any, Generic, Self, TypedDict, Unpack, cast, overload
+
 from evote.board.act_repair import repair_acts
-from evote.board.draft_file import DRAFT_FILE
-from evote.board.draft_file import read_draft
-from evote.board.draft_file import write_draft
+from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.box.context import BoxContext
 from evote.box.stores.locations import private_folder
-from evote.clock import Clock
-from evote.clock import system_clock
-from evote.crypto.password_encryption import STANDARD_COST
-from evote.crypto.password_encryption import TOY_COST
+from evote.clock import Clock, system_clock
+from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.crypto.signed_notes import NoteSigner
-from evote.errors import ParameterError
-from evote.errors import verify_type
+from evote.errors import ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.languages import Language
-from evote.manifest import Draft
-from evote.manifest import Profession
-from evote.manifest import Question
+from evote.manifest import Draft, Profession, Question
 from evote.manifest.lots import Drawing
 from evote.manifest.validation import verify_election
 from evote.office import amendments
 from evote.office.act_withdrawal import withdraw_act
-from evote.office.agenda import Agenda
-from evote.office.agenda import read_agenda
-from evote.office.ceremony.dealing import dealing_lock
-from evote.office.ceremony.dealing import generate_share_files
-from evote.office.ceremony.dealing import read_verified_keys
-from evote.office.ceremony.dealing import save_deal
+from evote.office.agenda import Agenda, read_agenda
+from evote.office.ceremony.dealing import dealing_lock, generate_share_files, read_verified_keys, save_deal
 from evote.office.ceremony.drill import complete_drill
-from evote.office.ceremony.share_handover import ShareWriter
-from evote.office.ceremony.share_handover import common_folder_writer
-from evote.office.ceremony.share_handover import unclaimed_share_files
-from evote.office.count.pipeline import Outcome
-from evote.office.count.pipeline import finish_tally
-from evote.office.count.pipeline import start_tally
+from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
+from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks import Remarks
 from evote.office.count.ties import open_ties
-from evote.office.file_exchange import Collected
-from evote.office.file_exchange import Exported
-from evote.office.file_exchange import collect_posts
-from evote.office.file_exchange import export_election
+from evote.office.file_exchange import Collected, Exported, collect_posts, export_election
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.return_types import Archived
-from evote.office.return_types import CheckList
-from evote.office.setup.candidate_lists import apply_drawing
-from evote.office.setup.candidate_lists import attach_text
-from evote.office.setup.candidate_lists import bind_profession
-from evote.office.setup.candidate_lists import drawing_tables
-from evote.office.setup.candidate_lists import profession_files
-from evote.office.setup.candidate_lists import verify_lists_editable
+from evote.office.return_types import Archived, CheckList
+from evote.office.setup.candidate_lists import (
+    apply_drawing,
+    attach_text,
+    bind_profession,
+    drawing_tables,
+    profession_files,
+    verify_lists_editable,
+)
 from evote.office.setup.checklist import check_set_up
-from evote.office.setup.folder import Table
-from evote.office.setup.folder import configure_stores
-from evote.office.setup.folder import create_election_folder
-from evote.office.setup.folder import import_roll
-from evote.office.setup.folder import read_voters
-from evote.office.setup.folder import table_bytes
-from evote.office.setup.list_import import ImportedLists
-from evote.office.setup.list_import import MAX_LISTS_BYTES
-from evote.office.setup.list_import import declare_no_candidates
-from evote.office.setup.list_import import import_lists
+from evote.office.setup.folder import (
+    Table,
+    configure_stores,
+    create_election_folder,
+    import_roll,
+    read_voters,
+    table_bytes,
+)
+from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.protocol.sums import VerifiedClosing
-from evote.record import amendment_changes
-from evote.record import layout
-from evote.record.acts import Closing
-from evote.record.acts import Opening
-from evote.record.acts import Seal
+from evote.record import amendment_changes, layout
+from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
-from evote.record.roll import RegisteredVoter
-from evote.record.roll import Roll
+from evote.record.roll import RegisteredVoter, Roll
 from evote.software import software
 from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file
 from evote.storage.key_files import load_key
-from evote.storage.location import Location
-from evote.storage.location import LocationLike
-from evote.storage.location import LocationT_co
-from evote.storage.location import as_location
-from evote.storage.location import local_path
-from evote.storage.location import suffix_of
+from evote.storage.location import Location, LocationLike, LocationT_co, as_location, local_path, suffix_of
 from evote.verify.audit import audit_record
-from evote.verify.local_workers import local_engine
-from evote.verify.local_workers import options_with_cache
-from evote.verify.local_workers import workers_for
+from evote.verify.local_workers import local_engine, options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.options import VerifyOptions
-from evote.verify.report import Report
-from evote.verify.report import Stage
-from evote.verify.report import no_progress
-from hashlib import sha256
-from pathlib import Path
-from typing import Any
-from typing import Generic
-from typing import Self
-from typing import TypedDict
-from typing import Unpack
-from typing import cast
-from typing import overload
+from evote.verify.report import Report, Stage, no_progress
 
 Codes = Mapping[str, str]
 Files = Mapping[str, bytes] | None
