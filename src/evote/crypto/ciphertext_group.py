@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ciphertext group, units modulo n^2, and its publicly derived bases.
+"""The Paillier public key, and the bases that everybody derives from its modulus n.
 
-Only n is read from a file.
+Bases are hashed from n and never read from a file, so a dealer cannot supply weak ones.
 
 Spec: KEY-1, KEY-2
 """
@@ -57,24 +57,24 @@ class PublicKey:
         return (1 + exponent % self.n * self.n) % self.square
 
     def number_bytes(self, value: mpz) -> bytes:
-        """Write a number modulo n: |n|/8 bytes."""
+        """Encode a number modulo n as |n|/8 big-endian bytes."""
         return encode_number(value, self.parameters.number_bytes)
 
     def ciphertext_bytes(self, value: mpz) -> bytes:
-        """Write a number modulo n^2: |n|/4 bytes."""
+        """Encode a number modulo n^2 as |n|/4 big-endian bytes."""
         return encode_number(value, self.parameters.ciphertext_bytes)
 
     def read_number(self, data: bytes) -> mpz:
-        """Read |n|/8 bytes; the caller checks the range."""
+        """Decode a number modulo n from |n|/8 bytes; the caller checks its range."""
         return decode_number(data, self.parameters.number_bytes)
 
     def read_ciphertext(self, data: bytes) -> mpz:
-        """Read |n|/4 bytes; the caller checks the range."""
+        """Decode a number modulo n^2 from |n|/4 bytes; the caller checks its range."""
         return decode_number(data, self.parameters.ciphertext_bytes)
 
 
 def delta(largest_group: int) -> int:
-    """Return the factorial that clears the denominators of Lagrange coefficients."""
+    """Return Delta, the factorial of the largest group's size, which makes Lagrange coefficients integers."""
     return factorial(largest_group)
 
 

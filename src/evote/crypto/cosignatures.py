@@ -27,7 +27,7 @@ from evote.errors import EncodingError, InvalidSignature, ParameterError
 from evote.phrases import Phrase
 
 _TIME_BYTES: Final = 8
-_LATEST: Final = (1 << 63) - 1
+_MAX_TIMESTAMP: Final = (1 << 63) - 1
 
 
 class WitnessKey(NamedKey):
@@ -41,6 +41,7 @@ class WitnessKey(NamedKey):
 
 
 def _signed_message(text: str, time: int) -> bytes:
+    """Return the bytes that a witness signs: the C2SP header, the timestamp and the checkpoint's text."""
     return f"cosignature/v1\ntime {time}\n{text}".encode()
 
 
@@ -52,7 +53,7 @@ class WitnessSigner(NamedSigner):
 
     @property
     def witness_key(self) -> WitnessKey:
-        """The public part."""
+        """The witness's name and public key."""
         return WitnessKey(self.name, self.key.public)
 
     def cosign(self, text: str, time: int) -> str:
@@ -67,7 +68,7 @@ class WitnessSigner(NamedSigner):
 
         Spec: WIT-2
         """
-        if not 0 < time <= _LATEST:
+        if not 0 < time <= _MAX_TIMESTAMP:
             raise ParameterError("A cosignature needs a timestamp.", check="WIT-2")
         signature = self.key.sign(_signed_message(text, time))
         blob = self.witness_key.id + time.to_bytes(_TIME_BYTES, "big") + signature
@@ -77,7 +78,7 @@ class WitnessSigner(NamedSigner):
 def _verify_line(text: str, key: WitnessKey, signature: bytes) -> int:
     """Verify a cosignature of a known witness and return its time."""
     time = int.from_bytes(signature[:_TIME_BYTES], "big")
-    if len(signature) != _TIME_BYTES + SIGNATURE_BYTES or not 0 < time <= _LATEST:
+    if len(signature) != _TIME_BYTES + SIGNATURE_BYTES or not 0 < time <= _MAX_TIMESTAMP:
         raise InvalidSignature(
             "The cosignature by {name} is malformed.", name=key.name, check="WIT-3", subject=key.name
         )
@@ -93,6 +94,7 @@ def _verify_line(text: str, key: WitnessKey, signature: bytes) -> int:
 
 
 def _known_lines(lines: Iterable[str], keys: Iterable[WitnessKey]) -> Iterable[tuple[WitnessKey, str, bytes]]:
+    """Yield (key, line, signature) for the signature lines that name one of these witness keys; nothing is verified."""
     known = {(key.name, key.id): key for key in keys}
     for line in lines:
         name, identifier, signature = parse_signature(line)
@@ -140,9 +142,9 @@ def select_cosignatures(text: str, lines: Iterable[str], keys: Sequence[WitnessK
     found: dict[WitnessKey, str] = {}
     for line in lines:
         try:
-            for key, same, signature in _known_lines([line], keys):
+            for key, line_of_key, signature in _known_lines([line], keys):
                 _verify_line(text, key, signature)
-                found.setdefault(key, same)
+                found.setdefault(key, line_of_key)
         except (EncodingError, InvalidSignature):
             continue
     return found
@@ -161,9 +163,9 @@ def add_cosignatures(note: bytes, lines: Iterable[str], keys: Sequence[WitnessKe
 
     Spec: WIT-3
     """
-    have = read_cosignatures(note, keys)
+    existing = read_cosignatures(note, keys)
     text, present = split_note(note)
-    new = [line for key, line in select_cosignatures(text, lines, keys).items() if key not in have]
+    new = [line for key, line in select_cosignatures(text, lines, keys).items() if key not in existing]
     data = note + "".join(f"{line}\n" for line in new).encode()
     if len(present) + len(new) > MAX_SIGNATURES or len(data) > MAX_NOTE_BYTES:
         raise EncodingError("The note would have too many signatures.", check="BRD-4")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Powers of H: by a table for a process that encrypts many ballots, by a chain of squares for a single one.
+"""Fixed-base exponentiation of the encryption base H: with a table for many ballots, or a chain of squares for one.
 
 Both do the same work whatever the exponent is: as many multiplications as it has digits, the digit 0 included. Which
 table entry is read depends on the digit, which leaves a cache side channel; see limitations.md.
@@ -22,9 +22,9 @@ from evote.crypto.modular_multiplication import BaseNDigits, SquareResidues
 PowerOfBase = Callable[[mpz], mpz]
 """Maps an exponent, an integer at least 0, to H^exponent modulo n^2."""
 
-_DIGIT: Final = 8  # bits of a table's digit: the exponent's own bytes
-_CHAIN_DIGIT: Final = 5  # bits of a chain's digit
-_BATCH_EXCESS: Final = 152  # bits that a batch's random factor and size add to a response
+_TABLE_DIGIT_BITS: Final = 8  # bits of a table's digit: the exponent's own bytes
+_CHAIN_DIGIT_BITS: Final = 5  # bits of a chain's digit
+_BATCH_EXTRA_BITS: Final = 152  # bits that a batch's random factor and size add to a response
 _PLAIN_POWERS: Final = 32  # building a table costs this many plain powers
 _tables: WeakValueDictionary[PublicKey, FixedBase] = WeakValueDictionary()  # built by `base_table`
 
@@ -32,7 +32,7 @@ _tables: WeakValueDictionary[PublicKey, FixedBase] = WeakValueDictionary()  # bu
 class FixedBase:
     """base^x mod n^2 by a table of base^((d + 1) 256^k): one multiplication for each byte d of the exponent.
 
-    Entries are (y0, y1/y0) of y = y0 + y1 n: the second halves are added up, and multiplied once. The power
+    Entries are (y0, y1/y0) of y = y0 + y1 n: the ratios are added up, and multiplied once. The power
     starts at base^(-sum 256^k), so that the digit 0 is multiplied by a number as long as any other.
 
     Args:
@@ -41,35 +41,35 @@ class FixedBase:
     """
 
     def __init__(self, base: mpz, n: mpz, bits: int) -> None:
-        self._base, self._n, self._rows = base, n, -(-bits // _DIGIT)
+        self._base, self._n, self._rows = base, n, -(-bits // _TABLE_DIGIT_BITS)
         self._table: list[list[BaseNDigits]] = []
         step = base
         for _ in range(self._rows):
             self._table.append(self._row(step))
-            step = power(step, mpz(1 << _DIGIT), n * n)
-        ones = sum(mpz(1) << _DIGIT * row for row in range(self._rows))
+            step = power(step, mpz(1 << _TABLE_DIGIT_BITS), n * n)
+        ones = sum(mpz(1) << _TABLE_DIGIT_BITS * row for row in range(self._rows))
         high, low = divmod(power(base, -ones, n * n), n)
         self._start: BaseNDigits = (low, high)
 
     @property
     def bits(self) -> int:
         """The longest exponent that the table serves."""
-        return self._rows * _DIGIT
+        return self._rows * _TABLE_DIGIT_BITS
 
     @property
     def entries(self) -> int:
         """How many pairs of numbers modulo n the table holds."""
-        return self._rows << _DIGIT
+        return self._rows << _TABLE_DIGIT_BITS
 
     def _row(self, step: mpz) -> list[BaseNDigits]:
-        """Return (y0, y1/y0) of the powers 1 to 256 of a step."""
+        """Build one table row: (y0, y1/y0) for the powers 1 to 256 of `step`."""
         n = self._n
         high, low = divmod(step, n)
         inverse_step = inverse(low, n)
         ratio_step = high * inverse_step % n
         value, ratio, inverse_value = mpz(1), mpz(0), mpz(1)
         row: list[BaseNDigits] = []
-        for _ in range(1 << _DIGIT):
+        for _ in range(1 << _TABLE_DIGIT_BITS):
             carry, value = divmod(value * low, n)
             inverse_value = inverse_value * inverse_step % n
             ratio = (fma(carry, inverse_value, ratio) + ratio_step) % n
@@ -106,71 +106,79 @@ class SquareChain:
         self._residues = SquareResidues(n)
         high, low = divmod(base, n)
         self._chain: list[BaseNDigits] = [(low, high)]
-        for _ in range(-(-bits // _CHAIN_DIGIT) - 1):
+        for _ in range(-(-bits // _CHAIN_DIGIT_BITS) - 1):
             square = self._chain[-1]
-            for _ in range(_CHAIN_DIGIT):
+            for _ in range(_CHAIN_DIGIT_BITS):
                 square = self._residues.square(square)
             self._chain.append(square)
 
     def __call__(self, exponent: mpz) -> mpz:
         """Return base^exponent; exponent at least 0."""
-        if exponent.bit_length() > _CHAIN_DIGIT * len(self._chain):
+        if exponent.bit_length() > _CHAIN_DIGIT_BITS * len(self._chain):
             return power(self._base, exponent, self._n * self._n)
-        residues, mask = self._residues, (1 << _CHAIN_DIGIT) - 1
+        residues, mask = self._residues, (1 << _CHAIN_DIGIT_BITS) - 1
         buckets = [residues.one] * (mask + 1)
         remaining = int(exponent)
         for square in self._chain:
             digit = remaining & mask
             buckets[digit] = residues.multiply(buckets[digit], square)
-            remaining >>= _CHAIN_DIGIT
-        return residues.join(residues.weigh(buckets))
+            remaining >>= _CHAIN_DIGIT_BITS
+        return residues.to_integer(residues.combine_buckets(buckets))
 
 
 def plain_power(key: PublicKey) -> PowerOfBase:
-    """Return powers of H by plain exponentiation: the reference."""
+    """Return the function x -> H^x mod n^2 for a public key, without precomputation; the reference method."""
     return lambda exponent: power(key.base, exponent, key.square)
 
 
 def chain_power(key: PublicKey, bits: int = 0) -> PowerOfBase:
-    """Return powers of H by a chain of squares, which suits a single ballot; `bits` defaults to those of a response."""
+    """Return the function x -> H^x mod n^2 with a precomputation that suits one ballot.
+
+    `bits` is the longest exponent that it speeds up; by default that of a proof's response.
+    """
     return SquareChain(key.base, key.n, bits or key.parameters.response_bits)
 
 
 def signed_power(key: PublicKey, bits: int, powers: PowerOfBase | None = None) -> PowerOfBase:
-    """Return powers of H for exponents between -2^bits and 2^bits, by `powers` or by a chain of squares.
+    """Return the function x -> H^x mod n^2 for secret exponents between -2^bits and 2^bits.
 
-    Each is computed with an exponent of the same length, so that neither sign nor size shows in the time.
+    Every exponent is shifted to the same length, so that neither its sign nor its size shows in the time.
+
+    Args:
+        key: The public key, which determines H.
+        bits: The bound on exponents; `evote.proofs.exponent_bits` gives it for a ballot.
+        powers: The method for the shifted exponents; by default a new chain of squares.
     """
     if isinstance(powers, FixedBase) and powers.bits < bits + 2:
         powers = None  # it would fall back to plain exponentiation
     offset, positive = mpz(3) << bits, powers or chain_power(key, bits + 2)
-    back = inverse(positive(offset), key.square)
-    return lambda exponent: positive(exponent + offset) * back % key.square
+    correction = inverse(positive(offset), key.square)
+    return lambda exponent: positive(exponent + offset) * correction % key.square
 
 
 @lru_cache(maxsize=2)
 def base_table(key: PublicKey) -> PowerOfBase:
-    """Return powers of H by a table, built at the first call and kept for this process.
+    """Return the function x -> H^x mod n^2 backed by a table, which is built at the first call and cached.
 
     This suits a process that encrypts or verifies many ballots. At 3072 bits the table takes 60 MB and about as long as
     20 ballots without it; it serves responses and the exponent of a batch.
     """
-    table = _tables[key] = FixedBase(key.base, key.n, key.parameters.response_bits + _BATCH_EXCESS)
+    table = _tables[key] = FixedBase(key.base, key.n, key.parameters.response_bits + _BATCH_EXTRA_BITS)
     return table
 
 
 @lru_cache(maxsize=2)
 def adaptive_power(key: PublicKey) -> PowerOfBase:
-    """Return powers of H for a service that may verify one ballot or thousands.
+    """Return a function x -> H^x mod n^2 that switches to a table once it has been called often enough to repay it.
 
-    The first few use plain exponentiation, unless this process has the table already; later ones use the table.
+    This suits a service that may verify one ballot or thousands.
     """
     powers = plain_power(key)
-    asked = count(1)
+    calls = count(1)
 
     def power_of_base(exponent: mpz) -> mpz:
         nonlocal powers
-        if next(asked) == _PLAIN_POWERS + 1:  # one thread builds the table; the others do without meanwhile
+        if next(calls) == _PLAIN_POWERS + 1:  # one thread builds the table; the others do without meanwhile
             powers = base_table(key)
         return _tables.get(key, powers)(exponent)
 

@@ -106,12 +106,12 @@ def inverse(value: mpz, modulus: mpz) -> mpz:
 
 def inverses(values: Sequence[mpz], modulus: mpz) -> list[mpz]:
     """Return the inverses of many units with one inversion (Montgomery's trick); raises as `inverse`."""
-    before = list(accumulate(values, lambda left, right: left * right % modulus, initial=mpz(1)))
-    rest, found = inverse(before.pop(), modulus), []
-    for value, others in zip(reversed(values), reversed(before), strict=True):
-        found.append(rest * others % modulus)
-        rest = rest * value % modulus
-    return found[::-1]
+    prefix_products = list(accumulate(values, lambda left, right: left * right % modulus, initial=mpz(1)))
+    running_inverse, result = inverse(prefix_products.pop(), modulus), []
+    for value, others in zip(reversed(values), reversed(prefix_products), strict=True):
+        result.append(running_inverse * others % modulus)
+        running_inverse = running_inverse * value % modulus
+    return result[::-1]
 
 
 def product(values: Iterable[mpz], modulus: mpz) -> mpz:
@@ -129,5 +129,5 @@ def primorial(bound: int) -> mpz:
 
 
 def release_gil() -> None:
-    """Let other threads run while this thread computes with large numbers."""
+    """Make gmpy2 release the global interpreter lock in this thread, so that other threads run during long powers."""
     gmpy2.get_context().allow_release_gil = True

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Merkle tree of RFC 6962: roots, proofs of inclusion and of growth.
+"""The Merkle tree of RFC 6962: roots, inclusion proofs and consistency proofs.
 
 Proofs are made by the recursive definitions and verified by the iterative algorithms of RFC 9162, so that the two sides
 cannot share a bug.
@@ -23,7 +23,7 @@ NodeSource = Callable[[int, int], bytes]
 
 
 def leaf_hash(entry: bytes) -> bytes:
-    """Return SHA-256(0x00 || entry).
+    """Return the Merkle leaf hash of a log entry: SHA-256(0x00 || entry), 32 bytes.
 
     Spec: BRD-1
     """
@@ -31,7 +31,7 @@ def leaf_hash(entry: bytes) -> bytes:
 
 
 def node_hash(left: bytes, right: bytes) -> bytes:
-    """Return SHA-256(0x01 || left || right).
+    """Return the hash of an inner Merkle node: SHA-256(0x01 || left || right). The prefix keeps it from being a leaf.
 
     Spec: BRD-1
     """
@@ -39,12 +39,12 @@ def node_hash(left: bytes, right: bytes) -> bytes:
 
 
 def fold_level(hashes: Sequence[bytes]) -> list[bytes]:
-    """Hash neighbours in pairs, dropping an unpaired last hash."""
+    """Compute the next level of a Merkle tree by hashing neighbours in pairs; an unpaired last hash is dropped."""
     return [node_hash(hashes[i], hashes[i + 1]) for i in range(0, len(hashes) - 1, 2)]
 
 
 def list_nodes(hashes: Sequence[bytes]) -> NodeSource:
-    """Return a node source over leaf hashes in memory."""
+    """Build a Merkle tree in memory from leaf hashes, and return the function that looks up its nodes."""
     levels = [list(hashes)]
     while len(levels[-1]) > 1:
         levels.append(fold_level(levels[-1]))
@@ -75,7 +75,7 @@ def tree_root(size: int, nodes: NodeSource) -> bytes:
 
 
 def root_of(hashes: Sequence[bytes]) -> bytes:
-    """Return the root over leaf hashes.
+    """Return the Merkle root of a list of leaf hashes.
 
     Spec: BRD-1
     """
@@ -164,6 +164,7 @@ def _invalid_proof(check: str, what: Phrase) -> BoardInconsistency:
 
 
 def _check_hashes(check: str, what: Phrase, hashes: Sequence[bytes]) -> None:
+    """Raise `BoardInconsistency` unless every hash of a proof is 32 bytes long."""
     if any(len(value) != HASH_BYTES for value in hashes):
         raise _invalid_proof(check, what)
 

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two ways to multiply: modulo any number, and modulo n squared in halves.
+"""Modular multiplication for multi-exponentiation: plain, and a faster method modulo n^2 on two base-n digits.
 
 A number modulo n^2 is held as (x0, x1) with x = x0 + x1 n. A product takes three products and two reductions at half
 size instead of one product and one reduction at full size. A base x of a power is reduced further, to x0 alone: x = x0
 (1 + n x1/x0), and the second factors of all bases together are one number, 1 + n sum of k x1/x0 for exponents k. The
-hot loops (`gather`, `weigh`, `rest`) are inlined in each class.
+hot loops (on buckets and high parts) are inlined in each class.
 
 Spec: SEL-5 (cost)
 """
@@ -19,90 +19,97 @@ from evote.crypto.integers import fma, inverse, mpz
 
 Element = TypeVar("Element")
 BaseNDigits = tuple[mpz, mpz]
+"""(x0, x1), which stands for x0 + x1 n modulo n^2."""
 
 
 class Residues(ABC, Generic[Element]):
-    """Modular multiplication of units in an internal representation."""
+    """Arithmetic on units modulo some number, in the representation that `multi_power` multiplies fastest.
+
+    Attributes:
+        one: The neutral element.
+    """
 
     one: Element
 
     @abstractmethod
-    def lift(self, base: mpz) -> BaseNDigits:
-        """Split a base in (0, modulus) into the part that is multiplied and the rest."""
+    def split(self, base: mpz) -> BaseNDigits:
+        """Split a base in (0, modulus) into a low part, which is exponentiated, and a high part, which is not."""
 
     @abstractmethod
-    def rest(self, halves: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> Element:
-        """Return the product of (base / lifted base)^exponent; raise ParameterError if a non-unit is detected."""
+    def high_part_product(self, digit_pairs: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> Element:
+        """Return the product of all (base / low part)^exponent; raise `ParameterError` if a non-unit is detected."""
 
     @abstractmethod
-    def enter(self, lifted: mpz) -> Element:
-        """Convert a lifted base to an element."""
+    def from_low_part(self, low_part: mpz) -> Element:
+        """Convert the low part of a base to the internal representation."""
 
     @abstractmethod
-    def join(self, element: Element) -> mpz:
-        """Return an element as a number in (0, modulus)."""
+    def to_integer(self, element: Element) -> mpz:
+        """Convert an element from the internal representation to a number in (0, modulus)."""
 
     @abstractmethod
     def multiply(self, left: Element, right: Element) -> Element:
-        """Return the product."""
+        """Return the modular product of two elements."""
 
     @abstractmethod
     def square(self, element: Element) -> Element:
-        """Return the square."""
+        """Return the modular square of an element."""
 
     @abstractmethod
-    def gather(self, lifted: Sequence[mpz], digits: Iterable[int], size: int) -> list[Element | None]:
-        """Return the product of the lifted bases for each digit in [1, size); None for an unused digit."""
+    def fill_buckets(
+        self, low_parts: Sequence[mpz], digits: Iterable[int], size: int
+    ) -> list[Element | None]:
+        """Multiply each base into the bucket of its exponent's digit in [1, size); an unused bucket is None."""
 
     @abstractmethod
-    def weigh(self, buckets: Sequence[Element | None]) -> Element:
-        """Return the product of buckets[d]^d by two running products from the top."""
+    def combine_buckets(self, buckets: Sequence[Element | None]) -> Element:
+        """Return the product of buckets[d]^d over all digits d, with two multiplications per bucket."""
 
 
 class PlainResidues(Residues[mpz]):
-    """Units modulo any modulus, as plain integers."""
+    """Arithmetic on units modulo any `modulus`, represented as plain integers."""
 
     def __init__(self, modulus: mpz) -> None:
         self._modulus = modulus
         self.one = mpz(1)
 
-    def lift(self, base: mpz) -> BaseNDigits:
-        """Return (base, 0)."""
+    def split(self, base: mpz) -> BaseNDigits:
+        """Return (base, 0): a plain integer has no high part."""
         return base, mpz(0)
 
-    def rest(self, halves: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> mpz:
-        """Return 1."""
-        del halves, exponents
+    def high_part_product(self, digit_pairs: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> mpz:
+        """Return 1, since plain integers have no high parts."""
+        del digit_pairs, exponents
         return self.one
 
-    def enter(self, lifted: mpz) -> mpz:
-        """Return the number itself."""
-        return lifted
+    def from_low_part(self, low_part: mpz) -> mpz:
+        """Return the integer unchanged, since it is its own representation."""
+        return low_part
 
-    def join(self, element: mpz) -> mpz:
-        """Return the number itself."""
+    def to_integer(self, element: mpz) -> mpz:
+        """Return the element unchanged, since it is already an integer."""
         return element
 
     def multiply(self, left: mpz, right: mpz) -> mpz:
-        """Return the product."""
+        """Return the modular product of two integers."""
         return left * right % self._modulus
 
     def square(self, element: mpz) -> mpz:
-        """Return the square."""
+        """Return the modular square of an integer."""
         return element * element % self._modulus
 
-    def gather(self, lifted: Sequence[mpz], digits: Iterable[int], size: int) -> list[mpz | None]:
-        """Return the product of the bases of each digit."""
+    def fill_buckets(self, low_parts: Sequence[mpz], digits: Iterable[int], size: int) -> list[mpz | None]:
+        """Multiply each base into the bucket of its exponent's digit; an unused bucket is None."""
         modulus = self._modulus
         buckets: list[mpz | None] = [None] * size
-        for base, digit in zip(lifted, digits, strict=True):
+        for base, digit in zip(low_parts, digits, strict=True):
             if digit:
-                held = buckets[digit]
-                buckets[digit] = base if held is None else held * base % modulus
+                bucket = buckets[digit]
+                buckets[digit] = base if bucket is None else bucket * base % modulus
         return buckets
 
-    def weigh(self, buckets: Sequence[mpz | None]) -> mpz:
-        """Return the product of buckets[d]^d."""
+    def combine_buckets(self, buckets: Sequence[mpz | None]) -> mpz:
+        """Return the product of buckets[d]^d over all digits d."""
         modulus = self._modulus
         running = total = self.one
         for bucket in reversed(buckets[1:]):
@@ -113,52 +120,57 @@ class PlainResidues(Residues[mpz]):
 
 
 class SquareResidues(Residues[BaseNDigits]):
-    """Units modulo n squared, as (x0, x1) in [0, n)^2 with x = x0 + x1 n."""
+    """Arithmetic on units modulo n^2, each represented by its base-n digits (x0, x1), with x = x0 + x1 n."""
 
     def __init__(self, n: mpz) -> None:
-        self._n, self._whole = n, PlainResidues(n * n)
+        self._n, self._plain = n, PlainResidues(n * n)
         self.one = (mpz(1), mpz(0))
 
-    def lift(self, base: mpz) -> BaseNDigits:
-        """Return (x0, x1) of x = x0 + x1 n."""
+    def split(self, base: mpz) -> BaseNDigits:
+        """Return the base-n digits (x0, x1) of x = x0 + x1 n."""
         x1, x0 = divmod(base, self._n)
         return x0, x1
 
-    def rest(self, halves: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> BaseNDigits:
+    def high_part_product(self, digit_pairs: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> BaseNDigits:
         """Return 1 + n sum of k x1/x0 with a single inversion; raise ParameterError for a non-unit."""
         n = self._n
         numerator, denominator = mpz(0), mpz(1)
-        for (x0, x1), exponent in zip(halves, exponents, strict=True):
+        for (x0, x1), exponent in zip(digit_pairs, exponents, strict=True):
             numerator = fma(numerator, x0, x1 * exponent * denominator) % n
             denominator = denominator * x0 % n
         return mpz(1), numerator * inverse(denominator, n) % n
 
-    def enter(self, lifted: mpz) -> BaseNDigits:
-        """Return (x0, 0)."""
-        return lifted, mpz(0)
+    def from_low_part(self, low_part: mpz) -> BaseNDigits:
+        """Return the base-n digits (x0, 0) of a number below n."""
+        return low_part, mpz(0)
 
-    def join(self, element: BaseNDigits) -> mpz:
-        """Return x0 + x1 n."""
+    def to_integer(self, element: BaseNDigits) -> mpz:
+        """Return the integer x0 + x1 n for two base-n digits."""
         return element[0] + element[1] * self._n
 
     def multiply(self, left: BaseNDigits, right: BaseNDigits) -> BaseNDigits:
-        """Return the product: x0 y0 = q n + r gives (r, q + x0 y1 + x1 y0 mod n)."""
+        """Multiply modulo n^2 in base-n digits: x0 y0 = q n + r gives (r, q + x0 y1 + x1 y0 mod n)."""
         (x0, x1), (y0, y1) = left, right
         carry, low = divmod(x0 * y0, self._n)
         return low, (fma(x0, y1, x1 * y0) + carry) % self._n
 
     def square(self, element: BaseNDigits) -> BaseNDigits:
-        """Return the square."""
+        """Return the square modulo n^2 of a number in base-n digits."""
         x0, x1 = element
         carry, low = divmod(x0 * x0, self._n)
         return low, fma(x0 << 1, x1, carry) % self._n
 
-    def gather(self, lifted: Sequence[mpz], digits: Iterable[int], size: int) -> list[BaseNDigits | None]:
-        """Return the product of the bases of each digit: with one factor of half size, whole numbers are faster."""
-        return [self.lift(one) if one else None for one in self._whole.gather(lifted, digits, size)]
+    def fill_buckets(
+        self, low_parts: Sequence[mpz], digits: Iterable[int], size: int
+    ) -> list[BaseNDigits | None]:
+        """Multiply each base into its digit's bucket, as whole integers: that is faster for half-size factors."""
+        return [
+            self.split(bucket) if bucket else None
+            for bucket in self._plain.fill_buckets(low_parts, digits, size)
+        ]
 
-    def weigh(self, buckets: Sequence[BaseNDigits | None]) -> BaseNDigits:
-        """Return the product of buckets[d]^d."""
+    def combine_buckets(self, buckets: Sequence[BaseNDigits | None]) -> BaseNDigits:
+        """Return the product of buckets[d]^d over all digits d, modulo n^2."""
         n = self._n
         x0, x1 = z0, z1 = self.one
         for bucket in reversed(buckets[1:]):

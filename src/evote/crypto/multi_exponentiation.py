@@ -19,14 +19,14 @@ from typing import Final
 from evote.crypto.integers import mpz
 from evote.crypto.modular_multiplication import Element, Residues
 
-_WIDEST: Final = 16
-_WIDEST_SLIDING: Final = 6
-_CLASS_GAP: Final = 64
+_MAX_BUCKET_WIDTH: Final = 16
+_MAX_SLIDING_WIDTH: Final = 6
+_LENGTH_GAP: Final = 64  # bits between exponent lengths at which using both methods is considered
 
 
 @dataclass(frozen=True, slots=True)
 class ProductPlan:
-    """How a product of powers is computed.
+    """The choice of algorithm for a multi-exponentiation, and its cost.
 
     Attributes:
         windows: (position, width) of each digit, lowest first, of the exponents that go into buckets.
@@ -40,14 +40,13 @@ class ProductPlan:
 
 
 def plan_product(lengths: Sequence[int]) -> ProductPlan:
-    """Return the cheapest plan for exponents of these bit lengths.
+    """Return the cheapest plan for a multi-exponentiation whose exponents have these bit lengths.
 
-    The candidates are buckets for all, interleaved windows for all, and buckets for the shorter exponents where the
-    lengths fall into classes. This is the cost model: what the documentation calls the floor is this count times the
-    time of one multiplication.
+    It compares buckets for all exponents, interleaved windows for all, and buckets for the shorter ones only. The
+    plan's count of multiplications is the cost model of the benchmarks.
     """
     ordered = sorted(length for length in lengths if length)
-    steps = [i for i in range(1, len(ordered)) if ordered[i] - ordered[i - 1] > _CLASS_GAP]
+    steps = [i for i in range(1, len(ordered)) if ordered[i] - ordered[i - 1] > _LENGTH_GAP]
     return min(
         (_plan_split(ordered[:cut], ordered[cut:]) for cut in (0, *steps, len(ordered))),
         key=lambda plan: plan.multiplications,
@@ -56,7 +55,8 @@ def plan_product(lengths: Sequence[int]) -> ProductPlan:
 
 @lru_cache(maxsize=1024)
 def _bucket_width(bases: int) -> int:
-    return min(range(1, _WIDEST + 1), key=lambda w: (bases + (2 << w)) / w)
+    """Return the digit width that minimises Pippenger's multiplications per exponent bit for this many bases."""
+    return min(range(1, _MAX_BUCKET_WIDTH + 1), key=lambda w: (bases + (2 << w)) / w)
 
 
 def _plan_split(short: Sequence[int], long: Sequence[int]) -> ProductPlan:
@@ -88,21 +88,21 @@ def multi_power(bases: Sequence[mpz], exponents: Sequence[mpz], residues: Residu
     plan = plan_product([exponent.bit_length() for exponent in exponents])
     short: list[tuple[mpz, int]] = []
     long: list[tuple[mpz, int]] = []
-    halves = [residues.lift(base) for base in bases]
-    for (lifted, _), exponent in zip(halves, exponents, strict=True):
+    digit_pairs = [residues.split(base) for base in bases]
+    for (low_part, _), exponent in zip(digit_pairs, exponents, strict=True):
         side = short if exponent.bit_length() <= plan.longest else long
-        side.append((lifted, int(exponent)))
-    rest = residues.rest(halves, exponents)  # first, because it refuses non-units
+        side.append((low_part, int(exponent)))
+    high_parts = residues.high_part_product(digit_pairs, exponents)  # first, because it refuses non-units
     product = residues.multiply(
         _by_buckets(short, residues, plan.windows), _by_sliding_windows(long, residues)
     )
-    return residues.join(residues.multiply(product, rest))
+    return residues.to_integer(residues.multiply(product, high_parts))
 
 
 def _by_buckets(
     powers: list[tuple[mpz, int]], residues: Residues[Element], windows: Sequence[tuple[int, int]]
 ) -> Element:
-    """Sort the bases by one digit at a time, the highest first."""
+    """Compute a product of powers by Pippenger's bucket method, from the highest exponent digit down."""
     powers.sort(key=lambda power: power[1].bit_length(), reverse=True)
     bases = [base for base, _ in powers]
     exponents = [exponent for _, exponent in powers]
@@ -115,36 +115,37 @@ def _by_buckets(
         active = len(bases) - bisect_right(lengths, position)
         mask = (1 << width) - 1
         digits = [exponent >> position & mask for exponent in exponents[:active]]
-        buckets = residues.gather(bases[:active], digits, mask + 1)
-        result = residues.multiply(result, residues.weigh(buckets))
+        buckets = residues.fill_buckets(bases[:active], digits, mask + 1)
+        result = residues.multiply(result, residues.combine_buckets(buckets))
     return result
 
 
 def _by_sliding_windows(powers: Sequence[tuple[mpz, int]], residues: Residues[Element]) -> Element:
-    """Go down the bits of all exponents together, so that all of them share the squarings."""
-    due: defaultdict[int, list[Element]] = defaultdict(list)
+    """Compute a product of powers by Straus's interleaved windows, in which all bases share the squarings."""
+    factors_at: defaultdict[int, list[Element]] = defaultdict(list)
     for base, exponent in powers:
-        odd_powers = [residues.enter(base)]
+        odd_powers = [residues.from_low_part(base)]
         square = residues.square(odd_powers[0])
         for position, digit in _sliding_digits(exponent, _sliding_width(exponent.bit_length())):
             while len(odd_powers) <= digit >> 1:
                 odd_powers.append(residues.multiply(odd_powers[-1], square))
-            due[position].append(odd_powers[digit >> 1])
+            factors_at[position].append(odd_powers[digit >> 1])
     result = residues.one
-    for position in range(max(due, default=-1), -1, -1):
+    for position in range(max(factors_at, default=-1), -1, -1):
         result = residues.square(result)
-        for element in due.get(position, ()):
+        for element in factors_at.get(position, ()):
             result = residues.multiply(result, element)
     return result
 
 
 @lru_cache(maxsize=1024)
 def _sliding_width(length: int) -> int:
-    return min(range(1, _WIDEST_SLIDING + 1), key=lambda w: _sliding_cost(length, w))
+    """Return the cheapest sliding-window width for an exponent of this bit length."""
+    return min(range(1, _MAX_SLIDING_WIDTH + 1), key=lambda w: _sliding_cost(length, w))
 
 
 def _sliding_cost(length: int, width: int) -> int:
-    """Multiplications of one base: its odd powers, then one for about every width + 1 bits."""
+    """Count the multiplications for one base: its odd powers, then one for about every width + 1 exponent bits."""
     return (1 << (width - 1)) + length // (width + 1) + 1
 
 

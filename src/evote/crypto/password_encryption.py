@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Encryption of a secret under a code: Argon2id, then ChaCha20-Poly1305.
+"""Symmetric encryption with ChaCha20-Poly1305: under a password, through Argon2id, or under a random key.
 
 Spec: KEY-9
 """
@@ -31,7 +31,7 @@ _LANES_RANGE: Final = range(1, 17)
 
 @dataclass(frozen=True, slots=True)
 class SealingCost:
-    """What one guess of the code costs an attacker.
+    """The Argon2id parameters, which set what one guess of a password costs an attacker.
 
     Attributes:
         memory_kib: 8192 (8 MiB) to 1048576 (1 GiB).
@@ -44,7 +44,7 @@ class SealingCost:
     lanes: int
 
     def is_allowed(self) -> bool:
-        """Tell whether the three numbers are within their bounds."""
+        """Tell whether memory, passes and lanes are within the bounds of KEY-9."""
         return (
             self.memory_kib in _MEMORY_RANGE and self.passes in _PASSES_RANGE and self.lanes in _LANES_RANGE
         )
@@ -56,7 +56,7 @@ TOY_COST: Final = SealingCost(8 << 10, 1, 1)  # the lowest allowed; protects a c
 
 @dataclass(frozen=True, slots=True)
 class SealedBox:
-    """A sealed secret with everything but the code that opens it.
+    """A password-encrypted secret, with the public parameters needed to decrypt it.
 
     Attributes:
         salt: 16 bytes.
@@ -74,7 +74,7 @@ class SealedBox:
 
     @property
     def cost(self) -> SealingCost:
-        """The cost at which the secret was sealed."""
+        """The Argon2id parameters under which the secret was encrypted."""
         return SealingCost(self.memory_kib, self.passes, self.lanes)
 
 
@@ -93,11 +93,11 @@ def _derive_key(code: bytes, salt: bytes, cost: SealingCost) -> bytes:
 
 
 def seal(secret: bytes, code: str, associated: bytes, *, cost: SealingCost = STANDARD_COST) -> SealedBox:
-    """Seal a secret under a code.
+    """Encrypt a secret under a password (an activation code), with a fresh salt and nonce.
 
     Args:
         secret: At most 64 KiB; secret.
-        code: What the holder will type; at least 8 characters once normalised (NFKC) and stripped; secret.
+        code: What the trustee will type; at least 8 characters once normalised (NFKC) and stripped; secret.
         associated: Public bytes that must be the same on opening.
         cost: What one guess costs; lighter than the standard only for toy keys and demonstrations.
 
@@ -136,7 +136,7 @@ def _is_well_formed(box: SealedBox) -> bool:
 
 
 def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
-    """Open a sealed secret.
+    """Decrypt a password-encrypted secret, and return the plaintext.
 
     Args:
         box: Untrusted; its cost is bounded before any memory is allocated.
@@ -164,7 +164,7 @@ def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
 
 
 def encrypt_with_key(key: bytes, data: bytes, associated: bytes) -> bytes:
-    """Seal bytes under a random key that seals fewer than 2^32 messages.
+    """Encrypt with ChaCha20-Poly1305 and a random nonce; one key must encrypt fewer than 2^32 messages.
 
     Args:
         key: 32 bytes; secret.
@@ -181,7 +181,7 @@ def encrypt_with_key(key: bytes, data: bytes, associated: bytes) -> bytes:
 
 
 def decrypt_with_key(key: bytes, sealed: bytes, associated: bytes) -> bytes:
-    """Open what `encrypt_with_key` sealed.
+    """Decrypt the output of `encrypt_with_key`.
 
     Raises:
         StateError: Another key, other associated bytes, or altered (BOX-4).

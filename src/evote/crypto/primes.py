@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Safe primes by sieving both p' and p = 2p' + 1.
+"""Generating safe primes p = 2p' + 1 for a dealer's key, by sieving p' and p together.
 
 Spec: KEY-1
 """
@@ -39,9 +39,9 @@ def _candidates(bits: int) -> Iterator[mpz]:
     window = min(_WINDOW, bits * bits // 4)  # toy primes, below 1024 bits, repay less sieving
     flags = bytearray([1]) * window  # flags[i] stands for p' = start + 2i
     for prime in small_primes()[: window // 3]:
-        half, rest = (prime + 1) // 2, start % prime  # half is the inverse of 2
+        half, remainder = (prime + 1) // 2, start % prime  # half is the inverse of 2
         for residue in (0, half - 1):  # p' = 0, or 2p' + 1 = 0
-            if (first := (residue - rest) * half % prime) < window:
+            if (first := (residue - remainder) * half % prime) < window:
                 flags[first::prime] = bytes(len(range(first, window, prime)))
     index = flags.find(1)
     while index >= 0:

@@ -44,8 +44,8 @@ def lagrange_at_zero(points: Sequence[int], clearing: int) -> dict[int, int]:
             if j != i:
                 numerator *= j
                 denominator *= j - i
-        quotient, rest = divmod(numerator, denominator)
-        if rest:
+        quotient, remainder = divmod(numerator, denominator)
+        if remainder:
             raise ParameterError("The clearing factor does not fit the indices.", check="KEY-3")
         coefficients[i] = quotient
     return coefficients

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""n-th roots modulo n by several holders: Shoup's threshold RSA with public exponent n.
+"""Combining trustees' decryption shares into an n-th root modulo n (Shoup's threshold RSA, with exponent n).
 
 Spec: KEY-3, SHR-6
 """
@@ -40,6 +40,7 @@ def root_from_combination(value: mpz, combined: mpz, clearing: int, n: mpz) -> m
     factor = mpz(4 * clearing * clearing)
     if not is_unit(value, n) or not is_unit(combined, n) or gcd(n, factor) != 1:
         raise ParameterError("Only units have roots here.", check="PAR-3")
+    # Nobody can divide the exponent by 4 Delta^2 without the group's order; Bezout's identity removes it instead.
     y = inverse(factor, n)
     x = (1 - y * factor) // n
     return power(value, x, n) * power(combined, y, n) % n

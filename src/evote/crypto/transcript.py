@@ -42,7 +42,7 @@ def framed_digest(domain: str, items: Iterable[bytes]) -> bytes:
 
 
 def frame(domain: str, items: Iterable[bytes]) -> bytes:
-    """Return what `framed_digest` hashes."""
+    """Encode a domain and a list of byte strings injectively, with length prefixes: the input of `framed_digest`."""
     name, parts = domain.encode(), list(items)
     framed = [u32(len(name)), name, u32(len(parts))]
     for part in parts:
@@ -51,7 +51,7 @@ def frame(domain: str, items: Iterable[bytes]) -> bytes:
 
 
 def challenge(domain: str, items: Iterable[bytes]) -> mpz:
-    """Return the digest as an integer in [0, 2^256).
+    """Return the Fiat-Shamir challenge for a domain and items: their framed digest as an integer in [0, 2^256).
 
     Spec: FS-2
     """
@@ -59,7 +59,7 @@ def challenge(domain: str, items: Iterable[bytes]) -> mpz:
 
 
 def hash_to_unit(modulus: mpz, width: int, label: bytes, index: int) -> mpz:
-    """Derive a unit modulo n that nobody chose.
+    """Hash a label and an index to a unit modulo n, so that nobody can choose its value.
 
     Args:
         modulus: n, odd, `width` bytes.

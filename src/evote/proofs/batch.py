@@ -45,20 +45,21 @@ def find_invalid(
         verify: The authoritative check of one item's equations; raises InvalidProof.
     """
     invalid: dict[int, InvalidProof] = {}
-    sound: list[int] = []
+    well_formed: list[int] = []
     for index, item in enumerate(items):
         try:
             check(item)
-            sound.append(index)
+            well_formed.append(index)
         except InvalidProof as error:
             invalid[index] = error
-    culprits = _bisect([items[index] for index in sound], accepts, verify)
-    return invalid | {sound[index]: error for index, error in culprits.items()}
+    failures = _bisect([items[index] for index in well_formed], accepts, verify)
+    return invalid | {well_formed[index]: error for index, error in failures.items()}
 
 
 def _bisect(
     items: Sequence[T], accepts: Callable[[Sequence[T]], bool], verify: Callable[[T], None]
 ) -> dict[int, InvalidProof]:
+    """Find the items whose equations fail, by halving each batch that fails; return index -> error."""
     if not items or (len(items) > 1 and accepts(items)):
         return {}
     if len(items) == 1:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a ballot proves: clauses of forms, of which one holds 0.
+"""The statement that a ballot proves: an AND of clauses, each an OR of linear forms that may encrypt 0.
 
 Spec: SEL
 """
@@ -15,28 +15,31 @@ from typing import Final, Self
 from evote.crypto.integers import mpz
 
 Form = Mapping[int, int]
-"""A sum of multiples of ciphertexts: number of the ciphertext -> its multiple. Number 0 is g, which holds 1."""
+"""A linear combination of ciphertexts: ciphertext number -> coefficient. Number 0 is g, which encrypts 1."""
 ONE: Final[Form] = {0: 1}
 
 
 def add_forms(left: Form, right: Form, times: int = 1) -> Form:
-    """Return left + times · right."""
+    """Return the linear form left + times * right, without zero coefficients."""
     total = {k: left.get(k, 0) + times * right.get(k, 0) for k in sorted({*left, *right})}
     return {k: multiple for k, multiple in total.items() if multiple}
 
 
 def evaluate(form: Form, numbers: Sequence[mpz]) -> mpz:
-    """Return the value of a form, where ciphertext k stands for `numbers[k]`."""
+    """Evaluate a linear form, with `numbers[k]` in place of ciphertext k."""
     return sum((multiple * numbers[k] for k, multiple in form.items()), mpz(0))
 
 
 @dataclass(frozen=True)
 class Clauses:
-    """The clauses of a contest. The first one to name a ciphertext makes it, and has it once in every form.
+    """The validity condition of a contest's ballots: in every clause, one linear form of the ciphertexts encrypts 0.
+
+    The first clause that mentions a ciphertext determines its plaintext, and gives it the coefficient 1 in every form.
 
     Attributes:
         digit_bits: Length b of one counter, at least 1.
-        ciphertexts: Their number K, without g.
+        ciphertexts: The number K of ciphertexts in a ballot.
+        clauses: For each clause, its forms. A form maps a ciphertext's number to its coefficient; 0 is the constant.
     """
 
     digit_bits: int
@@ -45,20 +48,20 @@ class Clauses:
 
     @classmethod
     def one_of(cls, options: int, digit_bits: int) -> Self:
-        """Return the clause of a contest of lists: c_1 holds M^j for one option j."""
+        """Return the condition for choosing one of several options: c_1 encrypts 2^(digit_bits j) for one option j."""
         return cls(digit_bits, 1, (tuple({0: -(1 << digit_bits * j), 1: 1} for j in range(options)),))
 
     @cached_property
     def forms(self) -> tuple[Form, ...]:
-        """All forms, clause by clause."""
+        """The linear forms of all clauses, in one flat sequence."""
         return tuple(form for clause in self.clauses for form in clause)
 
     @cached_property
     def spans(self) -> tuple[slice, ...]:
-        """Where each clause lies among `forms`."""
+        """For each clause, the slice of `forms` that belongs to it."""
         return tuple(slice(*ends) for ends in pairwise(accumulate(map(len, self.clauses), initial=0)))
 
     @cached_property
     def multiple_bits(self) -> int:
-        """The length of the greatest multiple of any ciphertext but g."""
+        """The bit length of the largest coefficient of any ciphertext in any form."""
         return max(multiple.bit_length() for form in self.forms for k, multiple in form.items() if k)

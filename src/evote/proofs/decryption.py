@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decryption share proof.
+"""Zero-knowledge proof that a trustee's decryption share was computed with their key share (Chaum-Pedersen).
 
 Statement   context, X, position (g, i), verification key v_gi, share X_gi
 Witness     key share s
@@ -31,7 +31,7 @@ _DRILL_DOMAIN = "evote/v1/drill"
 
 @dataclass(frozen=True, slots=True)
 class Position:
-    """A trustee's place in the key policy and the public half of the key share.
+    """A trustee's group and member index in the key policy, and the verification key of their share.
 
     Attributes:
         group: Index of the group, from 1.
@@ -46,7 +46,7 @@ class Position:
 
 @dataclass(frozen=True, slots=True)
 class DecryptionContext:
-    """The tally or drill value that a share is bound to.
+    """The value being decrypted, with the tally or drill data to which a decryption proof is bound.
 
     Attributes:
         domain: Separates tally and drill.
@@ -64,7 +64,7 @@ class DecryptionStatement:
     """The public inputs of a decryption proof.
 
     Attributes:
-        clearing: Delta.
+        clearing: Delta, the factorial of the largest group's size.
         share_bits: Bound of key shares in bits.
         share: X_gi, the smaller of +-X^(2 Delta s) mod n; untrusted.
     """
@@ -79,7 +79,7 @@ class DecryptionStatement:
 
 @dataclass(frozen=True, slots=True)
 class DecryptionProof:
-    """The proof's moves.
+    """The commitments and the response of a decryption share's proof.
 
     Attributes:
         value_commitment: t1 = (X^(4 Delta))^w in (0, n), a unit.
@@ -95,21 +95,21 @@ class DecryptionProof:
 def tally_context(
     key: PublicKey, election: bytes, size: int, root: bytes, unit: str, ciphertext: mpz
 ) -> DecryptionContext:
-    """Return the context of the sum of a unit at a closing checkpoint (FS-4)."""
+    """Return the context that binds a decryption proof to one election id, closing checkpoint and named sum (FS-4)."""
     items = (election, u64(size), root, unit.encode(), key.ciphertext_bytes(ciphertext))
     return DecryptionContext(_DOMAIN, items, ciphertext % key.n)
 
 
 def drill_context(key: PublicKey, keys_digest: bytes, index: int, value: mpz) -> DecryptionContext:
-    """Return the context of the drill's value number `index` (FS-4)."""
+    """Return the context that binds a decryption proof to one key and one test value of its drill (FS-4)."""
     return DecryptionContext(_DRILL_DOMAIN, (keys_digest, u32(index), key.number_bytes(value)), value)
 
 
 def compute_decryption_share(key: PublicKey, clearing: int, value: mpz, key_share: mpz) -> mpz:
-    """Return the smaller of +-X^(2 Delta s) mod n.
+    """Compute a trustee's decryption share of X: the smaller of +-X^(2 Delta s) mod n.
 
     Args:
-        clearing: Delta.
+        clearing: Delta, the factorial of the largest group's size.
         value: X in (0, n), a unit.
         key_share: s; secret.
 
@@ -120,7 +120,7 @@ def compute_decryption_share(key: PublicKey, clearing: int, value: mpz, key_shar
 
 
 def decryption_challenge(statement: DecryptionStatement, value_commitment: mpz, key_commitment: mpz) -> mpz:
-    """Return the hash of statement and commitments.
+    """Return the Fiat-Shamir challenge of a decryption proof: the hash of its statement and commitments.
 
     Spec: DEC-P3
     """
@@ -154,7 +154,7 @@ def prove_decryption(
 
 
 def check_decryption_ranges(statement: DecryptionStatement, proof: DecryptionProof) -> None:
-    """Check everything about share and proof but the equations.
+    """Check that a decryption share and its proof's values are in range, before any equation uses them.
 
     Raises:
         InvalidProof: DEC-1 ranges and units, DEC-2 the larger of the two signs.
@@ -192,6 +192,7 @@ DecryptionItem = tuple[DecryptionStatement, DecryptionProof]
 
 
 def _verify_equations(item: DecryptionItem) -> None:
+    """Check the two equations of one decryption proof (DEC-3, DEC-4); raise `InvalidProof` if one fails."""
     statement, proof = item
     key, n = statement.key, statement.key.n
     e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
@@ -235,6 +236,7 @@ def _batch_holds(items: Sequence[DecryptionItem], randomness: RandomBits) -> boo
     v = verification_base(key, first.clearing)
     for statement, proof in items:
         e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
+        # With one exponent for both equations, an error in DEC-3 could cancel one in DEC-4.
         rho, sigma = randomness(bits) + 1, randomness(bits) + 1
         left[statement.context.value] += 4 * statement.clearing * rho * proof.response
         right[proof.value_commitment] += rho
@@ -242,5 +244,5 @@ def _batch_holds(items: Sequence[DecryptionItem], randomness: RandomBits) -> boo
         left[v] += sigma * proof.response
         right[proof.key_commitment] += sigma
         right[statement.position.verification_key] += sigma * e
-    difference = [multi_power(list(side), list(side.values()), PlainResidues(n)) for side in (left, right)]
-    return bool(difference[0] ** 2 % n == difference[1] ** 2 % n)
+    sides = [multi_power(list(side), list(side.values()), PlainResidues(n)) for side in (left, right)]
+    return bool(sides[0] ** 2 % n == sides[1] ** 2 % n)

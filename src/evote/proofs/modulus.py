@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Modulus certificate.
+"""Zero-knowledge proof that a Paillier modulus is well formed: the modulus certificate.
 
 Statement   n
 Witness     the factors p, q of n
@@ -36,7 +36,7 @@ from evote.params import MOD_ROOTS, MOD_SQUARES, MOD_TRIAL_BOUND
 
 
 def root_challenges(key: PublicKey) -> list[mpz]:
-    """Return the units of which the certificate has n-th roots."""
+    """Hash n to the 8 challenge units whose n-th roots a modulus certificate must give."""
     width = key.parameters.number_bytes
     return [hash_to_unit(key.n, width, b"gcd", index) for index in range(1, MOD_ROOTS + 1)]
 
@@ -50,7 +50,7 @@ def _units_with_jacobi_symbol(key: PublicKey, label: bytes, symbol: int) -> Iter
 
 
 def square_challenges(key: PublicKey, number: int = MOD_SQUARES) -> list[mpz]:
-    """Return the first units of which the certificate has square roots, up to sign."""
+    """Hash n to the challenge units y for which a modulus certificate must give a square root of y or -y."""
     return list(islice(_units_with_jacobi_symbol(key, b"blum", 1), number))
 
 
@@ -66,7 +66,7 @@ def _passes_as_prime(key: PublicKey) -> bool:
 
 
 def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
-    """Make the certificate of n = p q from its secret safe primes.
+    """Make the modulus certificate of a key from its two secret prime factors, both 3 modulo 4.
 
     Spec: MOD-P1, MOD-P2
     """

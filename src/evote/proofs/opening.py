@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opening of a sum by its nonce.
+"""Verifying the decryption of a sum from its published plaintext and nonce.
 
 Statement   ciphertext C of a unit, number of options, digit length b, total weight of the unit's ballots
 Witness     none: the opening (m, R) is the proof
@@ -21,7 +21,7 @@ from evote.errors import InvalidProof
 
 @dataclass(frozen=True, slots=True)
 class OpeningStatement:
-    """The sum to be opened.
+    """The public inputs for checking a sum's decryption: its ciphertext and the layout of its counters.
 
     Attributes:
         ciphertext: C in (0, n^2), a unit.
@@ -38,7 +38,7 @@ class OpeningStatement:
 
 
 def open_with_root(statement: OpeningStatement, root: mpz) -> mpz:
-    """Return m = ((C R^-n mod n^2) - 1) / n for an untrusted root R.
+    """Decrypt a sum C with its untrusted nonce R: m = ((C R^-n mod n^2) - 1) / n.
 
     Raises:
         InvalidProof: R is not the nonce of this ciphertext (OPN-2).
@@ -46,14 +46,14 @@ def open_with_root(statement: OpeningStatement, root: mpz) -> mpz:
     key = statement.key
     if not is_unit(root, key.n):
         raise InvalidProof("The nonce of the sum is not a unit.", check="OPN-1")
-    rest = statement.ciphertext * inverse(power(root, key.n, key.square), key.square) % key.square
-    if rest % key.n != 1:
+    message_power = statement.ciphertext * inverse(power(root, key.n, key.square), key.square) % key.square
+    if message_power % key.n != 1:
         raise InvalidProof("The nonce does not open the sum.", check="OPN-2")
-    return rest // key.n
+    return message_power // key.n
 
 
 def decode_counts(statement: OpeningStatement, value: mpz) -> tuple[int, ...]:
-    """Split m into its counters: blank first, then the lists.
+    """Split a decrypted sum into its counters: blank first, then the lists.
 
     Raises:
         InvalidProof: m is too large (OPN-3), or the counters do not add up to the weight (OPN-4).

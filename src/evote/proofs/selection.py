@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Selection proof.
+"""Zero-knowledge proof that a ballot encrypts a valid selection (Cramer, Damgard and Schoenmakers).
 
 Statement   election, contest, unit, weight, clauses of forms, digit length b, n, ciphertexts c_1 ... c_K
 Witness     one form of each clause, and the exponent delta of each ciphertext
@@ -32,7 +32,7 @@ _DOMAIN = "evote/v1/selection"
 
 @dataclass(frozen=True, slots=True)
 class SelectionStatement:
-    """The public inputs; the verifier rebuilds them from manifest and keys instead of trusting the ballot.
+    """The public inputs of a ballot's validity proof. A verifier rebuilds them from the manifest and the keys.
 
     Attributes:
         election: Election id, 32 bytes.
@@ -49,7 +49,7 @@ class SelectionStatement:
 
     @property
     def options(self) -> int:
-        """The number of forms; in a contest of lists, that of the options."""
+        """The number of linear forms in the proof; in a contest of lists, one per option."""
         return len(self.clauses.forms)
 
     @property
@@ -59,7 +59,7 @@ class SelectionStatement:
 
     @property
     def ciphertext(self) -> mpz:
-        """The first ciphertext, by which copies are found (BAL-4)."""
+        """The ballot's first ciphertext, by which duplicates are detected (BAL-4)."""
         return self.ciphertexts[0]
 
     def message(self, option: int) -> mpz:
@@ -67,7 +67,7 @@ class SelectionStatement:
         return mpz(1) << (self.digit_bits * option)
 
     def encrypted(self, form: Form) -> mpz:
-        """Return the ciphertext F that a form stands for; the ciphertexts must be units."""
+        """Evaluate a linear form homomorphically on the ballot's ciphertexts, which must be units."""
         key = self.key
         factors = [power(self.ciphertexts[k - 1], mpz(x), key.square) for k, x in form.items() if k]
         return product((key.message_power(mpz(form.get(0, 0))), *factors), key.square)
@@ -75,7 +75,7 @@ class SelectionStatement:
 
 @dataclass(frozen=True, slots=True)
 class SelectionProof:
-    """The proof's moves, one of each for every form.
+    """A ballot's validity proof: a commitment, a partial challenge and a response for every linear form.
 
     Attributes:
         commitments: a_i in (0, n^2), units.
@@ -90,10 +90,10 @@ class SelectionProof:
 
 @dataclass(frozen=True, slots=True)
 class SelectionWitness:
-    """The secrets known only to the voter's device.
+    """The secret inputs of a ballot's validity proof, known only to the voter's device.
 
     Attributes:
-        picks: For each clause, the place of the form that holds 0.
+        picks: For each clause, the index of the form that encrypts 0.
         nonces: For each ciphertext, delta in [0, 2^A).
     """
 
@@ -109,15 +109,15 @@ class SelectionWitness:
             0 <= pick < len(clause) for pick, clause in zip(self.picks, clauses.clauses, strict=True)
         ):
             raise ParameterError("This option is not in the contest.", check="SEL-1")
-        held, exponents = [mpz(1)], [mpz(0)]
+        plaintexts, exponents = [mpz(1)], [mpz(0)]
         for clause, pick in zip(clauses.clauses, self.picks, strict=True):
-            known = {k: multiple for k, multiple in clause[pick].items() if k < len(held)}
-            if len(known) < len(clause[pick]):  # the clause makes the next ciphertext
-                exponents.append(self.nonces[len(held) - 1] - evaluate(known, exponents))
-                held.append(-evaluate(known, held))
-            elif evaluate(known, held):
+            known = {k: multiple for k, multiple in clause[pick].items() if k < len(plaintexts)}
+            if len(known) < len(clause[pick]):  # the clause determines the next ciphertext
+                exponents.append(self.nonces[len(plaintexts) - 1] - evaluate(known, exponents))
+                plaintexts.append(-evaluate(known, plaintexts))
+            elif evaluate(known, plaintexts):
                 raise ParameterError("The marks do not add up to the total that was picked.", check="SEL-4")
-        return held, exponents
+        return plaintexts, exponents
 
 
 def exponent_bits(key: PublicKey, clauses: Clauses) -> int:
@@ -126,7 +126,7 @@ def exponent_bits(key: PublicKey, clauses: Clauses) -> int:
 
 
 def encrypt_option(key: PublicKey, message: mpz, nonce: mpz, powers: PowerOfBase) -> mpz:
-    """Return the ciphertext g^m H^alpha mod n^2.
+    """Encrypt a message m with a secret exponent alpha: g^m H^alpha mod n^2.
 
     Spec: KEY-1
     """
@@ -136,16 +136,20 @@ def encrypt_option(key: PublicKey, message: mpz, nonce: mpz, powers: PowerOfBase
 def encrypt_selection(
     key: PublicKey, clauses: Clauses, witness: SelectionWitness, powers: PowerOfBase
 ) -> tuple[mpz, ...]:
-    """Return the ciphertexts in which the picked forms hold 0; `powers` is as in `prove_selection`.
+    """Encrypt a secret selection: return ciphertexts on which the witness's picked forms encrypt 0.
+
+    `powers` is as in `prove_selection`. Raises `ParameterError` if the witness does not fit the clauses.
 
     Spec: SEL-P2
     """
-    held, exponents = witness.openings(clauses)
-    return tuple(encrypt_option(key, *one, powers) for one in zip(held[1:], exponents[1:], strict=True))
+    plaintexts, exponents = witness.openings(clauses)
+    return tuple(
+        encrypt_option(key, *opening, powers) for opening in zip(plaintexts[1:], exponents[1:], strict=True)
+    )
 
 
 def selection_challenge(statement: SelectionStatement, commitments: Sequence[mpz]) -> mpz:
-    """Return the hash of statement and commitments, to which the partial challenges add up.
+    """Return a selection proof's Fiat-Shamir challenge, to which the partial challenges of each clause add up.
 
     Spec: SEL-3
     """
@@ -167,7 +171,7 @@ def selection_challenge(statement: SelectionStatement, commitments: Sequence[mpz
 def prove_selection(
     statement: SelectionStatement, witness: SelectionWitness, powers: PowerOfBase, randomness: RandomBits
 ) -> SelectionProof:
-    """Prove that one form of every clause holds 0, without revealing which.
+    """Prove that one linear form of every clause encrypts 0, without revealing which.
 
     Args:
         statement: With the ciphertexts that `encrypt_selection` made from this witness.
@@ -181,14 +185,14 @@ def prove_selection(
     Spec: SEL-P3, SEL-P4
     """
     key, sizes, clauses = statement.key, statement.key.parameters, statement.clauses
-    held, exponents = witness.openings(clauses)
-    forms = [(evaluate(form, held), evaluate(form, exponents)) for form in clauses.forms]
+    plaintexts, exponents = witness.openings(clauses)
+    forms = [(evaluate(form, plaintexts), evaluate(form, exponents)) for form in clauses.forms]
     picked = {span.start + pick: span for span, pick in zip(clauses.spans, witness.picks, strict=True)}
     while True:
         # P3. Simulate every form; the partial challenge of a picked one is still open (0 for now).
         challenges = [mpz(0) if i in picked else randomness(sizes.challenge_bits) for i in range(len(forms))]
         responses = [
-            _mask(e * forms[i][1], sizes.response_bits, randomness)
+            _random_at_least(e * forms[i][1], sizes.response_bits, randomness)
             for i, span in picked.items()
             for e in challenges[span]
         ]
@@ -205,15 +209,15 @@ def prove_selection(
             return SelectionProof(commitments, tuple(challenges), tuple(responses))
 
 
-def _mask(least: mpz, bits: int, randomness: RandomBits) -> mpz:
+def _random_at_least(minimum: mpz, bits: int, randomness: RandomBits) -> mpz:
     """Return a uniform value of `bits` bits that is at least `least`."""
-    while (value := randomness(bits)) < least:
+    while (value := randomness(bits)) < minimum:
         pass
     return value
 
 
 def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof) -> None:
-    """Check everything about a proof but its equations.
+    """Check a selection proof's counts, ranges and challenge sums: everything but its equations.
 
     Units are checked with the equations: a batch inverts the product of all its numbers.
 
@@ -224,8 +228,8 @@ def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof)
     """
     key, sizes = statement.key, statement.key.parameters
     # SEL-1. The plan's ciphertexts, and one of each move for every form.
-    moves = {len(proof.commitments), len(proof.challenges), len(proof.responses)}
-    if moves != {statement.options} or len(statement.ciphertexts) != statement.clauses.ciphertexts:
+    proof_parts = {len(proof.commitments), len(proof.challenges), len(proof.responses)}
+    if proof_parts != {statement.options} or len(statement.ciphertexts) != statement.clauses.ciphertexts:
         raise InvalidProof("The proof has the wrong number of options for the contest.", check="SEL-1")
     # SEL-2. Ranges. An unchecked partial challenge makes the proof forgeable (e = n k).
     if not all(0 < value < key.square for value in (*statement.ciphertexts, *proof.commitments)):
@@ -243,7 +247,7 @@ def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof)
 
 
 def verify_selection(statement: SelectionStatement, proof: SelectionProof) -> None:
-    """Verify one proof without batching.
+    """Verify one ballot's selection proof, equation by equation.
 
     This is the reference for the batch test. Not constant time; handles no secret.
 
@@ -264,6 +268,7 @@ SelectionItem = tuple[SelectionStatement, SelectionProof]
 
 
 def _check_units(statement: SelectionStatement, proof: SelectionProof) -> None:
+    """Raise `InvalidProof` unless all ciphertexts and commitments are invertible (SEL-2); one gcd tests them all."""
     n = statement.key.n
     if gcd(product((*statement.ciphertexts, *proof.commitments), n), n) != 1:
         raise InvalidProof("A ciphertext or commitment is not a unit modulo n squared.", check="SEL-2")
@@ -275,8 +280,8 @@ def _verify_equations(item: SelectionItem) -> None:
     key, modulus = statement.key, statement.key.square
     _check_units(statement, proof)
     powers = plain_power(key)
-    moves = proof.commitments, proof.challenges, proof.responses
-    for form, a, e, z in zip(statement.clauses.forms, *moves, strict=True):
+    proof_parts = proof.commitments, proof.challenges, proof.responses
+    for form, a, e, z in zip(statement.clauses.forms, *proof_parts, strict=True):
         if not is_equal_up_to_small_order(
             powers(z), a * power(statement.encrypted(form), e, modulus) % modulus, modulus
         ):
@@ -286,7 +291,7 @@ def _verify_equations(item: SelectionItem) -> None:
 def find_invalid_selections(
     items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
 ) -> dict[int, InvalidProof]:
-    """Verify proofs in a batch and return the index and error of each invalid one.
+    """Verify selection proofs in a batch, and return the index and error of each invalid one.
 
     Args:
         items: Statements of one key, with untrusted proofs; all fixed before this call.
@@ -309,7 +314,7 @@ def find_invalid_selections(
 def verify_selections(
     items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
 ) -> None:
-    """Check many proofs at once; the equations of a single proof are batched too.
+    """Verify selection proofs in a batch, and raise if any is invalid. This is faster even for a single proof.
 
     Args:
         items: As in `find_invalid_selections`.
@@ -321,18 +326,18 @@ def verify_selections(
 
     Spec: SEL-5
     """
-    ready = list(items)
-    for statement, proof in ready:
+    item_list = list(items)
+    for statement, proof in item_list:
         check_selection_ranges(statement, proof)
-    if ready and not _batch_holds(ready, randomness, powers):
-        for item in ready:
+    if item_list and not _batch_holds(item_list, randomness, powers):
+        for item in item_list:
             _verify_equations(item)
 
 
 def _batch_holds(
     items: Sequence[SelectionItem], randomness: RandomBits, powers: PowerOfBase | None = None
 ) -> bool:
-    """Test (H^(sum rho z))^2 = (prod a^rho prod c_k^(sum rho e x_k))^2, and that all are units."""
+    """Batch-test all equations with random rho: (H^(sum rho z))^2 = (prod a^rho prod c_k^(sum rho e x_k))^2."""
     key = items[0][0].key
     bits = key.parameters.batch_bits
     bases: list[mpz] = []
@@ -359,4 +364,5 @@ def _batch_holds(
         return False
     left = (powers or plain_power(key))(response)
     right = product_of_powers * key.message_power(message) % key.square
+    # Squaring removes factors of order two, which the random exponents would cancel half the time.
     return bool(left * left % key.square == right * right % key.square)

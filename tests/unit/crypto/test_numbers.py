@@ -219,13 +219,13 @@ def test_multi_exponentiation_plan_predicts_multiplication_count() -> None:
             Counting.count += 1
             return super().square(element)
 
-        def gather(self, lifted, digits, size):
+        def fill_buckets(self, lifted, digits, size):
             Counting.count += len(lifted)
-            return super().gather(lifted, digits, size)
+            return super().fill_buckets(lifted, digits, size)
 
-        def weigh(self, buckets):
+        def combine_buckets(self, buckets):
             Counting.count += 2 * len(buckets)
-            return super().weigh(buckets)
+            return super().combine_buckets(buckets)
 
     n = factored_key()[0].n
     for count in (1, 12, 300, 3000):
@@ -254,8 +254,8 @@ def test_split_residue_arithmetic_matches_arithmetic_modulo_n_squared(a: int, b:
     key = factored_key()[0]
     residues = SquareResidues(key.n)
     x, y = (divmod(mpz(v) % key.square, key.n)[::-1] for v in (a, b))
-    assert residues.join(residues.multiply(x, y)) == a * b % key.square
-    assert residues.join(residues.square(x)) == a * a % key.square
+    assert residues.to_integer(residues.multiply(x, y)) == a * b % key.square
+    assert residues.to_integer(residues.square(x)) == a * a % key.square
 
 
 @given(st.lists(naturals, max_size=9))

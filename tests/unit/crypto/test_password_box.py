@@ -17,7 +17,9 @@ BOX = seal(b"share", CODE, b"header", cost=TOY_COST)
 def test_password_encryption_round_trips_and_is_randomised() -> None:
     again = seal(b"share", CODE, b"header", cost=TOY_COST)
     assert unseal(BOX, CODE, b"header") == b"share"
-    assert (again.salt, again.nonce, again.ciphertext) != (BOX.salt, BOX.nonce, BOX.ciphertext)
+    assert again.salt != BOX.salt
+    assert again.nonce != BOX.nonce
+    assert again.ciphertext != BOX.ciphertext
     assert SealingCost(262144, 3, 1) == STANDARD_COST
 
 

@@ -314,7 +314,6 @@ def test_a30_batch_and_individual_proof_verification_agree(count: int) -> None:
 
 
 def test_a30_batch_verification_finds_both_proofs_with_altered_responses() -> None:
-    """-1 is an n-th power: a ballot with -a_i proves the same; its square is what both verifiers compare."""
     key = factored_key()[0]
     for _ in range(20):
         items = []
@@ -322,3 +321,32 @@ def test_a30_batch_verification_finds_both_proofs_with_altered_responses() -> No
             statement, proof = prove(key, option)
             items.append((statement, with_move(proof, "responses", option, proof.responses[option] + 1)))
         assert set(find_invalid_selections(items)) == {0, 1}
+
+
+@pytest.mark.parametrize("negated", [1, 2, 3])
+def test_a30_equations_off_by_minus_one_are_accepted_alone_and_in_every_batch(
+    negated: int, monkeypatch
+) -> None:
+    """-1 is an n-th power, so -a_i proves the same. Without squares, a batch's verdict would depend on its exponents."""
+    key = factored_key()[0]
+
+    def negate_first(commitments):
+        return key.square - commitments[0], *commitments[1:]
+
+    with monkeypatch.context() as prover:
+        honest = selection.selection_challenge
+        prover.setattr(
+            selection, "selection_challenge", lambda statement, a: honest(statement, negate_first(a))
+        )
+        made = [prove(key, option % OPTIONS) for option in range(negated)]
+    items = [
+        (s, dataclasses.replace(proof, commitments=negate_first(proof.commitments))) for s, proof in made
+    ]
+    for statement, proof in items:
+        a, e, z = proof.commitments[0], proof.challenges[0], proof.responses[0]
+        right = a * power(statement.encrypted(statement.clauses.forms[0]), e, key.square) % key.square
+        assert power(key.base, z, key.square) == key.square - right
+        verify_selection(statement, proof)
+    for exponent in (mpz(2), mpz(3)):  # the factors -1 cancel under even exponents, or in pairs
+        assert selection._batch_holds(items, lambda _, exponent=exponent: exponent)
+    assert find_invalid_selections(items) == {}
