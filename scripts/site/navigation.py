@@ -48,6 +48,9 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/spec/tables docs/spec/sessions docs/spec/desk docs/spec/site
         """,
     },
+    "docs/reference/python": {
+        "": "docs/reference/python/*",
+    },
     "docs/adr/README": {
         "": "docs/adr/0*",
     },

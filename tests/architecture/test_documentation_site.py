@@ -115,12 +115,13 @@ def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) 
     assert '<html class="no-js" lang="fr"' in read["docs/fr/actes.html"]
     assert '<html class="no-js" lang="en"' in read["docs/how-to/acts.html"]
     assert all(
-        f'href="#{name.lower().replace("_", "-")}"' in read["docs/reference/python.html"]
+        f'href="python/evote.html#{name.lower().replace("_", "-")}"' in read["docs/reference/python.html"]
         for name in evote.__all__
     )
     assert 'id="evote-tally-finish"' in read["docs/reference/commands.html"]
     assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["docs/spec/tally.html"]
     assert 'href="../spec/box.html#box-7"' in read["docs/reference/python.html"]
+    assert "Office.voters" in read["docs/reference/python/evote.html"]
 
 
 @pytest.mark.parametrize(

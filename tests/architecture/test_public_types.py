@@ -9,20 +9,17 @@ import typing
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
-from pkgutil import iter_modules
 
 import pytest
 from sqlalchemy import Engine
 
 import evote
 from evote import errors
+from evote.manifest import Mode
+from evote.verify import Progress
+from support.public_api import PUBLIC_MODULES
 
-REFERENCE = Path(__file__).parents[2] / "docs" / "reference" / "python.md"
-PACKAGES = (
-    "evote",
-    *(one.name for one in iter_modules(evote.__path__, "evote.") if one.ispkg),
-    "evote.box.stores",
-)
+REFERENCE = Path(__file__).parents[2] / "docs" / "reference" / "python"
 Use = tuple[str, object]
 
 
@@ -50,8 +47,9 @@ def classes_in(annotation: object) -> Iterator[type]:
 def hints(value: object) -> dict[str, object]:
     try:
         return typing.get_type_hints(value)
-    except NameError:  # SQLAlchemy is imported only for the type checker
-        return typing.get_type_hints(value, localns={"Engine": Engine})
+    except NameError:  # some names are imported only for the type checker
+        known = {"Engine": Engine, "Mode": Mode, "Progress": Progress, "Report": evote.Report}
+        return typing.get_type_hints(value, localns=known)
 
 
 def uses(value: object) -> Iterator[Use]:
@@ -85,7 +83,7 @@ def hidden_types(names: list[object], public: list[object]) -> dict[str, str]:
 
 
 def test_types_in_public_signatures_are_exported() -> None:
-    names = exported(*PACKAGES)
+    names = exported(*PUBLIC_MODULES)
     assert hidden_types(names, names + exported("evote.opaque")) == {}
 
 
@@ -106,7 +104,9 @@ def test_every_error_class_is_exported() -> None:
     "name", ["QuestionOutcome", "Seal", "Opening", "Closing", "Amendment", "Phrase", "Alert", "WrongFile"]
 )
 def test_python_reference_documents_public_classes(name: str) -> None:
-    assert f"\n### {name}\n\n```python\nclass {name}" in REFERENCE.read_text(encoding="utf-8")
+    assert f"\n### {name}\n\n```python\nclass {name}" in "".join(
+        page.read_text(encoding="utf-8") for page in REFERENCE.iterdir()
+    )
 
 
 def test_public_names_for_type_annotations_are_importable() -> None:
@@ -116,7 +116,7 @@ def test_public_names_for_type_annotations_are_importable() -> None:
     from evote.manifest import AnyContest, Base
     from evote.office import Clock, Language, Settings, Table
     from evote.record import AnyOutcome, Cause
-    from evote.verify import Progress, Stage
+    from evote.verify import Stage
 
     assert all((base_table, AlertKind, VoterStatus, Attendance, AnyContest, Base, Clock, Language, Settings))
     assert all((Table, AnyOutcome, Cause, Progress, Stage))

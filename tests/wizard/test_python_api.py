@@ -52,7 +52,8 @@ def tutorial(tmp_path) -> Path:
 def test_python_tutorial_runs_and_imports_only_documented_names(
     tutorial, tmp_path, monkeypatch, capsys
 ) -> None:
-    program, reference = tutorial.read_text(), (ROOT / "docs" / "reference" / "python.md").read_text()
+    program = tutorial.read_text()
+    reference = "".join(page.read_text() for page in (ROOT / "docs" / "reference" / "python").iterdir())
     monkeypatch.chdir(tmp_path)
     runpy.run_path(str(tutorial), run_name="__main__")
     assert capsys.readouterr().out == SAID

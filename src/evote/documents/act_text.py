@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An act of the bureau in plain words, for those who sign it, on any front end."""
+"""The text of an act of the bureau (seal, opening, closing, amendment, minutes), shown to trustees before they sign."""
 
 from __future__ import annotations
 
@@ -49,7 +49,10 @@ Lines = Iterator[Phrase | bytes]
 def describe_act(
     act: SignedAct, election: PublicElection, record: RecordFolder, circle: CircleRecord | None = None
 ) -> Lines:
-    """Yield a verified act, its election (for a seal, the proposed one, with its `circle`) and what is signed."""
+    """Yield the sentences and digests that describe a verified act, ending with the digest to be signed.
+
+    For a seal, `election` is the proposed one, and `circle` is the record of its dealerless key generation, if any.
+    """
     if isinstance(act, Seal):
         yield from _describe_seal(act, election, circle)
     else:
@@ -132,7 +135,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
 
 
 def describe_hours(manifest: Manifest) -> Lines:
-    """Yield the voting times."""
+    """Yield a sentence with the opening time, the closing time and the end of the grace period."""
     hours = manifest.timetable
     yield Phrase(
         "Opens {opens}, closes {closes}, grace until {grace}.",
@@ -143,7 +146,7 @@ def describe_hours(manifest: Manifest) -> Lines:
 
 
 def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
-    """Warn about settings that are allowed but may be mistakes."""
+    """Yield each warning about a possible mistake as an indented line marked [CHECK]."""
     for doubt in doubts:
         yield Phrase("  [CHECK] {doubt}.", doubt=doubt)
 
@@ -151,8 +154,8 @@ def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
 def describe_minimum(manifest: Manifest) -> Lines:
     """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
     least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
-    held = [one for one in manifest.contests if one.has_candidates]
-    small = [contest_name(manifest, one.id) for one in held if one.accept_small]
+    held = [contest for contest in manifest.contests if contest.has_candidates]
+    small = [contest_name(manifest, contest.id) for contest in held if contest.accept_small]
     if len(small) < len(held):
         yield Phrase("Minimum for a result to be opened: {least}.", least=least)
     if small:
@@ -177,10 +180,10 @@ def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contes
                 Phrase(
                     "{place}. {list}: {candidates}",
                     place=place,
-                    list=one.name,
-                    candidates=", ".join(candidate.name for candidate in one.candidates),
+                    list=party.name,
+                    candidates=", ".join(candidate.name for candidate in party.candidates),
                 )
-                for place, one in enumerate(lists, 1)
+                for place, party in enumerate(lists, 1)
             ],
         )
 
@@ -194,9 +197,9 @@ def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
         if question.attachment:
             yield Phrase("  {line}", line=Phrase("Attached text: {file}", file=question.attachment.file))
         yield Phrase("  {line}", line=join_sentences(describe_question(question)))
-        for place, one in enumerate(question.options, 1):
-            yield Phrase("  {place}. {option}", place=place, option=option_label(one))
-            yield from (Phrase("    {lists}", lists=split) for split in describe_joint_list(one))
+        for place, option in enumerate(question.options, 1):
+            yield Phrase("  {place}. {option}", place=place, option=option_label(option))
+            yield from (Phrase("    {lists}", lists=split) for split in describe_joint_list(option))
 
 
 def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
@@ -208,18 +211,20 @@ def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
 
 def _unit_name(manifest: Manifest, unit_id: str) -> str:
     """Return the name of a unit's contest, with its sections if the contest has other units."""
-    unit = next(one for one in manifest.counting.units if one.id == unit_id)
+    unit = next(unit for unit in manifest.counting.units if unit.id == unit_id)
     name = contest_name(manifest, unit.contest)
-    sections = [one.name for one in manifest.contest(unit.contest).sections if one.id in unit.sections]
+    sections = [
+        section.name for section in manifest.contest(unit.contest).sections if section.id in unit.sections
+    ]
     return f"{name} ({', '.join(sections)})" if len(manifest.units_of(unit.contest)) > 1 else name
 
 
-def _describe_seats(name: str, one: ContestResult, outcome: SeatsRecord) -> Lines:
+def _describe_seats(name: str, counted: ContestResult, outcome: SeatsRecord) -> Lines:
     yield Phrase(
         "  {contest}: {voters} of {registered} voted. Valid votes: {cast}. Blank: {blank}.",
         contest=name,
-        voters=one.minutes.voters,
-        registered=one.minutes.registered,
+        voters=counted.minutes.voters,
+        registered=counted.minutes.registered,
         blank=outcome.blank,
         cast=outcome.votes_cast,
     )
@@ -227,50 +232,51 @@ def _describe_seats(name: str, one: ContestResult, outcome: SeatsRecord) -> Line
         Phrase(
             "{list}: {votes}, {seats}",
             list=party.name,
-            votes=Phrase("{number} vote", "{number} votes", each.votes),
-            seats=Phrase("{number} seat", "{number} seats", each.seats),
+            votes=Phrase("{number} vote", "{number} votes", won.votes),
+            seats=Phrase("{number} seat", "{number} seats", won.seats),
         )
-        for party, each in one.questions[0].lists
+        for party, won in counted.questions[0].lists
     ]
     yield Phrase("    {lists}", lists=Joined("; ", outcomes))
-    if elected := [person for each in outcome.lists for person in each.elected]:
+    if elected := [person for party in outcome.lists for person in party.elected]:
         yield Phrase("    Elected: {names}.", names=", ".join(elected))
 
 
-def _describe_answers(name: str, one: ContestResult) -> Lines:
-    voters, registered = one.minutes.voters, one.minutes.registered
+def _describe_answers(name: str, counted: ContestResult) -> Lines:
+    voters, registered = counted.minutes.voters, counted.minutes.registered
     yield Phrase(
         "  {contest}: {voters} of {registered} voted.",
         contest=name,
         voters=voters,
         registered=registered,
     )
-    if one.is_withheld:
+    if counted.is_withheld:
         yield Phrase("  Too few ballots to open, overall or of one weight, under the sealed plan.")
         return
-    for each in one.questions:
-        if each.question.title != one.contest.title:
-            yield Phrase("    {lists}", lists=each.question.title)
-        for line in describe_outcome(each.question, each.outcome, each.registered):
+    for result in counted.questions:
+        if result.question.title != counted.contest.title:
+            yield Phrase("    {lists}", lists=result.question.title)
+        for line in describe_outcome(result.question, result.outcome, result.registered):
             yield Phrase("      {line}", line=line)
 
 
 def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordFolder) -> Lines:
     yield Phrase("Act: the minutes are adopted, {time}.", time=hour_in_words(act.time))
     contests = [
-        read_contest_result(record, election, election.manifest.contest(one.contest)) for one in act.minutes
+        read_contest_result(record, election, election.manifest.contest(minutes.contest))
+        for minutes in act.minutes
     ]
-    outcomes = {one.contest.id: one.outcome for one in contests}
-    for one in contests:
-        name, outcome = contest_name(election.manifest, one.contest.id), one.outcome
+    outcomes = {counted.contest.id: counted.outcome for counted in contests}
+    for counted in contests:
+        name, outcome = contest_name(election.manifest, counted.contest.id), counted.outcome
         if isinstance(outcome, SeatsRecord) and not outcome.withheld:
-            yield from _describe_seats(name, one, outcome)
+            yield from _describe_seats(name, counted, outcome)
         else:
-            yield from _describe_answers(name, one)
-        for sentence in describe_mandates(election.manifest, outcomes, one.contest.id):
+            yield from _describe_answers(name, counted)
+        for sentence in describe_mandates(election.manifest, outcomes, counted.contest.id):
             yield Phrase("    {lists}", lists=sentence)
     yield from describe_drawings(
-        [drawing for one in contests for drawing in one.drawings.values()], election.manifest
+        [drawing for counted in contests for drawing in counted.drawings.values()], election.manifest
     )
     if act.remarks:
         yield Phrase("The bureau's observations:")

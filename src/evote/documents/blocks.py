@@ -131,7 +131,7 @@ class TurnoutByDay:
 
 @dataclass(frozen=True, slots=True)
 class Paragraph:
-    """A paragraph: ordinary, an aside, a verdict, a text that is voted on, or what no reader may miss."""
+    """A paragraph of a document; `kind` selects its style."""
 
     text: Value
     kind: Literal["paragraph", "note", "strong", "quote", "warning"] = "paragraph"
@@ -222,7 +222,7 @@ class Chapter:
 
 @dataclass(frozen=True, slots=True)
 class Caution:
-    """Why a document is not valid: a stamp for every page, and an explanation."""
+    """A reason why a document is not valid: a short stamp for every page, and a sentence of explanation."""
 
     stamp: Phrase
     sentence: Phrase
@@ -230,7 +230,7 @@ class Caution:
 
 @dataclass(frozen=True, slots=True)
 class Printout:
-    """A whole document.
+    """A whole printable document, before translation and layout.
 
     Attributes:
         election: The election's title.
@@ -254,7 +254,7 @@ def prose(sentence: LiteralString, /, **values: object) -> Paragraph:
 
 
 def exact_votes(votes: fractions.Fraction) -> int | Ratio:
-    """Return a union's votes, which the split of a joint list can make a fraction."""
+    """Return a number of votes as an integer, or as a `Ratio` if splitting a joint list made it a fraction."""
     return votes.numerator if votes.denominator == 1 else Ratio(votes.numerator, votes.denominator)
 
 

@@ -44,7 +44,7 @@ def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Bloc
                 Column(Phrase("Detail"), width=4),
                 Column(Phrase("Reason"), width=4),
             ),
-            tuple(_incident_row(one) for one in found),
+            tuple(_incident_row(incident) for incident in found),
         )
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
@@ -62,27 +62,27 @@ def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Bloc
         yield prose("None.")
 
 
-def _incident_row(one: Incident) -> tuple[Cell, ...]:
-    when: Value = DateTime(one.time) if one.time >= 0 else Phrase("before the opening")
-    return (display_name(CHANGES, one.what), when, _incident_detail(one), one.reason)
+def _incident_row(incident: Incident) -> tuple[Cell, ...]:
+    when: Value = DateTime(incident.time) if incident.time >= 0 else Phrase("before the opening")
+    return (display_name(CHANGES, incident.what), when, _incident_detail(incident), incident.reason)
 
 
-def _incident_detail(one: Incident) -> Value:
-    if one.hours_after is not None:
+def _incident_detail(incident: Incident) -> Value:
+    if incident.hours_after is not None:
         return Phrase(
             "Closing at {closes}, for connected voters until {grace}.",
-            closes=DateTime(one.hours_after.closes),
-            grace=DateTime(one.hours_after.grace_ends),
+            closes=DateTime(incident.hours_after.closes),
+            grace=DateTime(incident.hours_after.grace_ends),
         )
-    if one.what in ("suspend", "resume"):
-        return comma_separated(one.contests)
-    if one.cause == "lost":
+    if incident.what in ("suspend", "resume"):
+        return comma_separated(incident.contests)
+    if incident.cause == "lost":
         return Phrase("The previous key was lost.")
-    if one.cause:
+    if incident.cause:
         return Phrase("The previous key was stolen.")
-    if one.what == "software":
-        return Phrase("{before} replaced by {after}", before=one.before[:40], after=one.after[:40])
-    return Phrase("Replaces election {id}.", id=one.before[:16])
+    if incident.what == "software":
+        return Phrase("{before} replaced by {after}", before=incident.before[:40], after=incident.after[:40])
+    return Phrase("Replaces election {id}.", id=incident.before[:16])
 
 
 def observation_blocks(reading: RecordContents) -> Iterator[Block]:
@@ -117,7 +117,9 @@ def signature_blocks(reading: RecordContents) -> Iterator[Block]:
                 time=DateTime(reading.act.time),
             )
         )
-    acted = signed | {holder.trustee for one in reading.contests for holder in one.minutes.key_holders}
+    acted = signed | {
+        holder.trustee for counted in reading.contests for holder in counted.minutes.key_holders
+    }
     yield Signatures(
         tuple(
             (

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Describing the bureau's members and quorum."""
+"""The bureau's members and quorum as translatable text."""
 
 from __future__ import annotations
 
@@ -17,17 +17,17 @@ def describe_member(person: Member | TrusteeRecord) -> Phrase:
 
 
 def describe_members(people: Iterable[Member | TrusteeRecord]) -> Joined:
-    """List people with their roles."""
+    """Format people as "name (role)", separated by commas."""
     return Joined(", ", map(describe_member, people))
 
 
 def describe_bureau(policy: KeyPolicy) -> Joined:
-    """List the whole bureau."""
+    """Format all trustees of a key policy as "name (role)", separated by commas."""
     return describe_members(member for _, member in policy.members)
 
 
 def describe_quorum(policy: KeyPolicy) -> Joined:
-    """Describe the quorum needed to open the box."""
+    """Return how many trustees of each group are needed to decrypt, as in "2 of 4 in 'Delegates'"."""
     return Joined("; ", map(_describe_group, policy.groups))
 
 

@@ -49,7 +49,7 @@ def lists_printout(election: PublicElection, contests: Sequence[str] | None = No
     Spec: DOC-8
     """
     manifest = election.manifest
-    chosen = manifest.contests if contests is None else [manifest.contest(one) for one in contests]
+    chosen = manifest.contests if contests is None else [manifest.contest(contest) for contest in contests]
     test = Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
     return Printout(
         title=_title(chosen),
@@ -57,7 +57,7 @@ def lists_printout(election: PublicElection, contests: Sequence[str] | None = No
         election=manifest.title,
         cautions=(test,) if manifest.mode == "TEST" else (),
         lead=tuple(_first_page(election, chosen)),
-        chapters=tuple(_chapter(one) for one in chosen),
+        chapters=tuple(_chapter(contest) for contest in chosen),
         fingerprint=election.id,
     )
 
@@ -83,15 +83,15 @@ def _first_page(election: PublicElection, contests: Sequence[AnyContest]) -> Ite
             Column(Phrase("Seats"), number=True),
         ),
         tuple(
-            (each.title, one.college, len(each.options), _seats_cell(each))
-            for one in contests
-            for each in one.questions
+            (question.title, contest.college, len(question.options), _seats_cell(question))
+            for contest in contests
+            for question in contest.questions
         ),
     )
 
 
 def _title(contests: Sequence[AnyContest]) -> Phrase:
-    elects = {bool(question.seats) for one in contests for question in one.questions}
+    elects = {bool(question.seats) for contest in contests for question in contest.questions}
     if False not in elects:
         return Phrase("Lists of candidates")
     return Phrase("Candidates and questions" if True in elects else "Questions put to the vote")
@@ -107,11 +107,14 @@ def _chapter(contest: AnyContest) -> Chapter:
     if shares_seats(contest):
         lead += [] if first.title == contest.title else [Paragraph(first.title, kind="strong")]
         lead += [*text_blocks(first), _rules_paragraph(contest, first)]
-        sections = [Section(one.name, tuple(_candidate_blocks(one))) for one in first.options]
+        sections = [Section(option.name, tuple(_candidate_blocks(option))) for option in first.options]
     elif not others and first.title == contest.title:
         lead, sections = list(_question_blocks(contest, first)), []
     else:
-        sections = [Section(one.title, tuple(_question_blocks(contest, one))) for one in contest.questions]
+        sections = [
+            Section(question.title, tuple(_question_blocks(contest, question)))
+            for question in contest.questions
+        ]
     return Chapter(Phrase("The ballot"), contest.title, (contest.body, contest.college), lead, sections)
 
 
@@ -132,11 +135,14 @@ def _question_blocks(contest: AnyContest, question: Question) -> Iterator[Block]
     yield _rules_paragraph(contest, question)
     if question.options:
         yield Items(
-            tuple(Item(Lines((option_label(one), *describe_joint_list(one)))) for one in question.options)
+            tuple(
+                Item(Lines((option_label(option), *describe_joint_list(option))))
+                for option in question.options
+            )
         )
 
 
-def _candidate_blocks(one: Option) -> Iterator[Block]:
-    if said := tuple(describe_affiliation(one)):
+def _candidate_blocks(option: Option) -> Iterator[Block]:
+    if said := tuple(describe_affiliation(option)):
         yield Paragraph(Lines(said))
-    yield Items(tuple(Item(candidate.name) for candidate in one.candidates))
+    yield Items(tuple(Item(candidate.name) for candidate in option.candidates))

@@ -45,42 +45,45 @@ def cerfa_csv(reading: RecordContents) -> bytes:
         StateError: No such vote was opened (DOC-9).
     """
     manifest = reading.election.manifest
-    strikes = any(one.strike for one in manifest.questions.values())
+    strikes = any(question.strike for question in manifest.questions.values())
     found = [
-        (one, each)
-        for one in reading.contests
-        for each in one.questions
-        if each.question.strike or (strikes and not one.contest.has_candidates)
+        (counted, result)
+        for counted in reading.contests
+        for result in counted.questions
+        if result.question.strike or (strikes and not counted.contest.has_candidates)
     ]
-    if all(one.is_withheld for one, _ in found):
+    if all(counted.is_withheld for counted, _ in found):
         raise StateError(
             "This election has no opened vote for lists with strike-outs, which the form is for.",
             check="DOC-9",
         )
     rows: list[_Row] = [(reading.election.manifest.event, reading.election.manifest.title)]
-    rows += [(say_in("fr", one.stamp), say_in("fr", one.sentence)) for one in cautions(reading)]
+    rows += [(say_in("fr", caution.stamp), say_in("fr", caution.sentence)) for caution in cautions(reading)]
     rows += [(say_in("fr", line),) for line in describe_second_round(manifest)]
     rows.append(("Fuseau horaire", say_in("fr", zone_in_words(own_zone()))))
-    for one, each in found:
-        rows += [(), ("Scrutin", each.question.title), ("Collège", one.contest.college)]
+    for counted, each in found:
+        rows += [(), ("Scrutin", each.question.title), ("Collège", counted.contest.college)]
         rows += [
-            ("Ouverture du scrutin", _format_time(one.minutes.opened)),
-            ("Clôture du scrutin", _format_time(one.minutes.closed)),
+            ("Ouverture du scrutin", _format_time(counted.minutes.opened)),
+            ("Clôture du scrutin", _format_time(counted.minutes.closed)),
         ]
-        rows.append(("Électeurs inscrits (A)", one.minutes.registered))
-        rows += _figure_rows(one, each) if one.contest.has_candidates else _rows_without_candidates(each)
+        rows.append(("Électeurs inscrits (A)", counted.minutes.registered))
+        rows += (
+            _figure_rows(counted, each) if counted.contest.has_candidates else _rows_without_candidates(each)
+        )
         rows += [
-            (say_in("fr", line),) for line in describe_mandates(manifest, reading.outcomes, one.contest.id)
+            (say_in("fr", line),)
+            for line in describe_mandates(manifest, reading.outcomes, counted.contest.id)
         ]
     rows += _audience_rows(reading)
     return write_table(rows, separator=";", mark=True)
 
 
-def _rows_without_candidates(one: QuestionResult) -> Iterator[_Row]:
+def _rows_without_candidates(result: QuestionResult) -> Iterator[_Row]:
     yield "Carence", "oui"
     yield "Listes présentées", 0
-    yield "Sièges à pourvoir (P)", one.question.seats
-    yield "Sièges restés vacants", one.outcome.vacant
+    yield "Sièges à pourvoir (P)", result.question.seats
+    yield "Sièges restés vacants", result.outcome.vacant
 
 
 def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
@@ -98,12 +101,14 @@ def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
             "Organisation syndicale", "Suffrages", "Audience (%)", "Au moins 10 %", "Poids (%)",
             "Plus de 30 %", "Plus de 50 %",
         )  # fmt: skip
-    for one in audience.unions if audience.valid else ():
-        share, weight = (f"{rounded_percent(part):f}".replace(".", ",") for part in (one.share, one.weight))
-        ten, *others = (
-            "oui" if is_so else "non" for is_so in (one.reaches_10, one.exceeds_30, one.exceeds_50)
+    for union in audience.unions if audience.valid else ():
+        share, weight = (
+            f"{rounded_percent(part):f}".replace(".", ",") for part in (union.share, union.weight)
         )
-        yield one.union, _decimal(one.votes), share, ten, weight if one.reaches_10 else "", *others
+        ten, *others = (
+            "oui" if is_so else "non" for is_so in (union.reaches_10, union.exceeds_30, union.exceeds_50)
+        )
+        yield union.union, _decimal(union.votes), share, ten, weight if union.reaches_10 else "", *others
 
 
 def _format_time(seconds: int) -> str:
@@ -111,13 +116,13 @@ def _format_time(seconds: int) -> str:
 
 
 def _decimal(value: Fraction) -> str:
-    """Write two decimals, cut off as in the State's own example; the seats never depend on this."""
+    """Format a fraction with two decimals, truncated as in the State's own example; seats never depend on this."""
     whole, hundredths = divmod(int(100 * value), 100)
     return f"{whole},{hundredths:02}"
 
 
-def _figure_rows(contest: ContestResult, one: QuestionResult) -> Iterator[_Row]:
-    outcome, rule = one.outcome, one.question.result
+def _figure_rows(contest: ContestResult, result: QuestionResult) -> Iterator[_Row]:
+    outcome, rule = result.outcome, result.question.result
     yield "Votants (B)", contest.minutes.voters
     if contest.is_withheld:
         yield ("Urne non dépouillée : trop peu de bulletins",)
@@ -129,11 +134,11 @@ def _figure_rows(contest: ContestResult, one: QuestionResult) -> Iterator[_Row]:
             f"Quorum (A × {rule.quorum.fraction})",
             _decimal(rule.quorum.fraction * contest.minutes.registered),
         )
-        yield "Suffrages requis pour le quorum", quorum_needed(one.question, one.registered)
+        yield "Suffrages requis pour le quorum", quorum_needed(result.question, result.registered)
         yield "Quorum atteint", "oui" if outcome.quorum else "non"
-    yield "Listes présentées", len(one.lists)
-    yield "Sièges à pourvoir (P)", one.question.seats
-    yield "Quotient électoral (G = D / P)", _decimal(Fraction(outcome.votes_cast, one.question.seats))
+    yield "Listes présentées", len(result.lists)
+    yield "Sièges à pourvoir (P)", result.question.seats
+    yield "Quotient électoral (G = D / P)", _decimal(Fraction(outcome.votes_cast, result.question.seats))
     yield "Sièges restés vacants", outcome.vacant
     yield ()
     yield (
@@ -142,30 +147,34 @@ def _figure_rows(contest: ContestResult, one: QuestionResult) -> Iterator[_Row]:
         "Sièges au quotient (K = V / G)", *(f"Moyenne pour le siège {step.seat}" for step in outcome.steps),
         "Élu", "Élus de la liste",
     )  # fmt: skip
-    for index in range(len(one.lists)):
-        yield from _candidate_rows(one, index)
+    for index in range(len(result.lists)):
+        yield from _candidate_rows(result, index)
     if not outcome.quorum:
         yield (say_in("fr", Phrase("The quorum is not reached: no seats are allocated.")),)
-    yield from ((say_in("fr", line),) for line in describe_short_lists(one))
+    yield from ((say_in("fr", line),) for line in describe_short_lists(result))
 
 
-def _average_cell(one: QuestionResult, index: int, step: SeatStep) -> str:
+def _average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
     for claim in step.claims:
-        if claim.list == one.question.ids[index]:
+        if claim.list == result.question.ids[index]:
             return _decimal(Fraction(claim.numerator, claim.denominator))
-    return say_in("fr", Phrase("no candidate left")) if has_no_candidate_left(one, index, step.seat) else ""
+    return (
+        say_in("fr", Phrase("no candidate left")) if has_no_candidate_left(result, index, step.seat) else ""
+    )
 
 
-def _candidate_rows(one: QuestionResult, index: int) -> Iterator[_Row]:
-    """Yield a line for each candidate; the figures of the list stand on its first."""
-    party, won = one.lists[index]
-    votes = [won.votes - struck for struck in one.struck(index)]
-    averages = [_average_cell(one, index, step) for step in one.outcome.steps]
-    by_quotient = won.by_quotient if one.outcome.quorum else ""
+def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
+    """Yield a row for each candidate of a list; the first row also has the list's figures."""
+    party, won = result.lists[index]
+    votes = [won.votes - struck for struck in result.struck(index)]
+    averages = [_average_cell(result, index, step) for step in result.outcome.steps]
+    by_quotient = won.by_quotient if result.outcome.quorum else ""
     before = (party.name, _affiliation_cell(party), won.votes)
     after = (sum(votes), len(votes), _decimal(Fraction(sum(votes), len(votes))), by_quotient, *averages)
-    marks = dict.fromkeys(passed_over_places(one.question, one.outcome, index), "non (élu(e) titulaire)")
-    marks |= dict.fromkeys(one.elected_places(index), "élu(e)")
+    marks = dict.fromkeys(
+        passed_over_places(result.question, result.outcome, index), "non (élu(e) titulaire)"
+    )
+    marks |= dict.fromkeys(result.elected_places(index), "élu(e)")
     for place, candidate in enumerate(party.candidates):
         elected = marks.get(place, "")
         if place:
@@ -179,5 +188,7 @@ def _affiliation_cell(party: Option) -> str:
         not party.unions
     ):  # a list that declares no affiliation has its own name there, which is mostly a union's
         return "" if _NO_UNION.search(" ".join(plain_words(party.affiliation))) else party.affiliation
-    parts = sum(one.parts for one in party.unions)
-    return ", ".join(f"{one.name} ({_decimal(Fraction(100 * one.parts, parts))} %)" for one in party.unions)
+    parts = sum(union.parts for union in party.unions)
+    return ", ".join(
+        f"{union.name} ({_decimal(Fraction(100 * union.parts, parts))} %)" for union in party.unions
+    )

@@ -39,39 +39,39 @@ from evote.record.tally import SeatsRecord
 _FIGURES = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
 
 
-def contest_chapter(reading: RecordContents, one: ContestResult) -> Chapter:
+def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
     """Return the minutes of a contest as a chapter.
 
     Spec: DOC-5
     """
-    minutes, stood = one.minutes, one.contest.has_candidates
+    minutes, stood = counted.minutes, counted.contest.has_candidates
     if stood:
-        sections = [Section(Phrase("Turnout and votes"), tuple(_turnout_blocks(reading, one)))]
-        sections += () if one.is_withheld else _result_sections(reading, one)
-        sections.append(Section(Phrase("Turnout by hour"), tuple(_hourly_turnout_blocks(one))))
+        sections = [Section(Phrase("Turnout and votes"), tuple(_turnout_blocks(reading, counted)))]
+        sections += () if counted.is_withheld else _result_sections(reading, counted)
+        sections.append(Section(Phrase("Turnout by hour"), tuple(_hourly_turnout_blocks(counted))))
     else:
-        sections = [Section(Phrase("Result"), tuple(_blocks_without_candidates(one)))]
+        sections = [Section(Phrase("Result"), tuple(_blocks_without_candidates(counted)))]
     sections += [
-        Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading, one.contest.id))),
-        Section(Phrase("Trustees and fingerprints"), tuple(_trustee_and_fingerprint_blocks(one))),
+        Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading, counted.contest.id))),
+        Section(Phrase("Trustees and fingerprints"), tuple(_trustee_and_fingerprint_blocks(counted))),
         Section(Phrase("Observations and complaints"), tuple(observation_blocks(reading))),
         Section(Phrase("Signatures of the bureau"), tuple(signature_blocks(reading))),
     ]
-    done = [_procedure_summary(reading, one)] if stood else []
+    done = [_procedure_summary(reading, counted)] if stood else []
     return Chapter(
         Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
         minutes.title,
         (minutes.body, minutes.college),
         tuple(map(Paragraph, (*describe_second_round(reading.election.manifest), *done))),
         tuple(sections),
-        header=contest_name(reading.election.manifest, one.contest.id),
+        header=contest_name(reading.election.manifest, counted.contest.id),
     )
 
 
-def _blocks_without_candidates(one: ContestResult) -> Iterator[Block]:
-    (each,) = one.questions
+def _blocks_without_candidates(counted: ContestResult) -> Iterator[Block]:
+    (each,) = counted.questions
     rows = (
-        (Phrase("Registered voters"), one.minutes.registered),
+        (Phrase("Registered voters"), counted.minutes.registered),
         (Phrase("Seats to be filled"), each.question.seats),
         (Phrase("Candidates"), 0),
     )
@@ -81,57 +81,57 @@ def _blocks_without_candidates(one: ContestResult) -> Iterator[Block]:
     )
 
 
-def _result_sections(reading: RecordContents, one: ContestResult) -> Iterator[Section]:
+def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterator[Section]:
     """Yield a section for each question; a single vote for lists has one for each of its steps."""
     questions, twice = (
-        one.questions,
-        describe_double_mandates(reading.election.manifest, reading.outcomes, one.contest.id),
+        counted.questions,
+        describe_double_mandates(reading.election.manifest, reading.outcomes, counted.contest.id),
     )
     mandates = [
-        *map(Paragraph, describe_passed_over(one.contest, one.outcome)),
+        *map(Paragraph, describe_passed_over(counted.contest, counted.outcome)),
         *(Paragraph(sentence, kind="warning") for sentence in twice),
     ]
-    for each in questions:
-        rule, title = each.question.result, each.question.title
-        steps = list(list_sections(each, rule, mandates)) if isinstance(rule, SeatsRule) else []
-        if isinstance(one.contest, QuestionContest):
+    for result in questions:
+        rule, title = result.question.result, result.question.title
+        steps = list(list_sections(result, rule, mandates)) if isinstance(rule, SeatsRule) else []
+        if isinstance(counted.contest, QuestionContest):
             inside = [block for step in steps for block in step.blocks] if len(questions) > 1 else []
-            blocks = question_blocks(each, weighted=one.registered != one.minutes.registered)
+            blocks = question_blocks(result, weighted=counted.registered != counted.minutes.registered)
             untitled = Phrase("Rules and thresholds" if steps else "Result")
-            yield Section(untitled if title == one.contest.title else title, (*blocks, *inside))
+            yield Section(untitled if title == counted.contest.title else title, (*blocks, *inside))
         if len(questions) == 1:
             yield from steps
 
 
-def turnout(one: ContestResult) -> Ratio:
+def turnout(counted: ContestResult) -> Ratio:
     """Return a contest's turnout, which is not rounded across a quorum."""
-    limits = tuple(limit for question in one.contest.questions for limit in decision_thresholds(question))
-    return Ratio(one.minutes.voters, one.minutes.registered, percent=True, thresholds=limits)
+    limits = tuple(limit for question in counted.contest.questions for limit in decision_thresholds(question))
+    return Ratio(counted.minutes.voters, counted.minutes.registered, percent=True, thresholds=limits)
 
 
-def _procedure_summary(reading: RecordContents, one: ContestResult) -> Phrase:
-    """Say what the bureau opened, in one paragraph."""
+def _procedure_summary(reading: RecordContents, counted: ContestResult) -> Phrase:
+    """Return the paragraph that says when the vote was open and what the bureau decrypted."""
     return Phrase(
         "The electronic vote was open from {opened} to {closed} ({zone}). {count} The figures below follow from the "
         "public record of the election, and anybody can recompute them.",
-        opened=DateTime(one.minutes.opened),
-        closed=DateTime(one.minutes.closed),
+        opened=DateTime(counted.minutes.opened),
+        closed=DateTime(counted.minutes.closed),
         zone=ZoneName(),
-        count=_decryption_summary(reading, one),
+        count=_decryption_summary(reading, counted),
     )
 
 
-def _decryption_summary(reading: RecordContents, one: ContestResult) -> Phrase:
-    if not one.minutes.voters:
+def _decryption_summary(reading: RecordContents, counted: ContestResult) -> Phrase:
+    if not counted.minutes.voters:
         return Phrase("No ballot was cast.")
-    if one.outcome.withheld:
+    if counted.outcome.withheld:
         return Phrase("Nothing in this contest was opened.")
-    if one.minutes.voters == 1:
+    if counted.minutes.voters == 1:
         return Phrase(
             "After it was closed, the bureau opened the only ballot cast, so the result shows how that person voted."
         )
     manifest = reading.election.manifest
-    units = {unit.id for unit in manifest.units_of(one.contest.id)}
+    units = {unit.id for unit in manifest.units_of(counted.contest.id)}
     alone = any(marks.unit in units and marks.voters == 1 for marks in reading.closing.marks)
     if alone and manifest.counting.minimum < 2:  # under any other minimum, such a unit is merged (SUM-2)
         return Phrase(
@@ -143,25 +143,25 @@ def _decryption_summary(reading: RecordContents, one: ContestResult) -> Phrase:
     )
 
 
-def _turnout_blocks(reading: RecordContents, one: ContestResult) -> Iterator[Block]:
-    minutes = one.minutes
+def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator[Block]:
+    minutes = counted.minutes
     rows: list[tuple[Cell, ...]] = [
         (Phrase("Registered voters"), minutes.registered),
         (Phrase("Voters (attendance marks)"), minutes.voters),
-        (Phrase("Turnout"), turnout(one)),
+        (Phrase("Turnout"), turnout(counted)),
     ]
     if minutes.weight != minutes.voters:
         rows.append((Phrase("Weight of the voters' votes"), minutes.weight))
-    outcome = one.outcome
+    outcome = counted.outcome
     if isinstance(outcome, SeatsRecord) and not outcome.withheld:
         rows += [
             (Phrase("Blank votes"), outcome.blank),
             (Phrase("Valid votes"), Strong(outcome.votes_cast)),
         ]
     yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
-    if one.outcome.withheld:
+    if counted.outcome.withheld:
         few = minutes.voters < reading.election.manifest.counting.minimum
-        seats = any(each.seats for each in one.contest.questions)
+        seats = any(question.seats for question in counted.contest.questions)
         yield Paragraph(
             _why_withheld(few)
             if seats
@@ -171,12 +171,12 @@ def _turnout_blocks(reading: RecordContents, one: ContestResult) -> Iterator[Blo
             )
         )
     elif isinstance(outcome, SeatsRecord):
-        yield _reconciliation(one, outcome)
+        yield _reconciliation(counted, outcome)
 
 
-def _reconciliation(one: ContestResult, outcome: SeatsRecord) -> Paragraph:
-    """Say whether the votes add up to the attendance marks."""
-    cast, blank, weight = outcome.votes_cast, outcome.blank, one.minutes.weight
+def _reconciliation(counted: ContestResult, outcome: SeatsRecord) -> Paragraph:
+    """Return a paragraph that says whether valid and blank votes add up to the attendance marks."""
+    cast, blank, weight = outcome.votes_cast, outcome.blank, counted.minutes.weight
     figures = {"cast": cast, "blank": blank, "weight": weight}
     if cast + blank != weight:
         return prose(
@@ -184,7 +184,7 @@ def _reconciliation(one: ContestResult, outcome: SeatsRecord) -> Paragraph:
             "against {weight}.",
             **figures,
         )
-    if weight != one.minutes.voters:
+    if weight != counted.minutes.voters:
         return prose(
             "Valid votes and blank votes add up to the weight of those who voted: {cast} + {blank} = {weight}.",
             **figures,
@@ -210,20 +210,20 @@ def _why_withheld(few: bool) -> Phrase:
     )
 
 
-def _hourly_turnout_blocks(one: ContestResult) -> Iterator[Block]:
+def _hourly_turnout_blocks(counted: ContestResult) -> Iterator[Block]:
     yield Paragraph(
         Phrase("Hours with few voters are merged with the neighbouring ones."),
         kind="note",
     )
-    yield TurnoutByDay(one.minutes.turnout)
+    yield TurnoutByDay(counted.minutes.turnout)
 
 
-def _trustee_and_fingerprint_blocks(one: ContestResult) -> Iterator[Block]:
-    minutes = one.minutes
+def _trustee_and_fingerprint_blocks(counted: ContestResult) -> Iterator[Block]:
+    minutes = counted.minutes
     holders = tuple(
         (holder.name, display_name(ROLES, holder.role), display_name(MACHINES, holder.machine))
         for holder in minutes.key_holders
-        if minutes.voters and not one.outcome.withheld
+        if minutes.voters and not counted.outcome.withheld
     )
     if holders:
         yield Table(

@@ -35,12 +35,14 @@ def printed_texts(value: object) -> Iterator[str]:
     elif isinstance(value, Part | Mapping):
         yield from printed_texts(list(dict(value).values()))
     elif isinstance(value, Iterable) and not isinstance(value, bytes):
-        for one in value:
-            yield from printed_texts(one)
+        for item in value:
+            yield from printed_texts(item)
 
 
 def missing_fonts(content: object) -> list[Phrase]:
-    """Return a warning for each font package that some texts need and this machine lacks; none without typst.
+    """Return a warning for each font package that this machine lacks to print `content` as PDF.
+
+    `content` is a draft, a manifest, or any collection of strings. Without typst the result is empty.
 
     Spec: DOC-3
     """
@@ -61,9 +63,11 @@ def missing_packages(texts: Iterable[str]) -> dict[str, list[str]]:
     found = {}
     for package, script in _PACKAGES.items():
         needs = [(text, "".join(script.findall(rest[text]))) for text in sorted(rest, key=len)]
-        if examples := list(islice(_unprintable([one for one in needs if one[1]]), _MOST_EXAMPLES)):
+        if examples := list(islice(_unprintable([need for need in needs if need[1]]), _MOST_EXAMPLES)):
             found[package] = [
-                one for one in examples if not any(other in one for other in set(examples) - {one})
+                example
+                for example in examples
+                if not any(other in example for other in set(examples) - {example})
             ]
         rest = {text: script.sub("", rare) for text, rare in rest.items()}
     return found
@@ -71,7 +75,9 @@ def missing_packages(texts: Iterable[str]) -> dict[str, list[str]]:
 
 def _unprintable(texts: Sequence[tuple[str, str]]) -> Iterator[str]:
     """Yield the texts whose characters cannot all be printed, by bisection: each trial takes milliseconds."""
-    if not texts or _can_print(" ".join(sorted({one for _, characters in texts for one in characters}))):
+    if not texts or _can_print(
+        " ".join(sorted({character for _, characters in texts for character in characters}))
+    ):
         return
     if len(texts) == 1:
         yield texts[0][0]
@@ -81,7 +87,7 @@ def _unprintable(texts: Sequence[tuple[str, str]]) -> Iterator[str]:
 
 
 def _can_print(characters: str) -> bool:
-    """Ask typst, which refuses a missing glyph in PDF/UA and otherwise prints a box without a word."""
+    """Tell whether typst has a glyph for every character; only in PDF/UA does it refuse a missing one."""
     try:
         import typst
     except ImportError:

@@ -57,11 +57,11 @@ class LocaleFormatter:
     zone: ZoneInfo
 
     @property
-    def _habits(self) -> _LocaleFormats:
+    def _formats(self) -> _LocaleFormats:
         return _FORMATS[self.language]
 
     def write(self, value: object) -> str:
-        """Format a text, a number or a value from `blocks`.
+        """Format a phrase, a number or a value of `documents.blocks` as text in this language and time zone.
 
         Spec: DOC-2
         """
@@ -73,23 +73,23 @@ class LocaleFormatter:
             case Lines():
                 return "\n".join(map(self.write, value.lines))
             case int():
-                return f"{value:,}".replace(",", self._habits.group)
+                return f"{value:,}".replace(",", self._formats.group)
             case Ratio() if value.denominator == 0:
                 return "–"
             case Ratio():
                 fraction = self.write(Fraction(value.numerator, value.denominator))
-                aid = self.write(
+                approximation = self.write(
                     Approximation(value.numerator, value.denominator, value.percent, value.thresholds)
                 )
-                return f"{fraction}\u00a0{aid}"
+                return f"{fraction}\u00a0{approximation}"
             case Fraction():
                 return f"{self.write(value.numerator)}/{self.write(value.denominator)}"
             case Approximation():
-                return self._aid(value)
+                return self._approximation(value)
             case DateTime():
-                return self._moment(value.seconds)
+                return self._date_time(value.seconds)
             case TimeRange():
-                return self._hours(value)
+                return self._time_range(value)
             case ZoneName():
                 return self.write(zone_in_words(self.zone))
             case Fingerprint():
@@ -98,26 +98,27 @@ class LocaleFormatter:
         return str(value)
 
     def _filled(self, phrase: Phrase) -> Phrase:
-        """Return a phrase with its values formatted."""
+        """Return a phrase with its values formatted for this locale."""
         values: dict[str, object] = {"number": phrase.number} if phrase.plural else {}
         values |= phrase.values
         if not values:
             return phrase
         written = {
-            name: one if isinstance(one, Exception) else self.write(one) for name, one in values.items()
+            name: value if isinstance(value, Exception) else self.write(value)
+            for name, value in values.items()
         }
         return phrase.filled(**written)
 
-    def _aid(self, aid: Approximation) -> str:
-        if aid.denominator == 0:
+    def _approximation(self, approximation: Approximation) -> str:
+        if approximation.denominator == 0:
             return "–"
-        habits, exact = self._habits, fractions.Fraction(aid.numerator, aid.denominator)
-        if aid.percent:
-            shown, exact = rounded_percent(exact, aid.thresholds, places=_DECIMALS), 100 * exact
+        formats, exact = self._formats, fractions.Fraction(approximation.numerator, approximation.denominator)
+        if approximation.percent:
+            shown, exact = rounded_percent(exact, approximation.thresholds, places=_DECIMALS), 100 * exact
         else:
             shown = Decimal(f"{(2 * exact * 10**_DECIMALS + 1) // 2}e-{_DECIMALS}")
         whole, _, decimals = f"{shown:f}".partition(".")
-        number = f"{self.write(int(whole))}{habits.point}{decimals}{habits.percent if aid.percent else ''}"
+        number = f"{self.write(int(whole))}{formats.point}{decimals}{formats.percent if approximation.percent else ''}"
         return f"{'=' if fractions.Fraction(shown) == exact else '≈'}\u00a0{number}"
 
     def local(self, seconds: int) -> datetime:
@@ -127,14 +128,14 @@ class LocaleFormatter:
     def day(self, seconds: int) -> str:
         """Format POSIX seconds as a day and month."""
         local = self.local(seconds)
-        day = self._habits.first if local.day == 1 else str(local.day)
+        day = self._formats.first if local.day == 1 else str(local.day)
         return f"{day} {self.write(MONTHS[local.month - 1])}"
 
     def _hour(self, hour: int, minute: int) -> str:
-        habit = self._habits.hour if minute else self._habits.full_hour
-        return habit.format(hour=hour, minute=minute)
+        pattern = self._formats.hour if minute else self._formats.full_hour
+        return pattern.format(hour=hour, minute=minute)
 
-    def _moment(self, seconds: int) -> str:
+    def _date_time(self, seconds: int) -> str:
         local = self.local(seconds)
         hour = self._hour(local.hour, local.minute)
         if local.replace(fold=0).utcoffset() != local.replace(fold=1).utcoffset():  # the hour comes twice
@@ -143,7 +144,7 @@ class LocaleFormatter:
             Phrase("{day} {year} at {hour}", day=self.day(seconds), year=str(local.year), hour=hour)
         )
 
-    def _hours(self, hours: TimeRange) -> str:
+    def _time_range(self, hours: TimeRange) -> str:
         start, end = self.local(hours.start), self.local(hours.end)
         until, days = self._hour(end.hour, end.minute), (end.date() - start.date()).days
         if days == 1 and (end.hour, end.minute) == (0, 0):
@@ -151,7 +152,7 @@ class LocaleFormatter:
         elif days:
             until = self.write(Phrase("{hour} (+{days} d)", hour=until, days=str(days)))
         since = self._hour(start.hour, start.minute)
-        offsets = {one.replace(fold=fold).utcoffset() for one in (start, end) for fold in (0, 1)}
+        offsets = {time.replace(fold=fold).utcoffset() for time in (start, end) for fold in (0, 1)}
         if len(offsets) > 1:  # the clocks change
             return f"{since}\u00a0{start.tzname()} – {until}\u00a0{end.tzname()}"
         return f"{since} – {until}"

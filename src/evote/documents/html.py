@@ -28,7 +28,10 @@ def _template() -> Template:
 
 def css_text(text: str) -> str:
     """Escape everything but ASCII letters and digits, for use in a CSS string."""
-    return "".join(one if one.isascii() and one.isalnum() else f"\\{ord(one):06x}" for one in text)
+    return "".join(
+        character if character.isascii() and character.isalnum() else f"\\{ord(character):06x}"
+        for character in text
+    )
 
 
 def render_html(document: LayoutData) -> bytes:

@@ -67,14 +67,14 @@ class _Composer:
             "event": paper.event,
             "colours": {"accent": _ACCENT, "track": "#dbd8cf"},
             "election": paper.election,
-            "stamp": self.write(Joined(" – ", (one.stamp for one in paper.cautions))),
-            "cautions": [self.write(one.sentence) for one in paper.cautions],
+            "stamp": self.write(Joined(" – ", (caution.stamp for caution in paper.cautions))),
+            "cautions": [self.write(caution.sentence) for caution in paper.cautions],
             "cautionTitle": self.write(Phrase("Not valid")),
             "page": place.split("\n"),
             "electionLabel": self.write(Phrase("Election")),
             "fingerprint": self.write(Fingerprint(paper.fingerprint)),
             "lead": self.blocks(paper.lead),
-            "chapters": [self.chapter(one) for one in paper.chapters],
+            "chapters": [self.chapter(chapter) for chapter in paper.chapters],
         }
 
     def chapter(self, chapter: Chapter) -> LayoutData:
@@ -85,18 +85,18 @@ class _Composer:
             "header": self.write(chapter.header) or title,
             "subtitle": [line for line in dict.fromkeys(chapter.subtitle) if line != title],
             "lead": self.blocks(chapter.lead),
-            "sections": [self.section(number, one) for number, one in enumerate(chapter.sections, 1)],
+            "sections": [self.section(number, section) for number, section in enumerate(chapter.sections, 1)],
         }
 
     def section(self, number: int, section: Section) -> LayoutData:
         title, blocks = self.write(section.title), self.blocks(section.blocks)
-        for one in blocks:
-            if one.get("caption") == title:  # only screen readers need it again
-                one["captioned"] = False
+        for block in blocks:
+            if block.get("caption") == title:  # only screen readers need it again
+                block["captioned"] = False
         return {"number": number, "title": title, "blocks": blocks}
 
     def blocks(self, blocks: Sequence[Block]) -> list[LayoutData]:
-        return [self.block(one) for one in blocks]
+        return [self.block(block) for block in blocks]
 
     def block(self, block: Block) -> LayoutData:
         match block:
@@ -109,7 +109,10 @@ class _Composer:
             case Items():
                 return {
                     "type": "items",
-                    "items": [{"text": self.write(one.text), "command": one.command} for one in block.items],
+                    "items": [
+                        {"text": self.write(list_id.text), "command": list_id.command}
+                        for list_id in block.items
+                    ],
                 }
             case BarChart():
                 return self.bars(block)
@@ -132,8 +135,8 @@ class _Composer:
             "caption": self.write(table.caption),
             "captioned": True,
             "columns": [
-                {"title": self.write(one.title), "number": one.number, "width": one.width}
-                for one in table.columns
+                {"title": self.write(column.title), "number": column.number, "width": column.width}
+                for column in table.columns
             ],
             "rows": [[self.cell(cell) for cell in row] for row in table.rows],
             "total": table.total,
@@ -162,21 +165,21 @@ class _Composer:
         }
 
     def bars(self, chart: BarChart) -> LayoutData:
-        shades = _shades(one.number for one in chart.bars if one.seats)
+        shades = _shades(bar.number for bar in chart.bars if bar.seats)
         return {
             "type": "bars",
             "caption": self.write(chart.title),
             "captioned": True,
             "bars": [
                 {
-                    "number": str(one.number),
-                    "name": one.name,
-                    "value": self.write(one.value),
-                    "share": self.write(one.share),
-                    "length": min(1000, 1000 * one.value // (one.share.denominator or 1)),
-                    "colours": list(shades.get(one.number, _NO_SEAT)),
+                    "number": str(bar.number),
+                    "name": bar.name,
+                    "value": self.write(bar.value),
+                    "share": self.write(bar.share),
+                    "length": min(1000, 1000 * bar.value // (bar.share.denominator or 1)),
+                    "colours": list(shades.get(bar.number, _NO_SEAT)),
                 }
-                for one in chart.bars
+                for bar in chart.bars
             ],
         }
 

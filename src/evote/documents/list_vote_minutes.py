@@ -36,29 +36,29 @@ from evote.seats.strike_outs import is_demoted
 from evote.seats.unions import union_parts, votes_of_unions
 
 
-def list_sections(one: QuestionResult, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:
+def list_sections(result: QuestionResult, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:
     """Yield the sections of a question under the rule `seats`; `mandates` follow the table of the elected."""
-    yield Section(_title(one), tuple(_vote_blocks(one)))
-    if one.question.strike:
-        yield Section(Phrase("Strike-outs"), tuple(_strike_out_blocks(one, rule)))
-    if one.outcome.quorum:
-        yield Section(Phrase("Allocation of the seats"), tuple(seat_blocks(one, rule)))
-    yield Section(Phrase("Elected"), tuple(_elected_blocks(one, mandates)))
-    if one.question.strike or any(party.unions for party, _ in one.lists):
-        yield Section(Phrase("Votes by union"), tuple(_union_blocks(one)))
+    yield Section(_title(result), tuple(_vote_blocks(result)))
+    if result.question.strike:
+        yield Section(Phrase("Strike-outs"), tuple(_strike_out_blocks(result, rule)))
+    if result.outcome.quorum:
+        yield Section(Phrase("Allocation of the seats"), tuple(seat_blocks(result, rule)))
+    yield Section(Phrase("Elected"), tuple(_elected_blocks(result, mandates)))
+    if result.question.strike or any(party.unions for party, _ in result.lists):
+        yield Section(Phrase("Votes by union"), tuple(_union_blocks(result)))
 
 
-def _strike_out_blocks(one: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
+def _strike_out_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
     yield prose(
         "A candidate's votes are the list's ballots minus the times that the name was struck out. A list wins seats "
         "with the mean of its candidates' votes."
     )
     means: list[tuple[Cell, ...]] = []
-    for index, (party, outcome) in enumerate(one.lists):
-        names, struck = len(party.candidates), sum(one.struck(index))
+    for index, (party, outcome) in enumerate(result.lists):
+        names, struck = len(party.candidates), sum(result.struck(index))
         total = names * outcome.votes - struck
         means.append(
-            (one.name_of(party.id), outcome.votes, struck, total, names, Strong(Ratio(total, names)))
+            (result.name_of(party.id), outcome.votes, struck, total, names, Strong(Ratio(total, names)))
         )
     figures = (
         Phrase("Ballots"),
@@ -70,11 +70,11 @@ def _strike_out_blocks(one: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
     columns = (Column(Phrase("List"), width=1), *(Column(title, number=True) for title in figures))
     yield Table(Phrase("Mean votes of each list"), columns, means)
     yield Paragraph(STRIKE_OUT_RULES[rule.struck])
-    yield from (_candidates_table(one, index) for index in range(len(one.lists)))
+    yield from (_candidates_table(result, index) for index in range(len(result.lists)))
 
 
-def _candidates_table(one: QuestionResult, index: int) -> Table:
-    party, ballots, order = one.question.options[index], one.outcome.votes[index], one.order(index)
+def _candidates_table(result: QuestionResult, index: int) -> Table:
+    party, ballots, order = result.question.options[index], result.outcome.votes[index], result.order(index)
     rows = [
         (
             str(place + 1),
@@ -84,7 +84,7 @@ def _candidates_table(one: QuestionResult, index: int) -> Table:
             Phrase("yes") if is_demoted(struck, ballots) else "–",
             str(order.index(place) + 1),
         )
-        for place, (candidate, struck) in enumerate(zip(party.candidates, one.struck(index), strict=True))
+        for place, (candidate, struck) in enumerate(zip(party.candidates, result.struck(index), strict=True))
     ]
     figures = (Phrase("Strike-outs"), Phrase("Votes"), Phrase("A tenth or more"), Phrase("Final rank"))
     columns = (
@@ -92,19 +92,19 @@ def _candidates_table(one: QuestionResult, index: int) -> Table:
         Column(Phrase("Candidate"), width=1),
         *(Column(title, number=True) for title in figures),
     )
-    return Table(Phrase("Candidates of list {list}", list=one.name_of(party.id)), columns, rows)
+    return Table(Phrase("Candidates of list {list}", list=result.name_of(party.id)), columns, rows)
 
 
-def _title(one: QuestionResult) -> Phrase:
-    """With strike-outs a list's votes are not its ballots."""
-    return Phrase("Ballots by list") if one.question.strike else Phrase("Votes by list")
+def _title(result: QuestionResult) -> Phrase:
+    """Return the title of the table of lists: ballots if names can be struck out, otherwise votes."""
+    return Phrase("Ballots by list") if result.question.strike else Phrase("Votes by list")
 
 
-def _vote_blocks(one: QuestionResult) -> Iterator[Block]:
-    total = one.outcome.votes_cast
+def _vote_blocks(result: QuestionResult) -> Iterator[Block]:
+    total = result.outcome.votes_cast
     rows: list[tuple[Cell, ...]] = []
     bars = []
-    for number, (party, outcome) in enumerate(one.lists, 1):
+    for number, (party, outcome) in enumerate(result.lists, 1):
         name = party.name if party.affiliation == party.name else f"{party.name} ({party.affiliation})"
         share = Approximation(outcome.votes, total, percent=True)
         rows.append((str(number), name, outcome.votes, Fraction(outcome.votes, total), share))
@@ -115,20 +115,20 @@ def _vote_blocks(one: QuestionResult) -> Iterator[Block]:
     columns = (
         Column(Phrase("No.")),
         Column(Phrase("List"), width=1),
-        Column(Phrase("Ballots") if one.question.strike else Phrase("Votes"), number=True),
+        Column(Phrase("Ballots") if result.question.strike else Phrase("Votes"), number=True),
         Column(Phrase("Exact share"), number=True),
         Column(Phrase("Percentage"), number=True),
     )
     in_order = Phrase("Votes for each list, in the sealed order of the lists")
-    yield Table(_title(one) if one.question.strike else in_order, columns, rows, total=True)
-    yield BarChart(_title(one), tuple(bars))
+    yield Table(_title(result) if result.question.strike else in_order, columns, rows, total=True)
+    yield BarChart(_title(result), tuple(bars))
 
 
-def _elected_blocks(one: QuestionResult, mandates: Sequence[Block]) -> Iterator[Block]:
+def _elected_blocks(result: QuestionResult, mandates: Sequence[Block]) -> Iterator[Block]:
     rows: list[tuple[Cell, ...]] = []
-    for index, (party, outcome) in enumerate(one.lists):
-        places = zip(outcome.elected, one.elected_places(index), strict=False)
-        rows += [(name, str(place + 1), one.name_of(party.id)) for name, place in places]
+    for index, (party, outcome) in enumerate(result.lists):
+        places = zip(outcome.elected, result.elected_places(index), strict=False)
+        rows += [(name, str(place + 1), result.name_of(party.id)) for name, place in places]
     columns = (
         Column(Phrase("Name"), width=4),
         Column(Phrase("Place on the list")),
@@ -137,45 +137,45 @@ def _elected_blocks(one: QuestionResult, mandates: Sequence[Block]) -> Iterator[
     yield Table(Phrase("Elected"), columns, rows) if rows else prose("Nobody is elected.")
     yield from mandates
     if rows:
-        yield _seat_chart(one)
-    if one.outcome.vacant:
-        yield Paragraph(describe_vacancies(one.question, one.outcome.vacant))
+        yield _seat_chart(result)
+    if result.outcome.vacant:
+        yield Paragraph(describe_vacancies(result.question, result.outcome.vacant))
 
 
-def _seat_chart(one: QuestionResult) -> SeatChart:
+def _seat_chart(result: QuestionResult) -> SeatChart:
     seats, words = list[int](), list[Phrase]()
-    for number, (_, outcome) in enumerate(one.lists, 1):
+    for number, (_, outcome) in enumerate(result.lists, 1):
         if outcome.seats:
             seats += [number] * outcome.seats
             words.append(Phrase("list {list}: {number}", list=str(number), number=outcome.seats))
-    if one.outcome.vacant:
-        seats += [0] * one.outcome.vacant
-        words.append(Phrase("vacant: {number}", number=one.outcome.vacant))
+    if result.outcome.vacant:
+        seats += [0] * result.outcome.vacant
+        words.append(Phrase("vacant: {number}", number=result.outcome.vacant))
     return SeatChart(
         Phrase("The seats, each with the number of its list"), tuple(seats), comma_separated(words)
     )
 
 
-def _union_blocks(one: QuestionResult) -> Iterator[Block]:
-    if one.outcome.struck:
+def _union_blocks(result: QuestionResult) -> Iterator[Block]:
+    if result.outcome.struck:
         yield prose("A union's votes are the ballots for its lists, whatever names were struck out.")
-    for party in one.question.options:
+    for party in result.question.options:
         yield from (
             prose("{list} – {split}", list=party.name, split=split) for split in describe_joint_list(party)
         )
-    if shared := one.question.shared_affiliations:
+    if shared := result.question.shared_affiliations:
         yield prose("Separate lists of one affiliation are not added up: {unions}.", unions=", ".join(shared))
     columns = (
         Column(Phrase("Union"), width=1),
         Column(Phrase("Votes"), number=True),
         Column(Phrase("Percentage"), number=True),
     )
-    found = votes_of_unions(list(zip(one.outcome.votes, union_parts(one.question), strict=True)))
+    found = votes_of_unions(list(zip(result.outcome.votes, union_parts(result.question), strict=True)))
     rows = tuple(
         (
             union,
             exact_votes(votes),
-            Approximation(votes.numerator, votes.denominator * one.outcome.votes_cast, percent=True),
+            Approximation(votes.numerator, votes.denominator * result.outcome.votes_cast, percent=True),
         )
         for union, votes in found.items()
     )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The whole document of minutes: contests, operations, proof, and why it may not be valid.
+"""Assembling the minutes: a summary, a chapter per contest, the operations, the proof annex, and validity stamps.
 
 Spec: DOC-4
 """
@@ -53,8 +53,8 @@ def minutes_printout(
     Spec: DOC-4
     """
     manifest = reading.election.manifest
-    chosen = reading.contests if contests is None else [reading.contest(one) for one in contests]
-    chapters: list[Chapter] = [contest_chapter(reading, one) for one in chosen]
+    chosen = reading.contests if contests is None else [reading.contest(contest) for contest in contests]
+    chapters: list[Chapter] = [contest_chapter(reading, counted) for counted in chosen]
     if operations:
         chapters.append(operations_chapter(reading))
     chapters.append(proof_chapter(reading))
@@ -90,11 +90,11 @@ def cautions(reading: RecordContents) -> Iterator[Caution]:
 def _first_page(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
     yield from (
-        Paragraph(one, kind="warning") for one in describe_double_mandates(manifest, reading.outcomes)
+        Paragraph(warning, kind="warning") for warning in describe_double_mandates(manifest, reading.outcomes)
     )
     yield from map(Paragraph, describe_second_round(manifest))
     yield _contests_table(reading)
-    struck = any(one.strike for one in manifest.questions.values())
+    struck = any(question.strike for question in manifest.questions.values())
     if elected := _elected_rows(reading):
         yield Table(
             Phrase("Elected, list by list"),
@@ -140,77 +140,82 @@ def _contests_table(reading: RecordContents) -> Table:
             Column(Phrase("Valid votes"), number=True),
             Column(Phrase("Seats filled"), number=True),
         ),
-        tuple(_contest_row(reading, one) for one in reading.contests),
+        tuple(_contest_row(reading, counted) for counted in reading.contests),
     )
 
 
-def _contest_row(reading: RecordContents, one: ContestResult) -> tuple[Cell, ...]:
-    first, *others = questions = one.questions
-    plain = not (others or one.outcome.withheld or any(describe_valid_votes(first.question)))
-    stood = one.contest.has_candidates
-    seats = sum(each.question.seats for each in questions)
-    filled = seats - sum(each.outcome.vacant for each in questions)
-    pairs = [each.question for each in questions if elects_pairs(each.question)]
+def _contest_row(reading: RecordContents, counted: ContestResult) -> tuple[Cell, ...]:
+    first, *others = questions = counted.questions
+    plain = not (others or counted.outcome.withheld or any(describe_valid_votes(first.question)))
+    stood = counted.contest.has_candidates
+    seats = sum(result.question.seats for result in questions)
+    filled = seats - sum(result.outcome.vacant for result in questions)
+    pairs = [result.question for result in questions if elects_pairs(result.question)]
     places = (
-        describe_seats(pairs[0], seats) if pairs and sum(each.seats for each in pairs) == seats else seats
+        describe_seats(pairs[0], seats)
+        if pairs and sum(question.seats for question in pairs) == seats
+        else seats
     )
     return (
-        contest_name(reading.election.manifest, one.contest.id),
-        one.minutes.registered,
-        one.minutes.voters if stood else "–",
-        turnout(one) if stood else "–",
+        contest_name(reading.election.manifest, counted.contest.id),
+        counted.minutes.registered,
+        counted.minutes.voters if stood else "–",
+        turnout(counted) if stood else "–",
         first.outcome.blank if plain and stood else "–",
         first.outcome.votes_cast if plain and stood else "–",
         Phrase("{filled} of {seats}", filled=filled, seats=places) if seats else "–",
     )
 
 
-def _question_label(reading: RecordContents, one: ContestResult, question: Question) -> Phrase | str:
-    """Name a question, with its contest if that is needed to tell it from another."""
+def _question_label(reading: RecordContents, counted: ContestResult, question: Question) -> Phrase | str:
+    """Return a question's title, with its contest if another question has the same title."""
     manifest = reading.election.manifest
-    name = contest_name(manifest, one.contest.id)
-    if question.title == one.contest.title:
+    name = contest_name(manifest, counted.contest.id)
+    if question.title == counted.contest.title:
         return name
-    alike = sum(each.title == question.title for each in manifest.questions.values())
+    alike = sum(other.title == question.title for other in manifest.questions.values())
     return Phrase("{name}: {detail}", name=name, detail=question.title) if alike > 1 else question.title
 
 
 def _elected_rows(reading: RecordContents) -> tuple[tuple[Cell, ...], ...]:
     return tuple(
         (
-            _question_label(reading, one, each.question),
-            each.name_of(party.id),
+            _question_label(reading, counted, result.question),
+            result.name_of(party.id),
             outcome.votes,
             outcome.seats,
             ", ".join(outcome.elected),
         )
-        for one in reading.contests
-        for each in one.questions
-        for party, outcome in each.lists
+        for counted in reading.contests
+        for result in counted.questions
+        for party, outcome in result.lists
         if outcome.seats
     )
 
 
 def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
     """Yield the results that the table of lists does not show."""
-    for one in reading.contests:
-        if one.is_withheld:
-            yield contest_name(reading.election.manifest, one.contest.id), Phrase("Too few ballots to open.")
+    for counted in reading.contests:
+        if counted.is_withheld:
+            yield (
+                contest_name(reading.election.manifest, counted.contest.id),
+                Phrase("Too few ballots to open."),
+            )
             continue
-        for each in one.questions:
-            if any(outcome.won for _, outcome in each.lists):
+        for result in counted.questions:
+            if any(outcome.won for _, outcome in result.lists):
                 said = (
-                    *describe_list_ties(each.question, each.outcome),
-                    *describe_passed_over(one.contest, one.outcome),
+                    *describe_list_ties(result.question, result.outcome),
+                    *describe_passed_over(counted.contest, counted.outcome),
                 )
             else:
                 said = (
-                    *describe_verdict(each.question, each.outcome, each.registered),
-                    *describe_candidate_tie(each.question, each.outcome),
-                    *describe_valid_votes(each.question),
+                    *describe_verdict(result.question, result.outcome, result.registered),
+                    *describe_candidate_tie(result.question, result.outcome),
+                    *describe_valid_votes(result.question),
                 )
             if said:
-                yield _question_label(reading, one, each.question), Lines(said)
+                yield _question_label(reading, counted, result.question), Lines(said)
 
 
 def _audience_blocks(reading: RecordContents) -> Iterator[Block]:
@@ -228,17 +233,17 @@ def _audience_blocks(reading: RecordContents) -> Iterator[Block]:
             Phrase("Over 50%"),
         )
         columns = (Column(Phrase("Union"), width=1), *(Column(title, number=True) for title in titles))
-        yield Table(audience_title(), columns, [_union_row(one) for one in audience.unions])
+        yield Table(audience_title(), columns, [_union_row(union) for union in audience.unions])
     if audience.valid or audience.withheld:
         yield Paragraph(describe_audience_basis(manifest, audience))
 
 
-def _union_row(one: UnionAudience) -> tuple[Cell, ...]:
+def _union_row(union: UnionAudience) -> tuple[Cell, ...]:
     def said(reached: bool) -> Cell:
         return Strong(Phrase("yes")) if reached else Phrase("no")
 
     share, weight = (
-        Approximation(*part.as_integer_ratio(), percent=True) for part in (one.share, one.weight)
+        Approximation(*part.as_integer_ratio(), percent=True) for part in (union.share, union.weight)
     )
-    weighed = (weight, said(one.exceeds_30), said(one.exceeds_50)) if one.reaches_10 else ("–",) * 3
-    return (one.union, exact_votes(one.votes), share, said(one.reaches_10), *weighed)
+    weighed = (weight, said(union.exceeds_30), said(union.exceeds_50)) if union.reaches_10 else ("–",) * 3
+    return (union.union, exact_votes(union.votes), share, said(union.reaches_10), *weighed)

@@ -56,8 +56,8 @@ def operations_chapter(reading: RecordContents) -> Chapter:
 def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
     groups = reading.election.manifest.policy.groups
     needs = [
-        Phrase("{number} of {size} in '{group}'", number=one.threshold, size=one.size, group=one.name)
-        for one in groups
+        Phrase("{number} of {size} in '{group}'", number=group.threshold, size=group.size, group=group.name)
+        for group in groups
     ]
     yield prose(
         "The key that opens the ballot box is divided among the trustees. Opening it requires: {needs}.",
@@ -155,14 +155,14 @@ def _destruction_blocks(reading: RecordContents) -> Iterator[Block]:
         yield prose("No destruction of a key share had been declared when the record was ended.")
         return
     rows: list[tuple[Cell, ...]] = []
-    for one in reading.destroyed:
-        _, member = reading.election.manifest.policy.find(one.trustee)
+    for statement in reading.destroyed:
+        _, member = reading.election.manifest.policy.find(statement.trustee)
         rows.append(
             (
                 member.name,
                 display_name(ROLES, member.role),
-                DateTime(one.time),
-                display_name(DESTRUCTIONS, one.method),
+                DateTime(statement.time),
+                display_name(DESTRUCTIONS, statement.method),
             )
         )
     yield Table(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a question has decided, in plain sentences, for paper, terminal and web pages alike.
+"""A question's result as translatable sentences, for documents, the terminal and web pages.
 
 `registered` is always the total weight of the contest's roll.
 
@@ -23,14 +23,17 @@ from evote.seats.motions import MotionResult, motion_result
 
 
 def decision_thresholds(question: Question) -> tuple[Fraction, ...]:
-    """Return a question's majority and quorum, across which no percentage may be rounded (SEA-21)."""
+    """Return a question's majority and quorum as fractions, to pass to `rounded_percent` (SEA-21)."""
     rule = question.result
     majority = (rule.majority.fraction,) if isinstance(rule, AnswerRule | MostVotesRule) else ()
     return (*majority, rule.quorum.fraction) if isinstance(rule, AnswerRule | SeatsRule) else majority
 
 
 def quorum_needed(question: Question, registered: int) -> int:
-    """Return the fewest votes that are a quorum; 0 if none is required (SEA-15)."""
+    """Return the fewest votes that reach a question's quorum, or 0 if it has none (SEA-15).
+
+    `registered` is the total weight of the contest's roll, as in `QuestionResult`.
+    """
     rule = question.result
     return ceil(rule.quorum.fraction * registered) if isinstance(rule, SeatsRule | AnswerRule) else 0
 
@@ -45,8 +48,8 @@ def votes_to_win(question: Question, outcome: QuestionOutcome, registered: int) 
 
 
 def winning_options(question: Question, outcome: QuestionOutcome) -> tuple[str, ...]:
-    """Return the ids of the options that win. An earlier record may name an abstention, which decides nothing."""
-    return tuple(one for one in outcome.winners if one not in abstentions(question))
+    """Return the ids of a question's winning options, leaving out an abstention that an old record may name."""
+    return tuple(option_id for option_id in outcome.winners if option_id not in abstentions(question))
 
 
 def _counts_abstentions(question: Question) -> bool:
@@ -54,7 +57,7 @@ def _counts_abstentions(question: Question) -> bool:
 
 
 def valid_votes_label(question: Question) -> Phrase:
-    """Name an outcome's `votes_cast`, with what it includes that a reader would not expect."""
+    """Return the label for `outcome.votes_cast`: "Valid votes", and whether empty ballots or abstentions count."""
     if not question.least:
         return Phrase("Valid votes, including empty ballots")
     return (
@@ -65,7 +68,7 @@ def valid_votes_label(question: Question) -> Phrase:
 
 
 def describe_valid_votes(question: Question) -> Iterator[Phrase]:
-    """Say what the sealed rule counts as a valid vote, where a reader would not expect it."""
+    """Yield a sentence if the question counts empty ballots as valid votes, and one if it counts abstentions."""
     if question.empty_ballots_raise_majority:
         yield Phrase("Under the sealed rule, empty ballots count as valid votes and raise the majority.")
     elif not question.least:
@@ -75,7 +78,10 @@ def describe_valid_votes(question: Question) -> Iterator[Phrase]:
 
 
 def describe_verdict(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
-    """Say, line by line, what a question has decided; it was opened, or has no candidates."""
+    """Yield sentences that state a question's result: adopted or rejected, who is elected, which seats are vacant.
+
+    The arguments are the fields of a `QuestionResult`. Do not call it for a contest that `is_withheld`.
+    """
     if not question.options:
         yield Phrase("No candidate stood.")
     elif not outcome.quorum:
@@ -93,34 +99,34 @@ def describe_verdict(question: Question, outcome: QuestionOutcome, registered: i
         yield from _describe_elected(question, outcome)
     if outcome.vacant:
         yield describe_vacancies(question, outcome.vacant)
-    for one in outcome.median:
-        yield Phrase("Median grade: {grade}.", grade=_option(question, one).name)
+    for option_id in outcome.median:
+        yield Phrase("Median grade: {grade}.", grade=_option(question, option_id).name)
 
 
 def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    """Say which seats a tie between lists decided: not those after which every tied list won a seat anyway."""
+    """Yield a sentence for each seat that a tie between lists decided, unless every tied list won one anyway."""
     for place, step in enumerate(outcome.steps):
         served = {later.winner for later in outcome.steps[place:]}
         if step.decided_by != "no-effect" and not served.issuperset(step.tied):
             yield Phrase(
                 "Tied for seat {seat}: {tied}. It goes to {list} ({rule}).",
                 seat=step.seat,
-                tied=" / ".join(_option(question, one).name for one in step.tied),
+                tied=" / ".join(_option(question, option_id).name for option_id in step.tied),
                 list=_option(question, step.winner).name,
                 rule=display_name(DECISIONS, step.decided_by),
             )
 
 
 def describe_candidate_tie(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    """Say who was tied where the most votes win, and what decided between them."""
+    """Yield a sentence on who was tied for the last seats of a most-votes question, and how it was settled."""
     if outcome.tied:
-        tied = ", ".join(_option(question, one).name for one in outcome.tied)
+        tied = ", ".join(_option(question, option_id).name for option_id in outcome.tied)
         how = Phrase("Lots were drawn." if outcome.lots else "The oldest candidate goes first.")
         yield Joined(" ", [Phrase("Tied for the last seats: {tied}.", tied=tied), how])
 
 
 def describe_vacancies(question: Question, number: int) -> Phrase:
-    """Say how many seats are not filled."""
+    """Return a sentence that gives the number of seats or pairs left vacant."""
     if elects_pairs(question):
         return Phrase("{number} pair remains to be elected.", "{number} pairs remain to be elected.", number)
     return Phrase("{number} seat remains vacant.", "{number} seats remain vacant.", number)
@@ -161,15 +167,15 @@ def _describe_motion(motion: MotionResult) -> Phrase:
 def _describe_winning_answer(question: Question, outcome: QuestionOutcome, registered: int) -> Phrase:
     needed = majority_of(question, outcome, registered).needed
     votes = {
-        one: number
-        for one, number in zip(question.ids, outcome.votes, strict=True)
-        if one not in abstentions(question)
+        option_id: number
+        for option_id, number in zip(question.ids, outcome.votes, strict=True)
+        if option_id not in abstentions(question)
     }
-    for one in winning_options(question, outcome):
+    for option_id in winning_options(question, outcome):
         return Phrase(
             "Result: {answer}, with {votes}; {needed}.",
-            answer=_option(question, one).name,
-            votes=_votes(votes[one]),
+            answer=_option(question, option_id).name,
+            votes=_votes(votes[option_id]),
             needed=_needed(needed),
         )
     if max(votes.values(), default=0) >= needed:
@@ -178,37 +184,37 @@ def _describe_winning_answer(question: Question, outcome: QuestionOutcome, regis
 
 
 def _candidate_names(option: Option) -> str:
-    """Return who an option stands for: its name, unless that is only a label."""
-    names = [one.name for one in option.candidates]
+    """Return an option's name if it contains its candidates' names, and otherwise those names."""
+    names = [candidate.name for candidate in option.candidates]
     return option.name if all(name in option.name for name in names) else " / ".join(names)
 
 
 def _describe_elected(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    names = [_candidate_names(_option(question, one)) for one in outcome.winners]
-    names += [name for one in outcome.lists for name in one.elected]
+    names = [_candidate_names(_option(question, option_id)) for option_id in outcome.winners]
+    names += [name for party in outcome.lists for name in party.elected]
     if not names:
         yield Phrase("Nobody is elected.")
     elif elects_pairs(question):
         yield Phrase("Elected ({pairs}):", pairs=describe_seats(question, len(names)))
-        yield from (Phrase("{text}", text=one) for one in names)
+        yield from (Phrase("{text}", text=name) for name in names)
     else:
         yield Phrase("Elected: {names}.", "Elected: {names}.", len(names), names=", ".join(names))
 
 
 def describe_outcome(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
-    """Yield a question's votes and verdict, in lines to read aloud; it was opened, or has no candidates."""
+    """Yield a question's votes per option and its result, as lines to read aloud; not for a withheld contest."""
     if question.options:
         totals = [Phrase("{name}: {detail}.", name=valid_votes_label(question), detail=outcome.votes_cast)]
         if question.blank:
             totals.append(Phrase("Blank: {blank}.", blank=outcome.blank))
         yield Joined(" ", totals)
-    for index, (one, number) in enumerate(zip(question.options, outcome.votes, strict=True)):
+    for index, (option, number) in enumerate(zip(question.options, outcome.votes, strict=True)):
         parts = [_votes(number)]
         if outcome.struck:
             parts = [Phrase("{number} ballot", "{number} ballots", number)]
             parts.append(Phrase("{number} strike-out", "{number} strike-outs", sum(outcome.struck[index])))
         if outcome.lists:
             parts.append(seats_in_words(outcome.lists[index].seats))
-        yield Phrase("{name}: {detail}", name=one.name, detail=Joined(", ", parts))
+        yield Phrase("{name}: {detail}", name=option.name, detail=Joined(", ", parts))
     yield from describe_candidate_tie(question, outcome)
     yield from describe_verdict(question, outcome, registered)

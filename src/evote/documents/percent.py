@@ -21,10 +21,10 @@ def rounded_percent(share: Fraction, thresholds: Iterable[Fraction] = (), *, pla
         thresholds: Besides 0, 10, 30, 50 and 100 %, such as a question's majority and quorum.
         places: The fewest decimals.
     """
-    others = [one for one in (*THRESHOLDS, *thresholds) if one != share]
+    others = [threshold for threshold in (*THRESHOLDS, *thresholds) if threshold != share]
     while True:
         scale = 10 ** (places + 2)
         digits = (2 * share * scale + 1) // 2
-        if all((Fraction(digits, scale) - one) * (share - one) > 0 for one in others):
+        if all((Fraction(digits, scale) - threshold) * (share - threshold) > 0 for threshold in others):
             return Decimal(f"{digits}e-{places}")
         places += 1

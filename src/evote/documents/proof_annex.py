@@ -24,7 +24,7 @@ from evote.phrases import Phrase
 
 
 def proof_chapter(reading: RecordContents) -> Chapter:
-    """Return the annex of the proof as a chapter.
+    """Return the annex of the minutes that explains how to verify the count.
 
     Spec: DOC-6
     """

@@ -47,8 +47,8 @@ _OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase
 
 
 def text_blocks(question: Question) -> Iterator[Block]:
-    """Yield the text that is voted on, and what identifies an attached one."""
-    yield from (Paragraph(one, kind="quote") for one in question.details or ())
+    """Yield the paragraphs of the text that is voted on, and the name and fingerprint of any attached file."""
+    yield from (Paragraph(paragraph, kind="quote") for paragraph in question.details or ())
     if text := question.attachment:
         yield prose(
             "Attached text: file {file} of the public record. Its fingerprint (SHA-256): {digest}",
@@ -57,35 +57,37 @@ def text_blocks(question: Question) -> Iterator[Block]:
         )
 
 
-def question_blocks(one: QuestionResult, *, weighted: bool) -> Iterator[Block]:
+def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block]:
     """Yield a question's rule and figures; under the rule `seats`, the lists follow in sections of their own."""
-    yield from text_blocks(one.question)
-    if rules := [*describe_winning_rule(one.question), *describe_valid_votes(one.question)]:
+    yield from text_blocks(result.question)
+    if rules := [*describe_winning_rule(result.question), *describe_valid_votes(result.question)]:
         yield Paragraph(join_sentences(rules))
     columns = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
-    yield Table(Phrase("Votes and thresholds"), columns, list(_threshold_rows(one, weighted=weighted)))
-    if one.lists:
-        if not one.outcome.quorum:
+    yield Table(Phrase("Votes and thresholds"), columns, list(_threshold_rows(result, weighted=weighted)))
+    if result.lists:
+        if not result.outcome.quorum:
             yield prose("The quorum is not reached: no seats are allocated.")
         return
-    yield from _vote_blocks(one)
-    if one.outcome.tied:
-        tied = comma_separated([one.name_of(option) for option in one.outcome.tied])
+    yield from _vote_blocks(result)
+    if result.outcome.tied:
+        tied = comma_separated([result.name_of(option) for option in result.outcome.tied])
         yield prose("Tied for the last seats: {tied}.", tied=tied)
         yield from (
-            lots_blocks(one, one.drawing) if one.drawing else [prose("The oldest candidate goes first.")]
+            lots_blocks(result, result.drawing)
+            if result.drawing
+            else [prose("The oldest candidate goes first.")]
         )
-    if decided := tuple(describe_verdict(one.question, one.outcome, one.registered)):
+    if decided := tuple(describe_verdict(result.question, result.outcome, result.registered)):
         yield Paragraph(Lines(decided), kind="strong")
 
 
-def _threshold_rows(one: QuestionResult, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
-    question, outcome = one.question, one.outcome
+def _threshold_rows(result: QuestionResult, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
+    question, outcome = result.question, result.outcome
     rule, apart = question.result, counted_apart(question, outcome.votes)
-    base = rule.of if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else ""
-    quorum = quorum_needed(question, one.registered)
+    base = rule.of if isinstance(rule, AnswerRule | MostVotesRule) and result.needed else ""
+    quorum = quorum_needed(question, result.registered)
     if quorum or base == "registered":
-        yield Phrase("Votes of the electorate" if weighted else "Registered voters"), one.registered
+        yield Phrase("Votes of the electorate" if weighted else "Registered voters"), result.registered
     if base == "voters" or (quorum and isinstance(rule, AnswerRule)):
         label = Phrase("Votes of those who voted" if weighted else "Voters")
         yield label, outcome.blank + apart + outcome.votes_cast
@@ -97,17 +99,19 @@ def _threshold_rows(one: QuestionResult, *, weighted: bool) -> Iterator[tuple[Ce
     if quorum:
         yield Phrase("Needed for the quorum"), quorum
         yield Phrase("Quorum reached"), Phrase("yes") if outcome.quorum else Phrase("no")
-    if one.needed:
-        yield Phrase("Needed for the majority"), one.needed
+    if result.needed:
+        yield Phrase("Needed for the majority"), result.needed
 
 
-def _vote_blocks(one: QuestionResult) -> Iterator[Block]:
-    question, outcome, total = one.question, one.outcome, one.outcome.votes_cast
+def _vote_blocks(result: QuestionResult) -> Iterator[Block]:
+    question, outcome, total = result.question, result.outcome, result.outcome.votes_cast
     rule, limits = question.result, decision_thresholds(question)
     grades = isinstance(rule, CountsRule) and rule.grades
     # A share of the valid votes alone would look like a majority that was not reached.
-    other = _OTHER_BASES.get(rule.of) if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else None
-    base = majority_of(question, outcome, one.registered).base
+    other = (
+        _OTHER_BASES.get(rule.of) if isinstance(rule, AnswerRule | MostVotesRule) and result.needed else None
+    )
+    base = majority_of(question, outcome, result.registered).base
     rows: list[tuple[Cell, ...]] = []
     bars = []
     figures = zip(question.options, outcome.votes, accumulate(outcome.votes), strict=True)
@@ -115,7 +119,7 @@ def _vote_blocks(one: QuestionResult) -> Iterator[Block]:
         name, share = option_label(option), Approximation(votes, total, percent=True, thresholds=limits)
         shown = Strong(name) if option.id in (*winning_options(question, outcome), *outcome.median) else name
         shares: list[Cell] = ["–", "–"]
-        if one.is_valid_vote(option.id):
+        if result.is_valid_vote(option.id):
             shares = (
                 [share, Approximation(reached, total, percent=True)]
                 if grades

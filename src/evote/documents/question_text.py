@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Contests, questions and their rules in plain sentences, for paper, terminal and web pages alike.
+"""Contests, questions and their rules as translatable sentences, for documents, the terminal and web pages.
 
 Spec: DOC-5, DOC-8
 """
@@ -44,12 +44,12 @@ def join_sentences(sentences: Iterable[Phrase]) -> Phrase:
 def contest_name(election: Election, contest_id: str) -> str:
     """Return a contest's title, with its college if another contest has the same title."""
     contest = election.contest(contest_id)
-    alike = sum(one.title == contest.title for one in election.contests)
+    alike = sum(other.title == contest.title for other in election.contests)
     return f"{contest.title}, {contest.college}" if alike > 1 else contest.title
 
 
 def describe_second_round(election: Election) -> Iterator[Phrase]:
-    """Say that a second round's results are not those of the whole election; nothing for any other."""
+    """Yield a note that the results cover only a second round; nothing for any other election."""
     if is_second_round(election):
         yield Phrase(
             "This is a second round, for the seats that the first left vacant. Anybody elected in the first round is "
@@ -66,27 +66,28 @@ def percent_in_words(share: Fraction, *, places: int = 2) -> Phrase:
 
 
 def _exact_share(share: Fraction) -> Phrase | str:
+    """Format a fraction as a whole percentage if that is exact, and otherwise as "4/7"."""
     return percent_in_words(share, places=0) if 100 % share.denominator == 0 else str(share)
 
 
 def fraction_in_words(part: Fraction) -> Phrase | str:
-    """Return a majority or a quorum exactly: «two thirds», «55%» or «4/7»."""
+    """Format a majority or quorum exactly: "two thirds", "55%" or "4/7"."""
     return _PARTS.get(part) or _exact_share(part)
 
 
 def seats_in_words(number: int) -> Phrase:
-    """Return a number of seats."""
+    """Format a number of seats, as in "3 seats"."""
     return Phrase("{number} seat", "{number} seats", number)
 
 
 def elects_pairs(question: Question) -> bool:
     """Tell whether each seat of a question goes to two people who stand together."""
-    sizes = {len(one.candidates) for one in question.options}
+    sizes = {len(option.candidates) for option in question.options}
     return isinstance(question.result, MostVotesRule) and sizes == {2}
 
 
 def describe_seats(question: Question, number: int | None = None) -> Phrase:
-    """Return a number of a question's seats or pairs; by default, all that it fills."""
+    """Return "3 seats" or "3 pairs", as fits the question; `number` defaults to all that it fills."""
     number = question.seats if number is None else number
     return (
         Phrase("{number} pair", "{number} pairs", number)
@@ -96,39 +97,39 @@ def describe_seats(question: Question, number: int | None = None) -> Phrase:
 
 
 def option_label(option: Option) -> Phrase | str:
-    """Return an option's name, with its affiliation and candidates if they say more."""
+    """Return an option's name, with its affiliation and candidates unless the name already gives them."""
     name = option.name if option.affiliation == option.name else f"{option.name} ({option.affiliation})"
-    names = [one.name for one in option.candidates]
-    if all(one in option.name for one in names):
+    names = [candidate.name for candidate in option.candidates]
+    if all(name in option.name for name in names):
         return name
     return Phrase("{name}: {detail}", name=name, detail=", ".join(names))
 
 
 def describe_joint_list(option: Option) -> Iterator[Phrase]:
-    """Say how the votes for a joint list are divided, which counts only if the voters were told."""
-    total = sum(one.parts for one in option.unions)
+    """Yield a sentence on how a joint list's votes are divided among its unions; nothing for other options."""
+    total = sum(union.parts for union in option.unions)
     if option.unions:
         shares = (
-            Phrase("{union} {parts}", union=one.name, parts=_exact_share(Fraction(one.parts, total)))
-            for one in option.unions
+            Phrase("{union} {parts}", union=union.name, parts=_exact_share(Fraction(union.parts, total)))
+            for union in option.unions
         )
         yield Phrase("Joint list; its votes are divided as follows: {shares}.", shares=Joined(", ", shares))
 
 
 def describe_affiliation(option: Option) -> Iterator[Phrase]:
-    """Say which unions stand behind a list, unless its name does."""
+    """Yield a list's union affiliation, unless that is its name, and how a joint list divides its votes."""
     if option.affiliation != option.name:
         yield Phrase("Affiliation: {union}.", union=option.affiliation)
     yield from describe_joint_list(option)
 
 
 def describe_no_candidates() -> Phrase:
-    """Say that nobody stands in a contest (QST-9)."""
+    """Return the sentence to show instead of the ballot of a contest without candidates (QST-9)."""
     return Phrase("There are no candidates, so there is no vote.")
 
 
 def how_to_vote(question: Question) -> Phrase:
-    """Say what a voter may mark."""
+    """Return the instruction that tells a voter how many options they may choose."""
     least, most = question.least, question.most
     if not question.options:
         return describe_no_candidates()
@@ -148,7 +149,7 @@ def how_to_vote(question: Question) -> Phrase:
 
 
 def describe_winning_rule(question: Question) -> Iterator[Phrase]:
-    """Say how the result follows from the votes."""
+    """Yield sentences for voters on a question's seats, quorum and required majority."""
     rule = question.result
     if elects_pairs(question):
         yield Phrase("{number} pair is to be elected.", "{number} pairs are to be elected.", question.seats)
@@ -191,7 +192,7 @@ def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[
 
 
 def describe_question(question: Question) -> Iterator[Phrase]:
-    """Say all that a bureau seals about a question, but for its text and options."""
+    """Yield a question's voting instruction, winning rule and strike-out rule."""
     yield how_to_vote(question)
     yield from describe_winning_rule(question)
     yield from describe_strike_out_rule(question)

@@ -36,7 +36,12 @@ from evote.verify.tally_files import read_ties
 
 @dataclass(frozen=True, slots=True)
 class QuestionResult:
-    """A question, its outcome, and any drawing of lots that broke a tie; `registered` is the roll's weight."""
+    """A question with its counted outcome.
+
+    Attributes:
+        drawing: The drawing of lots that broke a tie, if any.
+        registered: The total weight of the contest's roll; without weights, the number of registered voters.
+    """
 
     question: Question
     outcome: QuestionOutcome
@@ -45,20 +50,20 @@ class QuestionResult:
 
     @property
     def lists(self) -> tuple[tuple[Option, ListOutcome], ...]:
-        """Each list with its seats, in the sealed order; nothing under a rule other than `seats`."""
+        """Each list with its votes and seats, in ballot order; empty unless seats are shared among lists."""
         return tuple(zip(self.question.options, self.outcome.lists, strict=False))
 
     def number_of(self, option: str) -> int:
-        """Return the number of an option: its place, from 1."""
+        """Return the position on the ballot, from 1, of the option with this id."""
         return self.question.ids.index(option) + 1
 
     def name_of(self, option: str) -> str:
-        """Return number and name of an option."""
+        """Return the position and name of the option with this id, as in "2. Avenir"."""
         number = self.number_of(option)
         return f"{number}. {self.question.options[number - 1].name}"
 
     def struck(self, index: int) -> tuple[int, ...]:
-        """Return how often each name of a list was struck out; `index` counts from 0."""
+        """Return how often each candidate of the list at `index` (from 0) was struck out."""
         return (
             self.outcome.struck[index]
             if self.outcome.struck
@@ -66,41 +71,49 @@ class QuestionResult:
         )
 
     def order(self, index: int) -> tuple[int, ...]:
-        """Return the places of a list's names, from 0, in the order in which they take seats (SEA-14)."""
+        """Return the positions (from 0) of a list's candidates, in the order in which they take seats (SEA-14)."""
         rule = self.question.result
         return order_names(
             self.struck(index), self.outcome.votes[index], rule.struck if isinstance(rule, SeatsRule) else ""
         )
 
     def elected_places(self, index: int) -> tuple[int, ...]:
-        """Return the places of those who fill a list's seats."""
+        """Return the positions (from 0) of the elected candidates of the list at `index`."""
         return elected_places(self.question, self.outcome, index)
 
     def seats_won(self, index: int) -> int:
-        """Return how many seats an option fills."""
+        """Return how many seats the option at `index` (from 0) fills."""
         if self.outcome.lists:
             return self.outcome.lists[index].seats
         return int(bool(self.question.seats) and self.question.ids[index] in self.outcome.winners)
 
     def elected(self, index: int) -> tuple[str, ...]:
-        """Return the names of those who fill an option's seats."""
+        """Return the names of the elected candidates of the option at `index` (from 0)."""
         if self.outcome.lists:
             return self.outcome.lists[index].elected
-        return tuple(one.name for one in self.question.options[index].candidates if self.seats_won(index))
+        return tuple(
+            candidate.name for candidate in self.question.options[index].candidates if self.seats_won(index)
+        )
 
     def is_valid_vote(self, option: str) -> bool:
-        """Tell whether an option's votes are among the valid votes, as all are but a declared abstention's."""
+        """Tell whether votes for the option with this id are valid votes, that is, not abstentions."""
         return option not in self.question.abstentions
 
     @property
     def needed(self) -> int:
-        """The fewest votes that win; 0 if no majority is required (SEA-16)."""
+        """The fewest votes that reach the required majority; 0 if none is required (SEA-16)."""
         return votes_to_win(self.question, self.outcome, self.registered)
 
 
 @dataclass(frozen=True, slots=True)
 class ContestResult:
-    """A sealed contest, its minutes, and the drawings that broke ties, by the name of their question."""
+    """A counted contest.
+
+    Attributes:
+        minutes: Its published minutes, with the numbers of registered and actual voters.
+        drawings: The drawings of lots that broke ties, by the name of their question.
+        registered: The total weight of its roll.
+    """
 
     contest: AnyContest
     minutes: AnyMinutes
@@ -109,21 +122,21 @@ class ContestResult:
 
     @property
     def outcome(self) -> AnyOutcome:
-        """Its votes, and who has won."""
+        """The contest's votes and winners."""
         return self.minutes.outcome
 
     @property
     def is_withheld(self) -> bool:
-        """Whether it had candidates, but too few ballots to be opened."""
+        """Whether the contest had candidates, but too few ballots to be decrypted."""
         return self.outcome.withheld and self.contest.has_candidates
 
     @property
     def questions(self) -> tuple[QuestionResult, ...]:
-        """Its questions; a contest of lists has one."""
+        """The result of each question, in ballot order; a contest of lists has one."""
         both = zip(self.contest.by_name.items(), self.outcome.questions, strict=True)
         return tuple(
-            QuestionResult(one, outcome, self.drawings.get(name), self.registered)
-            for (name, one), outcome in both
+            QuestionResult(question, outcome, self.drawings.get(name), self.registered)
+            for (name, question), outcome in both
         )
 
 
@@ -151,7 +164,7 @@ class RecordContents:
     @property
     def outcomes(self) -> dict[str, AnyOutcome]:
         """Every contest's outcome, by id."""
-        return {one.contest.id: one.outcome for one in self.contests}
+        return {contest.contest.id: contest.outcome for contest in self.contests}
 
     def contest(self, contest_id: str) -> ContestResult:
         """Return a contest with its minutes, or raise `ParameterError` (MAN-1)."""
@@ -201,7 +214,7 @@ def read_record(path: Location, report: Report) -> RecordContents:
     folder = RecordFolder(path)
     election = folder.election()
     contests, counted = election.manifest.contests, _folder_with_count(folder, election)
-    if missing := [one.id for one in contests if not counted.has(layout.minutes_path(one.id))]:
+    if missing := [contest.id for contest in contests if not counted.has(layout.minutes_path(contest.id))]:
         raise StateError(
             "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
             contest=missing[0],
@@ -213,7 +226,7 @@ def read_record(path: Location, report: Report) -> RecordContents:
         opening=folder.read(layout.OPEN, Opening),
         closing=folder.read(layout.CLOSE, Closing),
         checkpoint=folder.closing_checkpoint(election),
-        contests=tuple(read_contest_result(counted, election, one) for one in contests),
+        contests=tuple(read_contest_result(counted, election, contest) for contest in contests),
         events=tuple(event for event, _ in read_chain(path / layout.EVENTS)),
         act=folder.read(layout.MINUTES, MinutesAct) if folder.has(layout.MINUTES) else None,
         destroyed=tuple(_read_destructions(folder, election)),
@@ -221,17 +234,22 @@ def read_record(path: Location, report: Report) -> RecordContents:
     )
 
 
-def read_contest_result(folder: RecordFolder, election: PublicElection, one: AnyContest) -> ContestResult:
-    """Read a contest's minutes, which need not be verified; raise `StateError` if they do not fit it (DOC-4)."""
-    name = layout.minutes_path(one.id)
-    minutes: AnyMinutes = folder.read(name, minutes_kind(one))
+def read_contest_result(folder: RecordFolder, election: PublicElection, contest: AnyContest) -> ContestResult:
+    """Read a contest's result from a counted record, without verifying the record.
+
+    Raises:
+        StateError: The minutes belong to another election or contest (DOC-4).
+        VerificationError: The contest has no minutes yet (REC-2).
+    """
+    name = layout.minutes_path(contest.id)
+    minutes: AnyMinutes = folder.read(name, minutes_kind(contest))
     outcomes = minutes.outcome.questions
-    fits = len(outcomes) == len(one.questions) and all(map(_outcome_fits, one.questions, outcomes))
-    drawings = read_ties(folder, one)
-    fits &= all(_drawing_fits(drawing, one.by_name[name]) for name, drawing in drawings.items())
-    if (minutes.election, minutes.contest) != (election.id, one.id) or not fits:
+    fits = len(outcomes) == len(contest.questions) and all(map(_outcome_fits, contest.questions, outcomes))
+    drawings = read_ties(folder, contest)
+    fits &= all(_drawing_fits(drawing, contest.by_name[name]) for name, drawing in drawings.items())
+    if (minutes.election, minutes.contest) != (election.id, contest.id) or not fits:
         raise StateError("These minutes are not from this election.", check="DOC-4", subject=name)
-    return ContestResult(one, minutes, drawings, election.manifest.weight_of(one.id))
+    return ContestResult(contest, minutes, drawings, election.manifest.weight_of(contest.id))
 
 
 def _drawing_fits(drawing: Drawing, question: Question) -> bool:
@@ -240,18 +258,18 @@ def _drawing_fits(drawing: Drawing, question: Question) -> bool:
 
 
 def _outcome_fits(question: Question, outcome: QuestionOutcome) -> bool:
-    """Tell whether an outcome speaks of this question's options and names, and of no others."""
+    """Tell whether an outcome has the shape of a question and names only its options, so that it can be shown."""
     named = {*outcome.winners, *outcome.tied, *outcome.median}
-    named.update(one for step in outcome.steps for one in (step.winner, *step.tied))
+    named.update(option_id for step in outcome.steps for option_id in (step.winner, *step.tied))
     return (
         (outcome.question, len(outcome.votes)) == (question.id, len(question.options))
-        and outcome.vacant + sum(one.seats for one in outcome.lists) <= question.seats
-        and all(len(one.elected) == one.seats for one in outcome.lists)
+        and outcome.vacant + sum(party.seats for party in outcome.lists) <= question.seats
+        and all(len(party.elected) == party.seats for party in outcome.lists)
         and named <= set(question.ids)
-        and tuple(one.list for one in outcome.lists)
+        and tuple(party.list for party in outcome.lists)
         == (question.ids if isinstance(question.result, SeatsRule) else ())
         and list(map(len, outcome.struck))
-        == [len(one.candidates) for one in question.options if question.strike]
+        == [len(option.candidates) for option in question.options if question.strike]
     )
 
 

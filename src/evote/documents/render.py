@@ -33,7 +33,7 @@ from evote.verify.report import Report, no_progress
 
 
 def find_record(folder: RecordSource) -> Location:
-    """Return the record's path, given it or its election folder; raise `StateError` if there is no seal (ACT-1)."""
+    """Return the record, given either it or its election folder; raise `StateError` if nothing is sealed (ACT-1)."""
     top = as_location(folder)
     for record in (top, ElectionFolder(top).record.path):
         if is_file(record / layout.SEAL):
@@ -53,9 +53,19 @@ def read_verified(
 def render_documents(
     folder: RecordSource, workers: int | None = 1, progress: Progress = no_progress
 ) -> tuple[dict[str, bytes], bool]:
-    """Return the minutes and results by file name, and whether the record verified (the documents say if not).
+    """Verify a counted record, and return its minutes and results as files.
 
-    The minutes come in each of the election's languages, as HTML and, if possible, PDF; so does the table for people.
+    Args:
+        folder: The record, or its election folder.
+        workers: How many cores verify; None for all.
+
+    Returns:
+        The contents by file name, and whether the record verified; if not, the documents say so. For each language of
+        the election there are `minutes-LANG.html`, `results-LANG.csv` and, with typst, `minutes-LANG.pdf`; then
+        `results.csv`, `results.json` and, for a works council, `cerfa.csv`.
+
+    Raises:
+        StateError: Nothing is sealed there (ACT-1), or the count is not finished (DOC-4).
     """
     reading = read_verified(folder, workers, progress)
     paper, found = minutes_printout(reading), dict[str, bytes]()
@@ -118,7 +128,7 @@ def write_minutes(
 
 
 def would_replace(report: Report, files: Iterable[Location]) -> bool:
-    """Tell whether documents of a record that did not verify would replace earlier ones, which may be good (DOC-4)."""
+    """Tell whether an unverified record's documents would overwrite existing files, which may be good (DOC-4)."""
     return not report.verified and any(map(exists, files))
 
 

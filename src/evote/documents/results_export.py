@@ -34,7 +34,7 @@ def results_json(reading: RecordContents) -> bytes:
     """
     answer = {
         **_election_fields(reading),
-        "contests": [_contest_fields(one) for one in reading.contests],
+        "contests": [_contest_fields(counted) for counted in reading.contests],
         **_audience_fields(reading),
     }
     return (json.dumps(answer, ensure_ascii=False, sort_keys=True, indent=1) + "\n").encode()
@@ -52,7 +52,7 @@ def results_csv(reading: RecordContents, *, excel: bool = False) -> bytes:
 
     Spec: DOC-7
     """
-    plain = all(isinstance(one.contest, Contest) for one in reading.contests)
+    plain = all(isinstance(counted.contest, Contest) for counted in reading.contests)
     columns = COLUMNS if plain else COLUMNS + _OF_QUESTIONS
     rows = ([row.get(column, "") for column in columns] for row in _rows(reading))
     return write_table([columns, *rows], separator=";" if excel else ",", mark=excel)
@@ -69,9 +69,9 @@ def _election_fields(reading: RecordContents) -> dict[str, Any]:
 
 
 def _rows(reading: RecordContents) -> Iterator[dict[str, Any]]:
-    for one in reading.contests:
-        contest = _contest_fields(one)
-        unknown = dict.fromkeys(_COUNTED, "") if one.outcome.withheld else {}
+    for counted in reading.contests:
+        contest = _contest_fields(counted)
+        unknown = dict.fromkeys(_COUNTED, "") if counted.outcome.withheld else {}
         for question in contest.get("questions", [contest]):
             if not question["lists"]:  # nobody stood
                 yield {**_election_fields(reading), **contest, **question, **unknown}
@@ -83,27 +83,28 @@ def _rows(reading: RecordContents) -> Iterator[dict[str, Any]]:
                 yield {**_election_fields(reading), **contest, **question, **found, **texts, **unknown}
 
 
-def _contest_fields(one: ContestResult) -> dict[str, Any]:
-    minutes = one.minutes
+def _contest_fields(counted: ContestResult) -> dict[str, Any]:
+    minutes = counted.minutes
     head = {
         "contest": minutes.contest,
         "title": minutes.title,
-        "withheld": one.outcome.withheld,
+        "withheld": counted.outcome.withheld,
         "registered": minutes.registered,
         "voters": minutes.voters,
     }
-    if isinstance(one.contest, Contest):
-        return head | _vote_fields(one.questions[0])
-    opened = not one.outcome.withheld
+    if isinstance(counted.contest, Contest):
+        return head | _vote_fields(counted.questions[0])
+    opened = not counted.outcome.withheld
     return head | {
         "questions": [
-            _question_fields(each) | (_motion_fields(each) if opened else {}) for each in one.questions
+            _question_fields(result) | (_motion_fields(result) if opened else {})
+            for result in counted.questions
         ]
     }
 
 
-def _motion_fields(one: QuestionResult) -> dict[str, Any]:
-    motion = motion_result(one.question, one.outcome, one.registered)
+def _motion_fields(result: QuestionResult) -> dict[str, Any]:
+    motion = motion_result(result.question, result.outcome, result.registered)
     return {} if motion is None else {"motion": asdict(motion)}
 
 
@@ -112,39 +113,41 @@ def _audience_fields(reading: RecordContents) -> dict[str, Any]:
     if audience is None:
         return {}
     unions = [
-        {"union": one.union, "votes": one.votes.as_integer_ratio()}
-        | {name: getattr(one, name) for name in ("reaches_10", "exceeds_30", "exceeds_50")}
-        for one in audience.unions
+        {"union": union.union, "votes": union.votes.as_integer_ratio()}
+        | {name: getattr(union, name) for name in ("reaches_10", "exceeds_30", "exceeds_50")}
+        for union in audience.unions
     ]
     return {"audience": asdict(audience) | {"unions": unions}}
 
 
-def _question_fields(one: QuestionResult) -> dict[str, Any]:
-    outcome, found = one.outcome, _vote_fields(one)
-    for index, each in enumerate(found["lists"]):
-        each["wins"] = each["list"] in winning_options(one.question, outcome) or bool(each["list_seats"])
-        each["median"] = each["list"] in outcome.median
-        each["struck"] = list(outcome.struck[index]) if outcome.struck else []
+def _question_fields(result: QuestionResult) -> dict[str, Any]:
+    outcome, found = result.outcome, _vote_fields(result)
+    for index, fields in enumerate(found["lists"]):
+        fields["wins"] = fields["list"] in winning_options(result.question, outcome) or bool(
+            fields["list_seats"]
+        )
+        fields["median"] = fields["list"] in outcome.median
+        fields["struck"] = list(outcome.struck[index]) if outcome.struck else []
     return found | {
         "question": outcome.question,
-        "question_title": one.question.title,
+        "question_title": result.question.title,
         "quorum": outcome.quorum,
     }
 
 
-def _vote_fields(one: QuestionResult) -> dict[str, Any]:
-    outcome = one.outcome
+def _vote_fields(result: QuestionResult) -> dict[str, Any]:
+    outcome = result.outcome
     return {
         "blank": outcome.blank,
         "votes_cast": outcome.votes_cast,
-        "seats": one.question.seats,
+        "seats": result.question.seats,
         "vacant": outcome.vacant,
-        "lists": [_option_fields(one, index) for index in range(len(outcome.votes))],
+        "lists": [_option_fields(result, index) for index in range(len(outcome.votes))],
     }
 
 
-def _option_fields(one: QuestionResult, index: int) -> dict[str, Any]:
-    option, outcome = one.question.options[index], one.outcome
+def _option_fields(result: QuestionResult, index: int) -> dict[str, Any]:
+    option, outcome = result.question.options[index], result.outcome
     return {
         "number": index + 1,
         "list": option.id,
@@ -152,6 +155,6 @@ def _option_fields(one: QuestionResult, index: int) -> dict[str, Any]:
         "votes": outcome.votes[index],
         "share_numerator": outcome.votes[index],
         "share_denominator": outcome.votes_cast,
-        "list_seats": one.seats_won(index),
-        "elected": list(one.elected(index)),
+        "list_seats": result.seats_won(index),
+        "elected": list(result.elected(index)),
     }

@@ -35,12 +35,12 @@ _MOST_CELLS: Final = 400
 """Above this many averages, only the winning one is printed for each seat."""
 
 
-def seat_blocks(one: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
+def seat_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
     """Yield the seat allocation of a counted contest.
 
     Spec: DOC-5
     """
-    outcome = one.outcome
+    outcome = result.outcome
     yield prose(
         "{seats} to be filled, {method}. The quotient is valid votes divided by seats: {quotient}. "
         "It is never rounded.",
@@ -48,17 +48,17 @@ def seat_blocks(one: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
         method=METHOD_NAMES[rule.method],
         quotient=Ratio(outcome.votes_cast, rule.seats),
     )
-    yield _summary_table(one)
-    if short := list(describe_short_lists(one)):
+    yield _summary_table(result)
+    if short := list(describe_short_lists(result)):
         yield Paragraph(join_sentences(short))
     if outcome.steps:
-        yield from _step_tables(one, remainders=rule.method == "largest-remainder")
-    yield from _tie_blocks(one)
-    if one.drawing is not None:
-        yield from lots_blocks(one, one.drawing)
+        yield from _step_tables(result, remainders=rule.method == "largest-remainder")
+    yield from _tie_blocks(result)
+    if result.drawing is not None:
+        yield from lots_blocks(result, result.drawing)
 
 
-def _summary_table(one: QuestionResult) -> Table:
+def _summary_table(result: QuestionResult) -> Table:
     rows: list[tuple[Cell, ...]] = [
         (
             str(number),
@@ -69,18 +69,18 @@ def _summary_table(one: QuestionResult) -> Table:
             outcome.won,
             Strong(outcome.seats),
         )
-        for number, (party, outcome) in enumerate(one.lists, 1)
+        for number, (party, outcome) in enumerate(result.lists, 1)
     ]
-    lists = [outcome for _, outcome in one.lists]
+    lists = [outcome for _, outcome in result.lists]
     rows.append(
         (
             "",
             Phrase("All lists"),
-            sum(len(party.candidates) for party, _ in one.lists),
-            sum(each.by_quotient for each in lists),
-            sum(each.won - each.by_quotient for each in lists),
-            sum(each.won for each in lists),
-            sum(each.seats for each in lists),
+            sum(len(party.candidates) for party, _ in result.lists),
+            sum(party.by_quotient for party in lists),
+            sum(party.won - party.by_quotient for party in lists),
+            sum(party.won for party in lists),
+            sum(party.seats for party in lists),
         )
     )
     columns = (
@@ -95,10 +95,10 @@ def _summary_table(one: QuestionResult) -> Table:
     return Table(Phrase("Seats of each list"), columns, rows, total=True)
 
 
-def _step_tables(one: QuestionResult, *, remainders: bool) -> Iterator[Block]:
-    steps = one.outcome.steps
-    if len(steps) * len(one.lists) > _MOST_CELLS:
-        yield _condensed_table(one)
+def _step_tables(result: QuestionResult, *, remainders: bool) -> Iterator[Block]:
+    steps = result.outcome.steps
+    if len(steps) * len(result.lists) > _MOST_CELLS:
+        yield _condensed_table(result)
         return
     for start in range(0, len(steps), _STEPS_A_TABLE):
         part = steps[start : start + _STEPS_A_TABLE]
@@ -108,10 +108,10 @@ def _step_tables(one: QuestionResult, *, remainders: bool) -> Iterator[Block]:
             *(Column(Phrase("Seat {seat}", seat=step.seat), number=True) for step in part),
         )
         rows: list[tuple[Cell, ...]] = [
-            (str(number), party.name, *(_step_cell(one, number - 1, step) for step in part))
-            for number, (party, _) in enumerate(one.lists, 1)
+            (str(number), party.name, *(_step_cell(result, number - 1, step) for step in part))
+            for number, (party, _) in enumerate(result.lists, 1)
         ]
-        rows.append(("", Phrase("The seat goes to"), *(_label(one, step.winner) for step in part)))
+        rows.append(("", Phrase("The seat goes to"), *(_label(result, step.winner) for step in part)))
         first, last = part[0].seat, part[-1].seat
         about = {
             (False, False): Phrase("Averages for seat {first}", first=first),
@@ -122,10 +122,10 @@ def _step_tables(one: QuestionResult, *, remainders: bool) -> Iterator[Block]:
         yield Table(about[remainders, len(part) > 1], columns, rows, total=True)
 
 
-def _step_cell(one: QuestionResult, index: int, step: SeatStep) -> Cell:
-    if has_no_candidate_left(one, index, step.seat):
+def _step_cell(result: QuestionResult, index: int, step: SeatStep) -> Cell:
+    if has_no_candidate_left(result, index, step.seat):
         return Phrase("no candidate left")
-    return _claim_cell(step, one.question.ids[index])
+    return _claim_cell(step, result.question.ids[index])
 
 
 def _claim_cell(step: SeatStep, party: str) -> Cell:
@@ -136,15 +136,15 @@ def _claim_cell(step: SeatStep, party: str) -> Cell:
     return "–"
 
 
-def _condensed_table(one: QuestionResult) -> Table:
+def _condensed_table(result: QuestionResult) -> Table:
     rows = tuple(
         (
             step.seat,
-            one.name_of(step.winner),
+            result.name_of(step.winner),
             _claim_cell(step, step.winner),
             display_name(DECISIONS, step.decided_by),
         )
-        for step in one.outcome.steps
+        for step in result.outcome.steps
     )
     columns = (
         Column(Phrase("Seat"), number=True),
@@ -155,16 +155,16 @@ def _condensed_table(one: QuestionResult) -> Table:
     return Table(Phrase("Seats after the quotient; all averages are in the record"), columns, rows)
 
 
-def _tie_blocks(one: QuestionResult) -> Iterator[Block]:
-    tied = [step for step in one.outcome.steps if step.tied]
+def _tie_blocks(result: QuestionResult) -> Iterator[Block]:
+    tied = [step for step in result.outcome.steps if step.tied]
     if not tied:
         yield prose("No lists were tied for any seat.")
         return
     rows = tuple(
         (
             step.seat,
-            _describe_order(one, step.tied),
-            one.name_of(step.winner),
+            _describe_order(result, step.tied),
+            result.name_of(step.winner),
             display_name(DECISIONS, step.decided_by),
         )
         for step in tied
@@ -178,12 +178,12 @@ def _tie_blocks(one: QuestionResult) -> Iterator[Block]:
     yield Table(Phrase("Ties and how they were broken"), columns, rows)
 
 
-def lots_blocks(one: QuestionResult, drawing: Drawing) -> Iterator[Block]:
-    """Yield how a tie was drawn."""
+def lots_blocks(result: QuestionResult, drawing: Drawing) -> Iterator[Block]:
+    """Yield the paragraphs that say how lots were drawn to break a tie, and with what result."""
     if drawing.method == "by-hand":
         yield prose(
             "Lots were drawn by hand. Order drawn: {order}. Drawn and witnessed by: {people}. {remark}",
-            order=_describe_order(one, drawing.order),
+            order=_describe_order(result, drawing.order),
             people=", ".join(drawing.witnesses),
             remark=drawing.remark,
         )
@@ -192,17 +192,17 @@ def lots_blocks(one: QuestionResult, drawing: Drawing) -> Iterator[Block]:
             "Lots were drawn from the secrets of several people: each committed to theirs before any was "
             "revealed, and the order follows from all of them. Order drawn: {order}. Read aloud before they "
             "revealed: {digest}",
-            order=_describe_order(one, drawing.order),
+            order=_describe_order(result, drawing.order),
             digest=Fingerprint(drawing.announced_digests()[-1]),
         )
         yield Items(tuple(Item(who.name) for who in drawing.attempts[-1].participants))
 
 
-def _describe_order(one: QuestionResult, order: Sequence[str]) -> Phrase:
-    return comma_separated([_label(one, party) for party in order])
+def _describe_order(result: QuestionResult, order: Sequence[str]) -> Phrase:
+    return comma_separated([_label(result, party) for party in order])
 
 
-def _label(one: QuestionResult, party: str) -> Phrase | str:
-    if not one.lists:
-        return one.name_of(party)
-    return Phrase("list {number}", number=str(one.number_of(party)))
+def _label(result: QuestionResult, party: str) -> Phrase | str:
+    if not result.lists:
+        return result.name_of(party)
+    return Phrase("list {number}", number=str(result.number_of(party)))

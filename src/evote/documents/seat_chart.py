@@ -11,7 +11,7 @@ from math import cos, pi, sin, sqrt
 from typing import Final
 
 MAX_CHART_SEATS: Final = 120
-"""Above this many seats, only text and tables are shown."""
+"""The most seats that `lay_out_seats` can draw legibly."""
 WIDTH: Final = 1000
 MAX_WEDGES: Final = 12
 """Up to this many seats are drawn as wedges, and more as dots."""
@@ -22,7 +22,13 @@ _SEATS_A_ROW: Final = 7
 
 @dataclass(frozen=True, slots=True)
 class SeatLayout:
-    """Seats in a box of `WIDTH` by `height`: their common radius, centres from left to right, and any outlines."""
+    """The geometry of a half-circle seat chart, in a box of `width` by `height` whose origin is at the top left.
+
+    Attributes:
+        radius: The radius of each seat's dot.
+        centres: Each seat's (x, y), from left to right.
+        outlines: Each seat's polygon if seats are drawn as wedges; empty for dots.
+    """
 
     height: int
     radius: int
@@ -41,14 +47,17 @@ def lay_out_wedges(seats: int) -> SeatLayout:
 
     def outline(place: int) -> tuple[tuple[int, int], ...]:
         along = [place + step / steps for step in range(steps + 1)]
-        return (*(point(_OUTER, one) for one in along), *(point(_INNER, one) for one in reversed(along)))
+        return (
+            *(point(_OUTER, position) for position in along),
+            *(point(_INNER, position) for position in reversed(along)),
+        )
 
     middles = tuple(point((_OUTER + _INNER) / 2, place + 0.5) for place in range(seats))
     return SeatLayout(centre + 10, _LABEL, middles, tuple(map(outline, range(seats))))
 
 
 def lay_out_seats(seats: int) -> SeatLayout:
-    """Lay out 1 to `MAX_CHART_SEATS` seats.
+    """Arrange 1 to `MAX_CHART_SEATS` seats as dots in the rows of a half circle.
 
     Spec: DOC-4
     """

@@ -15,28 +15,30 @@ from evote.manifest import SeatsRule
 from evote.phrases import Phrase
 
 
-def _mean_votes(one: QuestionResult, index: int) -> Fraction:
-    struck = one.struck(index)
-    return one.outcome.votes[index] - Fraction(sum(struck), len(struck) or 1)
+def _mean_votes(result: QuestionResult, index: int) -> Fraction:
+    struck = result.struck(index)
+    return result.outcome.votes[index] - Fraction(sum(struck), len(struck) or 1)
 
 
-def _passes_seats_on(one: QuestionResult) -> bool:
-    rule = one.question.result
-    return isinstance(rule, SeatsRule) and rule.incomplete == "second" and one.outcome.quorum
+def _passes_seats_on(result: QuestionResult) -> bool:
+    rule = result.question.result
+    return isinstance(rule, SeatsRule) and rule.incomplete == "second" and result.outcome.quorum
 
 
-def has_no_candidate_left(one: QuestionResult, index: int, seat: int) -> bool:
+def has_no_candidate_left(result: QuestionResult, index: int, seat: int) -> bool:
     """Tell whether a list that has votes does not compete for a seat after the quotient, for lack of candidates."""
-    party, outcome = one.lists[index]
-    won = outcome.by_quotient + sum(step.winner == party.id for step in one.outcome.steps if step.seat < seat)
-    return _passes_seats_on(one) and won >= len(party.candidates) and _mean_votes(one, index) > 0
+    party, outcome = result.lists[index]
+    won = outcome.by_quotient + sum(
+        step.winner == party.id for step in result.outcome.steps if step.seat < seat
+    )
+    return _passes_seats_on(result) and won >= len(party.candidates) and _mean_votes(result, index) > 0
 
 
-def describe_short_lists(one: QuestionResult) -> Iterator[Phrase]:
-    """Say, list by list, where the number of its candidates limits its seats."""
-    seats, valid = one.question.seats, one.outcome.votes_cast
-    after_quotient = range(sum(outcome.by_quotient for _, outcome in one.lists) + 1, seats + 1)
-    for index, (party, outcome) in enumerate(one.lists):
+def describe_short_lists(result: QuestionResult) -> Iterator[Phrase]:
+    """Yield a sentence for each list that loses seats because it has too few candidates."""
+    seats, valid = result.question.seats, result.outcome.votes_cast
+    after_quotient = range(sum(outcome.by_quotient for _, outcome in result.lists) + 1, seats + 1)
+    for index, (party, outcome) in enumerate(result.lists):
         candidates = Phrase("{number} candidate", "{number} candidates", len(party.candidates))
         if outcome.won > len(party.candidates):
             yield Phrase(
@@ -45,15 +47,15 @@ def describe_short_lists(one: QuestionResult) -> Iterator[Phrase]:
                 seats=seats_in_words(outcome.won),
                 candidates=candidates,
             )
-        earned = _mean_votes(one, index) * seats // (valid or 1)
-        if _passes_seats_on(one) and earned > outcome.by_quotient:
+        earned = _mean_votes(result, index) * seats // (valid or 1)
+        if _passes_seats_on(result) and earned > outcome.by_quotient:
             yield Phrase(
                 "{list} has the votes for {seats} by quotient, but only {candidates}.",
                 list=party.name,
                 seats=seats_in_words(earned),
                 candidates=candidates,
             )
-        if first := next((seat for seat in after_quotient if has_no_candidate_left(one, index, seat)), 0):
+        if first := next((seat for seat in after_quotient if has_no_candidate_left(result, index, seat)), 0):
             yield Phrase(
                 "{list} has no candidate left, and so does not compete from seat {seat} on.",
                 list=party.name,

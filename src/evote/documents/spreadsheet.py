@@ -65,8 +65,8 @@ def results_table(reading: RecordContents, language: Language) -> bytes:
             return say_in(language, value)
         return value if isinstance(value, str | int) else f"{value:f}".replace(".", "," if french else ".")
 
-    warning = Joined(" – ", (one.stamp for one in cautions(reading)))
-    rows = [row for one in reading.contests for row in _contest_rows(reading, one)] + list(
+    warning = Joined(" – ", (caution.stamp for caution in cautions(reading)))
+    rows = [row for counted in reading.contests for row in _contest_rows(reading, counted)] + list(
         _audience_rows(reading)
     )
     lines = ([written((row | {"warning": warning}).get(name, "")) for name in _HEADINGS] for row in rows)
@@ -74,40 +74,40 @@ def results_table(reading: RecordContents, language: Language) -> bytes:
     return write_table([headings, *lines], separator=";" if french else ",", mark=True, quote=True)
 
 
-def _contest_rows(reading: RecordContents, one: ContestResult) -> Iterator[_Row]:
-    contest = one.contest
+def _contest_rows(reading: RecordContents, counted: ContestResult) -> Iterator[_Row]:
+    contest = counted.contest
     head: _Row = {"contest": contest.title, "college": contest.college}
-    head |= {"registered": one.minutes.registered, "voters": one.minutes.voters}
+    head |= {"registered": counted.minutes.registered, "voters": counted.minutes.voters}
     mandates = list(describe_mandates(reading.election.manifest, reading.outcomes, contest.id))
     mandates += describe_second_round(reading.election.manifest)
-    for each in one.questions:
-        question = each.question
+    for result in counted.questions:
+        question = result.question
         head["question"] = "" if question.title == contest.title else question.title
-        if one.is_withheld:
+        if counted.is_withheld:
             yield head | {"result": Phrase("Too few ballots to open.")}
             continue
         said = [
-            *describe_verdict(question, each.outcome, each.registered),
-            *describe_candidate_tie(question, each.outcome),
+            *describe_verdict(question, result.outcome, result.registered),
+            *describe_candidate_tie(question, result.outcome),
         ]
         said += [*describe_valid_votes(question), *mandates]
-        first, *others = list(_option_rows(each)) or [{}]
+        first, *others = list(_option_rows(result)) or [{}]
         yield head | first | {"result": join_sentences(said)}
         yield from (head | row for row in others)
 
 
-def _option_rows(one: QuestionResult) -> Iterator[_Row]:
-    question, outcome = one.question, one.outcome
+def _option_rows(result: QuestionResult) -> Iterator[_Row]:
+    question, outcome = result.question, result.outcome
     for index, (option, votes) in enumerate(zip(question.options, outcome.votes, strict=True)):
         row: _Row = {"valid": outcome.votes_cast, "choice": option.name, "votes": votes}
         if question.blank:
             row["blank"] = outcome.blank
-        if outcome.votes_cast and one.is_valid_vote(option.id):
+        if outcome.votes_cast and result.is_valid_vote(option.id):
             row["percent"] = rounded_percent(
                 Fraction(votes, outcome.votes_cast), decision_thresholds(question)
             )
         if question.seats:
-            row |= {"seats": one.seats_won(index), "elected": ", ".join(one.elected(index))}
+            row |= {"seats": result.seats_won(index), "elected": ", ".join(result.elected(index))}
         yield row
 
 
@@ -119,12 +119,14 @@ def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
     if not audience.valid:
         yield {"contest": audience_title(), "result": describe_audience_basis(manifest, audience)}
         return
-    for one in audience.unions:
+    for union in audience.unions:
         yield {
             "contest": audience_title(),
             "valid": audience.valid,
-            "choice": one.union,
-            "votes": int(one.votes) if one.votes.denominator == 1 else Decimal(int(100 * one.votes)) / 100,
-            "percent": rounded_percent(one.share),
-            "result": describe_union_audience(one),
+            "choice": union.union,
+            "votes": int(union.votes)
+            if union.votes.denominator == 1
+            else Decimal(int(100 * union.votes)) / 100,
+            "percent": rounded_percent(union.share),
+            "result": describe_union_audience(union),
         }

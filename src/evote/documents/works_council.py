@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What follows from several contests of a works council, in plain sentences: mandates, and the unions' audience.
+"""A works council's results across contests, as sentences: people elected twice, and the unions' share of the vote.
 
 `outcomes` always has every contest's outcome, by id.
 
@@ -21,7 +21,7 @@ from evote.seats.mandates import double_mandates, passed_over_places
 
 
 def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:
-    """Say, list by list, who takes no substitute's seat and why, and what becomes of that seat."""
+    """Yield, per list, who is skipped as a substitute for being elected a full member, and who gets the seat."""
     question, counted = contest.questions[0], outcome.questions[0]
     for index, won in enumerate(counted.lists if contest.substitutes_of else ()):
         party = question.options[index]
@@ -53,23 +53,26 @@ def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[P
 def describe_double_mandates(
     election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str = ""
 ) -> Iterator[Phrase]:
-    """Warn of everybody whom the record elects twice in a college: in one contest, or by default in any."""
-    for one in double_mandates(election, outcomes):
-        if not contest_id or contest_id in one.contests:
+    """Yield a warning for each person elected both full member and substitute, in one contest or in any."""
+    for mandate in double_mandates(election, outcomes):
+        if not contest_id or contest_id in mandate.contests:
             yield Phrase(
                 "Caution: {name} is elected both in '{first}' and in '{second}', which were counted separately. The "
                 "result is given as counted, but nobody may be both a full member and a substitute: the full seat "
                 "prevails, and the bureau must settle the other.",
-                name=one.name,
-                first=contest_name(election, one.contests[0]),
-                second=contest_name(election, one.contests[1]),
+                name=mandate.name,
+                first=contest_name(election, mandate.contests[0]),
+                second=contest_name(election, mandate.contests[1]),
             )
 
 
 def describe_mandates(
     election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str
 ) -> Iterator[Phrase]:
-    """Say which of a contest's seats a tie between lists decided, who is passed over, and who is elected twice."""
+    """Yield notes on a contest's seats: ties between lists, skipped substitutes, and people elected twice.
+
+    `outcomes` has the outcomes, by contest id, of this contest and of the others in its college.
+    """
     contest, outcome = election.contest(contest_id), outcomes[contest_id]
     for question, counted in zip(contest.questions, outcome.questions, strict=True):
         for tie in describe_list_ties(question, counted):
@@ -80,16 +83,16 @@ def describe_mandates(
 
 
 def audience_title() -> Phrase:
-    """Say what the audience is measured on."""
+    """Return the heading for the unions' audience, their share of a works council's first-round votes."""
     return Phrase("Audience of the unions: first round, full members, all colleges")
 
 
 def describe_audience_basis(election: Election, audience: Audience) -> Phrase:
-    """Say how many votes the audience rests on, or why it is unknown."""
+    """Return a sentence on how many votes the unions' audience is based on, or why it is unknown."""
     if audience.withheld:
         return Phrase(
             "The audience cannot be stated, because too few ballots were cast to open: {contests}.",
-            contests="; ".join(contest_name(election, one) for one in audience.withheld),
+            contests="; ".join(contest_name(election, contest_id) for contest_id in audience.withheld),
         )
     return Phrase(
         "Valid votes: {valid}, whether or not the quorum was reached. A union's weight is its share of the votes "
@@ -98,26 +101,26 @@ def describe_audience_basis(election: Election, audience: Audience) -> Phrase:
     )
 
 
-def describe_union_audience(one: UnionAudience) -> Phrase:
-    """Say which thresholds a union reaches."""
-    share = percent_in_words(one.share)
-    if not one.reaches_10:
-        return Phrase("{union}: {share}, less than 10%.", union=one.union, share=share)
-    if one.exceeds_50:
+def describe_union_audience(union: UnionAudience) -> Phrase:
+    """Return a sentence with a union's share of the votes and the legal thresholds that it reaches."""
+    share = percent_in_words(union.share)
+    if not union.reaches_10:
+        return Phrase("{union}: {share}, less than 10%.", union=union.union, share=share)
+    if union.exceeds_50:
         level = Phrase("more than 50%")
     else:
-        level = Phrase("more than 30% but not more than 50%" if one.exceeds_30 else "not more than 30%")
+        level = Phrase("more than 30% but not more than 50%" if union.exceeds_30 else "not more than 30%")
     return Phrase(
         "{union}: {share}, at least 10%; weight {weight}, {level}.",
-        union=one.union,
+        union=union.union,
         share=share,
-        weight=percent_in_words(one.weight),
+        weight=percent_in_words(union.weight),
         level=level,
     )
 
 
 def describe_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
-    """Yield the lines under `audience_title`; none unless this is a works council's first round."""
+    """Yield the unions' audience, line by line; nothing unless this is a works council's first round."""
     audience = union_audience(election, outcomes)
     if audience is not None:
         yield describe_audience_basis(election, audience)

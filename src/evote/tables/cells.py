@@ -29,7 +29,11 @@ class Verbatim(str):
 
 
 def clean_cell(cell: str) -> str:
-    """Return a cell's cleaned text, or "" for a placeholder such as N/A; raise `BadLine` if it is corrupt."""
+    """Return a cell's text without stray spaces and marks, or "" for a placeholder such as N/A.
+
+    Raises:
+        BadLine: The cell has garbled accents, hidden characters or a spreadsheet error such as #REF!.
+    """
     text = " ".join(without_marks(cell).split())
     if _GARBLED.search(text):
         raise BadLine(
@@ -45,7 +49,7 @@ def clean_cell(cell: str) -> str:
 
 
 def verify_not_rounded(text: str, column: str) -> None:
-    """Raise `BadLine` for digits that a spreadsheet has rounded, as in 3,36E+10."""
+    """Raise `BadLine`, naming `column`, if a spreadsheet has rounded a long number, as in 3,36E+10."""
     if _SCIENTIFIC.fullmatch(text):
         raise BadLine(
             "{column} {cell} is a number that the spreadsheet shortened; format that column as text and enter it again",

@@ -45,7 +45,7 @@ def contains_date(text: str, clock: Clock = system_clock) -> bool:
     threes = (" ".join(words[at : at + 3]) for at in range(len(words) - 2))
     pieces = [*threes, *(word for word in words if len(word) == 8)]
     return any(
-        parse_birth_date(one, month_first=order, clock=clock) for one in pieces for order in (False, True)
+        parse_birth_date(piece, month_first=order, clock=clock) for piece in pieces for order in (False, True)
     )
 
 

@@ -38,14 +38,15 @@ FIRST_NAME: Final = Column("first_name", ("prénom", "prénoms"), optional=True)
 
 
 def _normalise(heading: str) -> str:
+    """Reduce a heading to lower-case letters and digits without accents, for comparison."""
     return "".join(plain_words(heading[:_MAX_HEADING_LENGTH])) if heading else ""
 
 
 class Header:
-    """A row interpreted as the header.
+    """The row of a table that holds the column headings.
 
     Attributes:
-        places: Column name -> index.
+        positions: Column name -> index.
         missing: Required columns that are absent.
         twice: Duplicated columns.
         unread: Ignored headings.
@@ -63,9 +64,9 @@ class Header:
                 if keys.count(key) > 1:
                     self.twice.append(column.name)
         self.missing = [
-            " / ".join([one.name, *one.also[-1:]])
-            for one in columns
-            if not one.optional and one.name not in self.positions
+            " / ".join([column.name, *column.also[-1:]])
+            for column in columns
+            if not column.optional and column.name not in self.positions
         ]
         named = [place for place, cell in enumerate(cells) if cell.strip()]
         self.unread = [
@@ -74,11 +75,13 @@ class Header:
             if place not in self.positions.values()
         ]
         self._cells, self._width = cells, max(named, default=-1) + 1
-        self._read = [(one, self.positions[one.name]) for one in columns if one.name in self.positions]
+        self._read = [
+            (column, self.positions[column.name]) for column in columns if column.name in self.positions
+        ]
         self._empty = dict.fromkeys(self.positions, "")
 
     def heading(self, column: str) -> str:
-        """Return what the table calls a column; nothing if it is absent."""
+        """Return a column's heading as the file spells it, or "" if the file lacks the column."""
         return self._cells[self.positions[column]] if column in self.positions else ""
 
     def is_repeated(self, cells: Sequence[str]) -> bool:
@@ -86,7 +89,11 @@ class Header:
         return cells[1:] == self._cells[1:] and _normalise(cells[0]) == _normalise(self._cells[0])
 
     def read(self, cells: Sequence[str], least: int = 2) -> dict[str, str]:
-        """Return a row by column name, with "" for absent columns; raise `BadLine` if it is misaligned or corrupt."""
+        """Return a row's cleaned cells by column name, with "" for absent columns.
+
+        Raises:
+            BadLine: The row is misaligned or corrupt, or fewer than `least` of its cells are filled in.
+        """
         beyond = self._width
         if len(cells) > len(self._cells) and beyond - 1 not in self.positions.values():
             beyond -= 1  # a split cell may have spilled into an ignored column
@@ -95,12 +102,12 @@ class Header:
                 "it has more cells than the header; give every column a heading, and put a cell that holds the "
                 "separator in quotation marks"
             )
-        row = {one.name: one.tidy(cells[place]) for one, place in self._read if place < len(cells)}
+        row = {column.name: column.tidy(cells[place]) for column, place in self._read if place < len(cells)}
         if sum(map(bool, row.values())) < least:
             raise BadLine("its columns are not filled in; if it is a note or a total, delete it")
-        for one, _ in self._read:
-            if one.filled and not row.get(one.name):
+        for column, _ in self._read:
+            if column.filled and not row.get(column.name):
                 raise BadLine(
-                    "{column} is empty; fill it in on every line, without merged cells", column=one.name
+                    "{column} is empty; fill it in on every line, without merged cells", column=column.name
                 )
         return defaultdict(str, self._empty | row)

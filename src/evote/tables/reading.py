@@ -50,7 +50,10 @@ def read_rows(
 
 
 def read_cells(data: bytes, columns: Sequence[Column], faults: Faults, limit: int) -> tuple[Header, Rows]:
-    """Return a table's header and its rows as they stand, without empty ones; otherwise as `read_rows`."""
+    """Return a table's header, and the line number and raw cells of each row that is not empty.
+
+    Use it to keep faulty rows for correction. The arguments and errors are those of `read_rows`.
+    """
     if len(data) > limit:
         raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
     if data.startswith(_OTHER_FORMATS):
@@ -121,7 +124,13 @@ def _decode(data: bytes, faults: Faults) -> str:
             "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
             "'CSV UTF-8' and load it again.",
             encoding=encoding,
-            signs=" ".join(sorted(one for one in set(text) if one.isprintable() and not one.isascii())),
+            signs=" ".join(
+                sorted(
+                    character
+                    for character in set(text)
+                    if character.isprintable() and not character.isascii()
+                )
+            ),
         )
     return text
 
@@ -139,7 +148,7 @@ def _read_csv(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Hea
             cells = next(reader)
             yield start + reader.line_num, cells
 
-    headers = {one: _find_header(rows_with(one), columns) for one in _SEPARATORS}
+    headers = {candidate: _find_header(rows_with(candidate), columns) for candidate in _SEPARATORS}
     separator, header = max(headers.items(), key=lambda found: _match_score(found[1]))
     lines.seek(0)
     return header, _rows_below(header, islice(lines, header.line, None), separator, faults)

@@ -60,7 +60,7 @@ class UnknownName(BadLine):
 
 @dataclass(slots=True)
 class Faults:
-    """The bad lines of a file.
+    """Collects the errors in a table's rows, so that one message can name them by line number.
 
     Attributes:
         refusal: The message for the whole file, containing `{reason}`.

@@ -50,7 +50,7 @@ def read_sheets(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
         book = load_workbook(io.BytesIO(data), read_only=True, data_only=True, keep_links=False)
     if len(book.worksheets) > _MOST_SHEETS:
         raise faults.error(Phrase("the workbook has more than {most} sheets", most=_MOST_SHEETS))
-    return {one.title: _rows(one, faults) for one in book.worksheets if one.sheet_state == "visible"}
+    return {sheet.title: _rows(sheet, faults) for sheet in book.worksheets if sheet.sheet_state == "visible"}
 
 
 @contextmanager

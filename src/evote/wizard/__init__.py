@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guided sessions: their steps, words and order. A `Front` decides only how to ask."""
+"""Guided sessions that take a bureau or a trustee through an election step by step, in any user interface.
+
+The library decides the steps, their order and their wording. Subclass `WizardUI` to show and ask, and pass it to
+`run_ceremony`, `run_tally` or `run_trustee_session`. They block, so a web application runs them in a thread.
+"""
 
 from __future__ import annotations
 

@@ -89,34 +89,38 @@ class CeremonySession:
     sealing: SealingSteps = field(init=False)
 
     def __post_init__(self) -> None:
-        self.sealing = SealingSteps(self.office, self.share_prompt, self._changes)
+        self.sealing = SealingSteps(self.office, self.share_prompt, self._change_menu)
 
     def run(self) -> None:
-        """Run the remaining steps."""
+        """Run the unfinished steps, then remind the bureau of share files that trustees have not collected."""
         run_session(self.office, self.plan)
         remind_of_handover(unclaimed_share_files(self.office.folder))
 
     def plan(self, agenda: Agenda) -> SessionPlan:
-        """Return the steps for this agenda."""
+        """Return the draft and all steps of the ceremony, each marked as done or not according to the agenda."""
         draft, done = self.office.draft, agenda.done
-        for wait in (one for one in agenda.waits if one.kind == "service"):
+        for wait in (wait for wait in agenda.waits if wait.kind == "service"):
             raise StateError("Still missing: {what}", what=wait.text)
         if "opening" in done:
             return draft, ()
         keys, due = current_keys(self.office.folder), agenda.missing("drill")
-        names = names_at(keys, sorted({position_of(keys, one) for one in due})) if keys and due else ""
+        names = (
+            names_at(keys, sorted({position_of(keys, trustee_id) for trustee_id in due}))
+            if keys and due
+            else ""
+        )
         return draft, (
-            self._look(draft, done=self.looked_at or "key" in done),
-            self._roll(draft, done="roll" in done),
-            *((self._order(draft, done="order" in done),) if _needs_list_order(draft) else ()),
-            self._deal(draft, keys, done="key" in done),
-            *((self._hand_over(draft),) if common_folders(self.office.folder) else ()),
-            self._contribute(draft, due, names, done="contributions" in done),
-            self._post(draft, due, names, done="drill" in done),
+            self._review_step(draft, done=self.looked_at or "key" in done),
+            self._roll_step(draft, done="roll" in done),
+            *((self._list_order_step(draft, done="order" in done),) if _needs_list_order(draft) else ()),
+            self._deal_step(draft, keys, done="key" in done),
+            *((self._handover_step(draft),) if common_folders(self.office.folder) else ()),
+            self._contribution_step(draft, due, names, done="contributions" in done),
+            self._drill_step(draft, due, names, done="drill" in done),
             *self.sealing.steps(draft, agenda),
         )
 
-    def _look(self, draft: Draft, *, done: bool) -> GuidedStep:
+    def _review_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         def look() -> None:
             show_draft(draft)
             folder = self.office.folder
@@ -141,12 +145,14 @@ class CeremonySession:
             help=Phrase("Compare with the decision that organises the election."),
         )
 
-    def _changes(self, draft: Draft) -> list[MenuEntry]:
+    def _change_menu(self, draft: Draft) -> list[MenuEntry]:
         """Return menu entries for the changes still possible before sealing."""
         return [
             (Phrase("Import another electoral roll"), self._import_roll),
             (_NEW_KEY, partial(self._deal_anew, draft, current_keys(self.office.folder))),
-            *correction_menu(self.office.folder, [one.subject for one in draft.drawings], self.office.actor),
+            *correction_menu(
+                self.office.folder, [drawing.subject for drawing in draft.drawings], self.office.actor
+            ),
         ]
 
     def _import_roll(self) -> None:
@@ -157,7 +163,7 @@ class CeremonySession:
              voters=Phrase("{number} voter", "{number} voters", counted.voters),
              ballots=Phrase("{number} ballot", "{number} ballots", ballots))  # fmt: skip
 
-    def _roll(self, draft: Draft, *, done: bool) -> GuidedStep:
+    def _roll_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         return GuidedStep(
             title=Phrase("The electoral roll"),
             description=Phrase(
@@ -175,7 +181,7 @@ class CeremonySession:
             ),
         )
 
-    def _order(self, draft: Draft, *, done: bool) -> GuidedStep:
+    def _list_order_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         waiting = undrawn(draft)
 
         def draw() -> None:
@@ -187,13 +193,13 @@ class CeremonySession:
                 "On every ballot the lists appear in an order drawn by lot in front of everyone. Each participant "
                 "types secret words; the order follows from all of them together, and anybody can check it later."
             ),
-            missing=", ".join(one.title for one in waiting.values()),
+            missing=", ".join(question.title for question in waiting.values()),
             done=done,
             perform=draw,
             help=Phrase("An interrupted drawing resumes where it stopped. It can also be made from a hat."),
         )
 
-    def _deal(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> GuidedStep:
+    def _deal_step(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> GuidedStep:
         def deal() -> None:
             if keys is None:
                 deal_guided(self.office.folder, draft, self.share_prompt, self.office.actor, None)
@@ -225,7 +231,7 @@ class CeremonySession:
             help=Phrase("An interrupted deal is void; the next one creates a new key and new shares."),
         )
 
-    def _hand_over(self, draft: Draft) -> GuidedStep:
+    def _handover_step(self, draft: Draft) -> GuidedStep:
         def hand_over() -> None:
             self.handing_over = hand_over_guided(self.office.folder, draft, self.share_prompt)
 
@@ -242,7 +248,7 @@ class CeremonySession:
             help=Phrase("Use another stick, or choose a writable folder."),
         )
 
-    def _contribute(
+    def _contribution_step(
         self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool
     ) -> GuidedStep:
         return GuidedStep(
@@ -253,11 +259,13 @@ class CeremonySession:
             ),
             missing=names,
             done=done,
-            perform=lambda: self._round(draft, missing),
+            perform=lambda: self._offer_drill_turn(draft, missing),
             help=_HELP_DRILL,
         )
 
-    def _post(self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool) -> GuidedStep:
+    def _drill_step(
+        self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool
+    ) -> GuidedStep:
 
         return GuidedStep(
             title=Phrase("Each share is checked: second round, and the drill"),
@@ -267,15 +275,15 @@ class CeremonySession:
             ),
             missing=names,
             done=done,
-            perform=lambda: self._round(draft, missing) if missing else self._open_drill(draft),
+            perform=lambda: self._offer_drill_turn(draft, missing) if missing else self._open_drill(draft),
             help=_HELP_DRILL,
         )
 
-    def _round(self, draft: Draft, missing: Sequence[str]) -> None:
+    def _offer_drill_turn(self, draft: Draft, missing: Sequence[str]) -> None:
         """Offer the next turn in the drill, an exchange by stick, or a new deal."""
         keys = read_verified_keys(self.office.folder, draft)
-        due = [one for one in keys.trustees if one.id in missing]
-        spare = [one for one in keys.trustees if one.role == "substitute" and one not in due]
+        due = [trustee for trustee in keys.trustees if trustee.id in missing]
+        spare = [trustee for trustee in keys.trustees if trustee.role == "substitute" and trustee not in due]
         entries: list[MenuEntry] = [
             *trustee_menu(AT_THIS_MACHINE, due, partial(self._take_part, keys), _HELP_DRILL),
             *trustee_menu(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_DRILL),
@@ -309,12 +317,12 @@ class CeremonySession:
             with waiting("Opening the drill with every required quorum"):
                 self.office.drill()
         except ProtocolError as error:
-            self._mend(draft, keys, error)
+            self._recover_from_failed_drill(draft, keys, error)
             return
         tell("The key opens with every required quorum.")
         show_key_fingerprint(keys)
 
-    def _mend(self, draft: Draft, keys: KeyRecord, error: ProtocolError) -> None:
+    def _recover_from_failed_drill(self, draft: Draft, keys: KeyRecord, error: ProtocolError) -> None:
         """After a failed drill, offer to redo the faulty drill shares or deal a new key."""
         tell("The drill failed: {reason}", reason=error)
         entries: list[MenuEntry] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
@@ -346,11 +354,13 @@ _HELP_DRILL = Phrase(
 
 
 def _needs_list_order(draft: Draft) -> bool:
-    return draft.mode == "REAL" and any(one.needs_drawing for one in draft.questions.values())
+    """Tell whether the order of some lists on the ballot must be drawn by lot."""
+    return draft.mode == "REAL" and any(question.needs_drawing for question in draft.questions.values())
 
 
 def _sample_contests_cell(draft: Draft) -> str:
     """Return a sample `contests` cell for a voter in up to two contests."""
     return ";".join(
-        f"{one.id}:{one.sections[0].id}" if len(one.sections) > 1 else one.id for one in draft.contests[:2]
+        f"{contest.id}:{contest.sections[0].id}" if len(contest.sections) > 1 else contest.id
+        for contest in draft.contests[:2]
     )

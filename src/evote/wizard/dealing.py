@@ -200,7 +200,7 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: SharePrompt) -> bo
     ]
     not_now = Phrase("Not now: continue and remind me later")
     ways = [
-        *(Phrase("{who} takes their share", who=describe_member(one)) for one, _, _ in left),
+        *(Phrase("{who} takes their share", who=describe_member(table)) for table, _, _ in left),
         not_now,
         LATER,
     ]

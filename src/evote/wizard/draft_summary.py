@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read out a draft."""
+"""Showing a summary of the draft for the bureau to check before the key is made."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from evote.wizard.prompts import tell, tell_each
 
 
 def show_draft(draft: Draft) -> None:
-    """Say what will be sealed."""
+    """Show a draft's title, voting times, contests, trustees and quorum."""
     same = draft.event == draft.title
     tell(
         Phrase("{text}", text=draft.event)
@@ -32,9 +32,9 @@ def _show_contests(draft: Draft) -> None:
     for contests, lists in group_by_lists(draft.contests):
         tell("Contests:")
         tell_each(
-            Phrase("{title}, {college}: {seats}", title=one.title, college=one.college,
-                   seats=Phrase("{number} seat", "{number} seats", one.seats))
-            for one in contests
+            Phrase("{title}, {college}: {seats}", title=contest.title, college=contest.college,
+                   seats=Phrase("{number} seat", "{number} seats", contest.seats))
+            for contest in contests
         )  # fmt: skip
         tell("Their lists, in the order of the ballot:")
         tell_each(lists)

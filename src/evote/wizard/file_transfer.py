@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Exchanging files with trustees' machines by USB stick in a guided session."""
+"""Exchanging files with trustees' machines by USB drive in a guided session."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ USB_DRIVE_LABEL: Final = Phrase("A trustee uses their own machine: carry the fil
 
 
 def exchange_files(directory: Path, trustees_command: Phrase) -> None:
-    """Export files to a stick (EXC-4) or collect posted ones; raise `Back` if the user cancels."""
+    """Offer to export the election to a USB drive (EXC-4) or collect trustees' files; may raise `GoBack`."""
     entries = (
         Phrase("Write the files for the trustees to a stick"),
         Phrase("Collect what they posted"),
@@ -41,7 +41,7 @@ def exchange_files(directory: Path, trustees_command: Phrase) -> None:
 
 
 def export_to_usb_drive(directory: Path, trustees_command: Phrase) -> None:
-    """Write the trustees' files to a stick, collecting first what it holds of theirs."""
+    """Export the election's public files to a USB drive, first collecting any trustees' files on it."""
     office = Office(directory, SERVICE)
     folder = ask_folder("Folder on the stick:", "exchange")
     if owners := sorted({file.header.name for _, file in read_share_files(folder)}):
@@ -78,7 +78,7 @@ def export_to_usb_drive(directory: Path, trustees_command: Phrase) -> None:
 
 
 def show_collected(found: Collected) -> None:
-    """Report the files collected, already present and refused."""
+    """Show which trustees' files were collected, already present, or refused."""
     for name, file in found.brought:
         if not name:
             tell("Collected: {file}.", file=file)

@@ -38,14 +38,14 @@ def run_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
             copy_drawn_order(directory, [*election.drawings, *_finished(tables)])
         if not (left := [table for table in tables if table.drawn() is None]):
             break
-        session.go_on(left)
+        session.advance(left)
     by_order: dict[tuple[str, ...], list[Drawing]] = {}
     for drawing in _finished(tables):
         apply_drawing(directory, drawing)
         names = list_names(election, drawing.subject)
-        by_order.setdefault(tuple(names[one] for one in drawing.order), []).append(drawing)
+        by_order.setdefault(tuple(names[list_id] for list_id in drawing.order), []).append(drawing)
     for order, drawings in by_order.items():
-        titles = titles_of(election, (one.subject for one in drawings))
+        titles = titles_of(election, (drawing.subject for drawing in drawings))
         tell("The order drawn by lot for {contest}:", contest=titles)
         tell_each(f"{place}. {name}" for place, name in enumerate(order, 1))
 
@@ -56,18 +56,18 @@ def _finished(tables: Sequence[DrawingTable]) -> list[Drawing]:
 
 @dataclass(slots=True)
 class _DrawingSession:
-    """The drawings of a session; `together` says whether the same lists get one order."""
+    """The drawings of lots of one session; with `together`, contests that have the same lists get one order."""
 
     directory: Path
     election: Election
     together: bool
 
-    def go_on(self, left: Sequence[DrawingTable]) -> None:
+    def advance(self, left: Sequence[DrawingTable]) -> None:
         """Take the next step of the first drawing, and of all that are in the same state."""
         held = drawings_to_hold(self.election, left) if self.together else left
         state = held[0].state()
         tables = [table for table in held if table.state() == state]
-        self._say_subjects(left if self.together else tables)
+        self._show_subjects(left if self.together else tables)
         if state.announced:
             _offer_reveals(tables, state.missing)
             return
@@ -83,7 +83,7 @@ class _DrawingSession:
         if len(state.committed) > 1:
             announce = Phrase("Everyone has committed: read the commitments aloud")
             entries.append((announce, partial(_announce, tables)))
-        in_the_hat = [one for one in left if one in tables or one not in held]
+        in_the_hat = [table for table in left if table in tables or table not in held]
         by_hand = partial(enter_manual_draw, self.directory, in_the_hat, together=self.together)
         entries.append((Phrase("Lots were drawn by hand, from a hat: enter what was drawn"), by_hand))
         if self.together and len(left) > 1 and not state.committed:
@@ -94,18 +94,20 @@ class _DrawingSession:
     def _separate(self) -> None:
         self.together = False
 
-    def _say_subjects(self, tables: Sequence[DrawingTable]) -> None:
+    def _show_subjects(self, tables: Sequence[DrawingTable]) -> None:
         by_lists: dict[str, list[DrawingTable]] = {}
         for table in tables:
             names = list_names(self.election, table.subject)
-            by_lists.setdefault(", ".join(names[one] for one in table.subject.items), []).append(table)
+            by_lists.setdefault(", ".join(names[list_id] for list_id in table.subject.items), []).append(
+                table
+            )
         for items, found in by_lists.items():
-            titles = titles_of(self.election, (one.subject for one in found))
+            titles = titles_of(self.election, (table.subject for table in found))
             tell("Lots decide between: {items}, in {contest}.", items=items, contest=titles)
 
 
 def _commit_and_reveal_in_turn(tables: Sequence[DrawingTable]) -> None:
-    """Hold a whole attempt without menus. After a mistake or an interruption, the menus take over."""
+    """Ask each participant to commit and then to reveal, without menus; menus resume after an error."""
     names = ask_names(Phrase("Who takes part (two names or more, separated by commas):"))
     for name in names:
         _commit(tables, name)
@@ -132,6 +134,7 @@ def _commit(tables: Sequence[DrawingTable], name: str) -> None:
 
 
 def _announce(tables: Sequence[DrawingTable]) -> None:
+    """Close the commitments and show their joint fingerprint, to be written down before anybody reveals."""
     announced = [table.announce()[0].announced_digest() for table in tables]
     show_fingerprint(
         "All commitments together",
@@ -141,6 +144,7 @@ def _announce(tables: Sequence[DrawingTable]) -> None:
 
 
 def _offer_reveals(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
+    """Ask which participant reveals their secret next, or finish the drawings if none is missing."""
     if not missing:
         for table in tables:
             table.finish()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Entering and correcting lots that were drawn from a hat. One hat may serve several contests.
+"""Entering and correcting lots that were drawn on paper slips. One draw may serve several contests.
 
 Spec: LOT-5, LOT-9
 """
@@ -24,7 +24,7 @@ from evote.wizard.ui import current_ui
 
 
 def election_of(directory: Path, subject: DrawingSubject) -> Election:
-    """Return the draft while lists are ordered, and the manifest for a tie."""
+    """Return the election that a drawing belongs to: the draft for an order of lists, the manifest for a tie."""
     if subject.purpose == "lists":
         return read_draft(directory)
     return ElectionFolder(directory).election().manifest
@@ -40,20 +40,23 @@ def ask_names(question: Phrase) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class _ManualDraw:
-    """The slips for one or more drawings. Lists of one name in different contests have one slip."""
+    """One draw of paper slips, for one or more contests. Lists of the same name share a slip."""
 
     election: Election
     subjects: Sequence[DrawingSubject]
 
     def slips_of(self, subject: DrawingSubject) -> dict[str, str]:
-        """Return each list's slip, by its id."""
+        """Map the id of each list in a drawing to the key of its paper slip."""
         names = list_names(self.election, subject)
-        is_clear = len({names[one].casefold() for one in subject.items}) == len(subject.items)
-        return {one: names[one].casefold() if is_clear else f"{names[one]} ({one})" for one in subject.items}
+        is_clear = len({names[list_id].casefold() for list_id in subject.items}) == len(subject.items)
+        return {
+            list_id: names[list_id].casefold() if is_clear else f"{names[list_id]} ({list_id})"
+            for list_id in subject.items
+        }
 
     @property
     def slips(self) -> dict[str, Phrase]:
-        """Every slip, and how it is shown."""
+        """The display label of every paper slip, by its key."""
         found: dict[str, Phrase] = {}
         for subject in self.subjects:
             for item, slip in self.slips_of(subject).items():
@@ -61,12 +64,12 @@ class _ManualDraw:
         return found
 
     def order_of(self, subject: DrawingSubject, drawn: Sequence[str]) -> list[str]:
-        """Return the ids of one contest's lists, given the slips as they came out."""
+        """Return the ids of one contest's lists in the order in which their slips were drawn."""
         slips = self.slips_of(subject)
-        return sorted(slips, key=lambda one: drawn.index(slips[one]))
+        return sorted(slips, key=lambda key: drawn.index(slips[key]))
 
     def ask_order(self) -> list[str]:
-        """Ask what came out, until the bureau confirms it. A slip keeps its number from question to question."""
+        """Ask for the order in which the slips were drawn, until the bureau confirms what it entered."""
         slips = self.slips
         while True:
             order: list[str] = []
@@ -77,12 +80,12 @@ class _ManualDraw:
                     tell("This list was already entered; start again.")
                 order = [] if slip in order else [*order, slip]
             order += [slip for slip in slips if slip not in order]
-            if _confirm_entered_order(self.election, self.subjects, [slips[one] for one in order]):
+            if _confirm_entered_order(self.election, self.subjects, [slips[key] for key in order]):
                 return order
 
 
 def _list_label(election: Election, subject: DrawingSubject, item: str) -> Phrase:
-    """Return a list's name; its id too where commands take it, or where two lists have one name."""
+    """Return a list's name, with its id in a terminal or if two lists have the same name."""
     names = list_names(election, subject)
     name = names.get(item, "?")
     with_id = current_ui().is_terminal or list(names.values()).count(name) > 1
@@ -90,8 +93,8 @@ def _list_label(election: Election, subject: DrawingSubject, item: str) -> Phras
 
 
 def titles_of(election: Election, subjects: Iterable[DrawingSubject]) -> str:
-    """Return the titles of what is drawn."""
-    return ", ".join(drawing_title(election, one) for one in subjects)
+    """Return the titles of the contests or questions of some drawings, separated by commas."""
+    return ", ".join(drawing_title(election, subject) for subject in subjects)
 
 
 def _confirm_entered_order(
@@ -107,63 +110,69 @@ def _confirm_entered_order(
 def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]) -> bool:
     """Show an order as it was entered, and ask whether it is the one that was drawn."""
     election = election_of(directory, subject)
-    return _confirm_entered_order(election, [subject], [_list_label(election, subject, one) for one in order])
+    return _confirm_entered_order(election, [subject], [_list_label(election, subject, key) for key in order])
 
 
 def _group_into_draws(
     election: Election, subjects: Sequence[DrawingSubject], *, together: bool
 ) -> list[_ManualDraw]:
-    """Put into one hat the contests that have a list in common."""
+    """Group drawings into paper draws; with `together`, contests that have a list in common share one."""
     hats: list[_ManualDraw] = []
     for subject in subjects:
         own = _ManualDraw(election, [subject])
-        joined = [one for one in hats if together and one.slips.keys() & own.slips.keys()]
-        members = [each for one in (*joined, own) for each in one.subjects]
-        hats = [*(one for one in hats if one not in joined), _ManualDraw(election, members)]
+        joined = [draw for draw in hats if together and draw.slips.keys() & own.slips.keys()]
+        members = [subject for draw in (*joined, own) for subject in draw.subjects]
+        hats = [*(draw for draw in hats if draw not in joined), _ManualDraw(election, members)]
     return hats
 
 
 def enter_manual_draw(directory: Path, tables: Sequence[DrawingTable], *, together: bool) -> None:
-    """Ask who drew and what came out, and record it for every contest."""
+    """Ask for the witnesses and the order of a paper draw, and record it for every contest concerned."""
     names = ask_names(Phrase("Who drew and who watched (names, separated by commas):"))
     remark = ask("How it was done (published):")
-    subjects = [one.subject for one in tables]
+    subjects = [table.subject for table in tables]
     hats = _group_into_draws(election_of(directory, subjects[0]), subjects, together=together)
     for hat in hats:
         if len(hats) > 1:
             tell("The hat for {contest}:", contest=titles_of(hat.election, hat.subjects))
         drawn = hat.ask_order()
-        for table in (one for one in tables if one.subject in hat.subjects):
+        for table in (table for table in tables if table.subject in hat.subjects):
             table.draw_by_hand(hat.order_of(table.subject, drawn), names, remark)
 
 
 def _recorded_draws(election: Election, drawings: Sequence[Drawing]) -> list[_ManualDraw]:
-    """Return the hats behind drawings: one where the same people found the same lists in the same order."""
-    by_subject = {one.subject: one for one in drawings}
+    """Regroup recorded drawings into the paper draws that made them: same witnesses and consistent orders."""
+    by_subject = {drawing.subject: drawing for drawing in drawings}
 
     def is_one_draw(hat: _ManualDraw) -> bool:
-        orders = [[hat.slips_of(one)[item] for item in by_subject[one].order] for one in hat.subjects]
-        before = {(first, later) for one in orders for at, first in enumerate(one) for later in one[at + 1 :]}
-        witnesses = {by_subject[one].witnesses for one in hat.subjects}
+        orders = [
+            [hat.slips_of(subject)[item] for item in by_subject[subject].order] for subject in hat.subjects
+        ]
+        before = {
+            (first, later) for order in orders for at, first in enumerate(order) for later in order[at + 1 :]
+        }
+        witnesses = {by_subject[subject].witnesses for subject in hat.subjects}
         return len(witnesses) == 1 and not any(pair[::-1] in before for pair in before)
 
     hats = _group_into_draws(election, list(by_subject), together=drawings[0].subject.purpose == "lists")
     return [
-        each
+        draw
         for hat in hats
-        for each in ([hat] if is_one_draw(hat) else _group_into_draws(election, hat.subjects, together=False))
+        for draw in ([hat] if is_one_draw(hat) else _group_into_draws(election, hat.subjects, together=False))
     ]
 
 
 def correction_menu(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[MenuEntry]:
     """Return a menu entry for correcting a drawing by hand, if there is such a drawing."""
     drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
-    by_hand = [one for one in drawings if one.method == "by-hand" and not is_copied_drawing(one)]
+    by_hand = [
+        drawing for drawing in drawings if drawing.method == "by-hand" and not is_copied_drawing(drawing)
+    ]
 
     def correct() -> None:
         election = election_of(directory, by_hand[0].subject)
         hats = _recorded_draws(election, by_hand)
-        entered = [Phrase("{text}", text=titles_of(election, one.subjects)) for one in hats]
+        entered = [Phrase("{text}", text=titles_of(election, draw.subjects)) for draw in hats]
         if (chosen := choose("Which one?", [*entered, BACK])) < len(hats):
             reason = ask("Reason for the correction (published, with the previous order):")
             drawn = hats[chosen].ask_order()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Telling and asking, through the front in use."""
+"""Shortcuts for showing text and asking questions through the current `WizardUI`."""
 
 from __future__ import annotations
 
@@ -27,28 +27,28 @@ def _phrase(text: LiteralString | Phrase, **values: object) -> Phrase:
 
 
 def tell(text: LiteralString | Phrase, **values: object) -> None:
-    """Say a paragraph."""
+    """Show a paragraph to the user, given a phrase or a template and its values."""
     current_ui().show_text(_phrase(text, **values))
 
 
 def tell_in_terminal(text: LiteralString | Phrase, **values: object) -> None:
-    """Say what to type; a page has buttons instead."""
+    """Show a paragraph only if the interface is a terminal, such as advice on which command to type."""
     if current_ui().is_terminal:
         tell(text, **values)
 
 
 def wording_for_ui(*, terminal: Phrase, page: Phrase) -> Phrase:
-    """Return the words that fit the front, where people do the same thing by other means."""
+    """Return the terminal's or the web page's version of a sentence, according to the current interface."""
     return terminal if current_ui().is_terminal else page
 
 
 def tell_each(items: Iterable[Phrase | str]) -> None:
-    """Say items, one per line."""
+    """Show a list to the user, one item per line."""
     current_ui().show_list(list(items))
 
 
 def show_lines(lines: Iterable[Phrase | bytes]) -> None:
-    """Show sentences and digests."""
+    """Show each phrase as a paragraph, and each digest as a fingerprint to read aloud."""
     for line in lines:
         current_ui().show_digest(line) if isinstance(line, bytes) else tell(line)
 
@@ -59,12 +59,12 @@ def show_fingerprint(what: LiteralString | Phrase, digest: bytes, compare: Liter
 
 
 def show_failure(error: EvoteError | OSError) -> None:
-    """Say in one sentence why something did not work."""
+    """Show the user an error as one sentence."""
     current_ui().show_failure(Phrase("That did not work: {reason}", reason=describe_error(error)))
 
 
 def waiting(title: LiteralString | Phrase) -> AbstractContextManager[None]:
-    """Show that work of unknown length is going on."""
+    """Show a busy indicator for the duration of a `with` block."""
     return current_ui().waiting(_phrase(title))
 
 
@@ -95,7 +95,7 @@ def offer(question: LiteralString | Phrase, entries: Sequence[MenuEntry]) -> obj
 
 
 def ask(question: LiteralString | Phrase) -> str:
-    """Ask for a line of text until it can be published."""
+    """Ask for a line of text, again and again until it is not empty, not too long, and has no hidden characters."""
     while True:
         found = " ".join(without_marks(current_ui().ask(_phrase(question))).split())
         if not found:
@@ -115,7 +115,7 @@ def ask(question: LiteralString | Phrase) -> str:
 
 
 def ask_folder(question: LiteralString | Phrase, wanted: PathPurpose) -> Path:
-    """Ask for an output folder, with a confirmation if it does not exist; raise `Back` if the user cancels."""
+    """Ask for an output folder, with a confirmation if it does not exist; raise `GoBack` if the user cancels."""
     while True:
         folder = current_ui().ask_path(_phrase(question), wanted)
         missing = Phrase(

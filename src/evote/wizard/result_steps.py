@@ -64,25 +64,25 @@ class ResultSteps:
     verified: bool = False
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
-        """Return the steps for the folder's current state."""
+        """Return the steps from showing the result to the final verification; `ended` says the log is complete."""
         keeps = keeps_shares(self.election.manifest) and not self.expert_agrees and self._undestroyed()
         return (
-            self._open(),
-            self._sign(ended=ended),
-            self._keep(ended=ended) if keeps else self._destroy(ended=ended),
-            self._end(ended=ended),
-            self._verify(),
+            self._result_step(),
+            self._sign_step(ended=ended),
+            self._keep_shares_step(ended=ended) if keeps else self._destroy_shares_step(ended=ended),
+            self._end_step(ended=ended),
+            self._verify_step(),
         )
 
-    def _finish(self, remarks: str | None = None) -> Outcome:
+    def _count(self, remarks: str | None = None) -> Outcome:
         with progress_bar("Opening the counts") as progress:
             return self.office.count(remarks=remarks, progress=progress)
 
-    def _finish_with_lots(self) -> Outcome:
+    def _count_with_lots(self) -> Outcome:
         """Open the counts, first drawing lots for any ties."""
         while True:
             try:
-                return self._finish()
+                return self._count()
             except StateError as error:
                 ties = open_ties(self.office.folder, self.election) if error.check == "SEA-6" else ()
                 if not ties:
@@ -90,9 +90,9 @@ class ResultSteps:
                 tell("Some lists are tied for a seat. Lots are drawn first; then the whole result is shown.")
             run_drawings(self.office.folder, ties)
 
-    def _open(self) -> GuidedStep:
+    def _result_step(self) -> GuidedStep:
         def open_box() -> None:
-            outcome = self._finish_with_lots()
+            outcome = self._count_with_lots()
             for sentence in outcome.refused:
                 tell("Refused: {sentence}", sentence=sentence)
             tell("The box is open. This is the result:")
@@ -111,7 +111,7 @@ class ResultSteps:
             help=HELP_SHARES,
         )
 
-    def _sign(self, *, ended: bool) -> GuidedStep:
+    def _sign_step(self, *, ended: bool) -> GuidedStep:
         folder, keys = ActsFolder(self.office.folder), self.election.keys
         waits = folder.has(MINUTES) and not ended
         missing = folder.signatures_received(MINUTES, keys).need if waits else None
@@ -120,7 +120,7 @@ class ResultSteps:
             if folder.has(MINUTES) and folder.is_withdrawn(MINUTES):  # the withdrawal was interrupted
                 folder.clear(MINUTES)
             if not folder.has(MINUTES):
-                self._finish()
+                self._count()
             ask = not self.asked and not folder.is_signed(MINUTES, keys)
             if Remarks(self.office.folder).has_draft() or (
                 ask and confirm("Are there observations or complaints to enter in the minutes?")
@@ -157,16 +157,16 @@ class ResultSteps:
             text = current_ui().ask_remarks(remarks)
             if remarks.are_final() or any(read_destructions(self.office.folder, self.election)):
                 remarks.move_draft_to_annex()
-                self.say_late_remarks()
+                self.show_late_remarks()
                 return
             if text != remarks.proposed():
                 if folder.has(MINUTES) and folder.is_signed(MINUTES, self.election.keys):
                     reason = say_in(current_ui().language, Phrase("The observations are corrected."))
                     self.office.withdraw(MINUTES, reason=reason)
-                self._finish(remarks=text)
+                self._count(remarks=text)
             remarks.discard_draft()
 
-    def say_late_remarks(self) -> None:
+    def show_late_remarks(self) -> None:
         """Say where observations are that the minutes could not take."""
         remarks = Remarks(self.office.folder)
         for file in filter(is_file, (remarks.late, remarks.file)):
@@ -178,9 +178,13 @@ class ResultSteps:
 
     def _undestroyed(self) -> list[TrusteeRecord]:
         trustees = self.election.keys.trustees
-        return [one for one in trustees if not is_file(inbox_folder(self.office.folder, one.id) / DESTROYED)]
+        return [
+            trustee
+            for trustee in trustees
+            if not is_file(inbox_folder(self.office.folder, trustee.id) / DESTROYED)
+        ]
 
-    def _keep(self, *, ended: bool) -> GuidedStep:
+    def _keep_shares_step(self, *, ended: bool) -> GuidedStep:
         def keep() -> None:
             self.destroyed = confirm("The public log will now be ended for good. Continue?")
 
@@ -200,7 +204,7 @@ class ResultSteps:
             help=RETENTION_ADVICE,
         )
 
-    def _destroy(self, *, ended: bool) -> GuidedStep:
+    def _destroy_shares_step(self, *, ended: bool) -> GuidedStep:
         def destroy() -> None:
             left = self._undestroyed()
             enough = Phrase("Destroy no more shares now; later ones are entered in the archive")
@@ -235,9 +239,9 @@ class ResultSteps:
             tell("Shares not yet destroyed: {who}.", who=describe_members(left))
         self.destroyed = not left or confirm("The public log will now be ended for good. Continue?")
 
-    def _end(self, *, ended: bool) -> GuidedStep:
+    def _end_step(self, *, ended: bool) -> GuidedStep:
         def end() -> None:
-            outcome = self._finish()
+            outcome = self._count()
             if not outcome.ended and outcome.unsigned is None:
                 raise StateError(
                     "The log's key is not here: the result stands, but the log is not ended.", check="END-1"
@@ -253,7 +257,7 @@ class ResultSteps:
             help=Phrase("The step resumes where it was interrupted: try again."),
         )
 
-    def _verify(self) -> GuidedStep:
+    def _verify_step(self) -> GuidedStep:
         def verify() -> None:
             with progress_bar("Verifying the finished record") as progress:
                 report = self.office.verify(progress=progress)

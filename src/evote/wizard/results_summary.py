@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Results in lines that can be read aloud."""
+"""Showing an election's results as lines of text that the president can read aloud."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from evote.wizard.prompts import (
 
 
 def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
-    """Say the votes and seats of every contest, and the unions' audience if it is measured."""
+    """Show the votes and seats of every contest, and the unions' audience if it is measured."""
     for contest in manifest.contests:
         show_contest_result(manifest, contest, outcome.seats[contest.id])
         for sentence in describe_mandates(manifest, outcome.seats, contest.id):
@@ -31,8 +31,8 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
         tell(audience_title())
         tell_each(audience)
     tell_in_terminal("")
-    records = [one for one in outcome.seats.values() if not isinstance(one, SeatsRecord)]
-    vacant = any(each.vacant for one in records for each in one.questions)
+    records = [counted for counted in outcome.seats.values() if not isinstance(counted, SeatsRecord)]
+    vacant = any(result.vacant for counted in records for result in counted.questions)
     if vacant and follows_first_round(directory, manifest):
         tell_in_terminal(NO_FURTHER_ROUND)
     elif vacant:
@@ -41,14 +41,14 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
             folder=f"{directory if directory.name not in ('', '..') else directory.resolve()}-2",
             directory=directory,
         )
-    if any(one.strike for one in manifest.questions.values()):
+    if any(question.strike for question in manifest.questions.values()):
         tell_in_terminal(
             "The figures for the State's form: evote results {directory} --cerfa", directory=directory
         )
 
 
 def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:
-    """Say a contest's totals, then each list's votes, seats and elected candidates."""
+    """Show a contest's totals, then each list's votes, seats and elected candidates."""
     tell_in_terminal("")
     tell(Phrase("{text}", text=", ".join(dict.fromkeys((contest.title, contest.college)))))
     if seats.withheld and contest.has_candidates:
@@ -61,13 +61,13 @@ def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutco
             tell_each(describe_outcome(question, outcome, manifest.weight_of(contest.id)))
         return
     tell("  Valid votes: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
-    for party, one in zip(contest.questions[0].options, seats.lists, strict=True):
+    for party, option in zip(contest.questions[0].options, seats.lists, strict=True):
         tell(
             "  {list}: {votes}, {seats}",
             list=party.name,
-            votes=Phrase("{number} vote", "{number} votes", one.votes),
-            seats=Phrase("{number} seat", "{number} seats", one.seats),
+            votes=Phrase("{number} vote", "{number} votes", option.votes),
+            seats=Phrase("{number} seat", "{number} seats", option.seats),
         )
-        tell_each(one.elected)
+        tell_each(option.elected)
     if seats.vacant:
         tell("  Vacant: {seats}", seats=Phrase("{number} seat", "{number} seats", seats.vacant))

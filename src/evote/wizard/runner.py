@@ -23,9 +23,13 @@ LATER: Final = Phrase("Later: quit now, keeping everything done so far")
 
 
 class QuitSession(KeyboardInterrupt):
-    """The user quits the session; `left` tells them what happens to their work.
+    """The user quits a guided session. Any method of `WizardUI` may raise it.
 
-    It is an interrupt because a signal can raise it anywhere.
+    It derives from `KeyboardInterrupt` because a signal handler can raise it anywhere.
+
+    Attributes:
+        message: Tells the user what becomes of their work.
+        work_is_saved: False if quitting cancelled something, such as a half-finished deal; `message` then says what.
     """
 
     def __init__(self, message: Phrase = PROGRESS_SAVED) -> None:
@@ -36,12 +40,13 @@ class QuitSession(KeyboardInterrupt):
 
 @dataclass(frozen=True, slots=True)
 class GuidedStep:
-    """One step of a session.
+    """One step of a guided session.
 
     Attributes:
-        description: A description in two or three sentences.
+        description: Two or three sentences, shown when the step begins.
         perform: Runs all or part of the step; called repeatedly until `done`.
         help: Advice to show on failure.
+        missing: Who or what the step still waits for.
     """
 
     title: Phrase
@@ -56,16 +61,18 @@ SessionPlan = tuple[Election, Sequence[GuidedStep]]
 
 
 def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
-    """Run the unfinished steps in order, replanning from the office's agenda after each; the user may `QuitSession`."""
+    """Run the unfinished steps in order, planning again from the agenda after each; may raise `QuitSession`."""
     shown = ""
     while True:
         election, steps = _plan_with_retry(lambda: plan(office.agenda()))
-        step = next((one for one in steps if not one.done), None)
+        step = next((step for step in steps if not step.done), None)
         if step is None:
             return
         if shown != str(step.title):
             shown = str(step.title)
-            current_ui().begin_step(step.title, step.description, election.mode, [one.title for one in steps])
+            current_ui().begin_step(
+                step.title, step.description, election.mode, [step.title for step in steps]
+            )
             tell_in_terminal("Present: {who}", who=describe_bureau(election.policy))
         if step.missing:
             tell("Still missing: {what}", what=step.missing)
@@ -83,7 +90,7 @@ def _plan_with_retry(plan: Callable[[], SessionPlan]) -> SessionPlan:
 
 
 def quit_session(*_: object) -> NoReturn:
-    """Leave the session: from a menu, or on a signal."""
+    """Raise `QuitSession`; serves as a menu action and as a signal handler."""
     raise QuitSession
 
 
@@ -95,7 +102,7 @@ def run_with_retry(
     instead: Phrase | None = None,
     later: Phrase = LATER,
 ) -> bool:
-    """Run an action; on failure, explain why and offer to retry.
+    """Run an action; if it fails, show the error and offer to retry, get help or quit.
 
     Args:
         other: Menu label for giving up on this action, such as moving on to another trustee.
@@ -135,7 +142,7 @@ def _showing_notices() -> Iterator[None]:
 
 
 def _ask_after_failure(help_text: Phrase, another: Phrase | None, later: Phrase) -> bool:
-    """Ask what to do after a failure; return whether the user chose `another`."""
+    """Offer to retry, get help or quit; return True if the user chose the extra entry `another`."""
     try_again, help_me = Phrase("Try again"), Phrase("Help")
     entries = [try_again, *((another,) if another else ()), later, help_me]
     while (chosen := entries[choose("What now?", entries)]) is help_me:

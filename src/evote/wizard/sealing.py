@@ -60,17 +60,17 @@ class SealingSteps:
     listed: bool = False
 
     def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
-        """Return the steps for the folder's current state."""
+        """Return the steps for the check list, the sealing and the opening, each marked as done or not."""
         sealed = "seal" in agenda.done
         due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
         proposed = ActsFolder(self.office.folder).has(SEAL)
         return (
-            self._list(draft, done=sealed or self.listed or proposed),
-            self._seal(draft, again=agenda.phase == Phase.SEALED, done=sealed),
-            self._open(draft, done=sealed and not due),
+            self._check_list_step(draft, done=sealed or self.listed or proposed),
+            self._seal_step(draft, again=agenda.phase == Phase.SEALED, done=sealed),
+            self._open_step(draft, done=sealed and not due),
         )
 
-    def _list(self, draft: Draft, *, done: bool) -> GuidedStep:
+    def _check_list_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         def go_through() -> None:
             items = self.office.check_list()
             show_check_list(items)
@@ -96,7 +96,7 @@ class SealingSteps:
             help=Phrase("Fix the items marked as wrong, then check the list again."),
         )
 
-    def _seal(self, draft: Draft, *, again: bool, done: bool) -> GuidedStep:
+    def _seal_step(self, draft: Draft, *, again: bool, done: bool) -> GuidedStep:
         def seal() -> None:
             reason, folder = "", ActsFolder(self.office.folder)
             if again and SEAL not in folder.proposed():
@@ -130,7 +130,7 @@ class SealingSteps:
             time=hour_in_words(act.time),
         )
 
-    def _open(self, draft: Draft, *, done: bool) -> GuidedStep:
+    def _open_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         def open_vote() -> None:
             if not confirm("Open the vote now?"):
                 self.listed = False

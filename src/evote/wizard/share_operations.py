@@ -14,7 +14,7 @@ from evote.wizard.prompts import progress_bar, show_lines, tell, tell_in_termina
 def show_pending_act(
     directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
 ) -> Proposal:
-    """Verify and show a pending act."""
+    """Verify an act that awaits signatures, show its contents, and return it for signing."""
     with progress_bar("Verifying the acts to sign") as progress:
         proposal = Proposal.read(directory, name, workers=workers, progress=progress)
     if introduction:
@@ -34,7 +34,7 @@ def take_part_in_drill(trustee: Trustee) -> None:
 
 
 def destroy_share(trustee: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
-    """Destroy a share, and say what is left for its trustee to do."""
+    """Destroy a trustee's key share, and advise them to destroy the USB drive and any copies."""
     with progress_bar("Verifying the record first") as progress:
         path = trustee.destroy(by_hand=by_hand, workers=workers, progress=progress)
     if by_hand:

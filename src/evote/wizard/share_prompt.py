@@ -23,7 +23,7 @@ def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: Truste
     """Ask for a trustee's code until it opens their share.
 
     Raises:
-        Back: The trustee entered nothing.
+        GoBack: The trustee entered nothing.
         ParameterError: The file belongs to another key (KEY-8).
         FaultyTrustee: The share does not match its commitment (KEY-5).
     """
@@ -43,7 +43,14 @@ class ConcurrentChange(Exception):
 
 @dataclass(slots=True)
 class SharePrompt:
-    """Remembers the last share folder used (`folder`) and each trustee's share file (`places`)."""
+    """Asks trustees for their share files and activation codes, and remembers where the files were.
+
+    Attributes:
+        directory: The election folder.
+        folder: The folder of the share file that was used last.
+        files: Each trustee's share file, by trustee id.
+        warned: Whether the bureau has accepted the risk of opening shares of a dealerless key on one machine.
+    """
 
     directory: Path
     folder: Path | None = None
@@ -70,7 +77,9 @@ class SharePrompt:
             return (
                 find(path.parent) if void else None
             ) or path  # a new key's share is saved next to the old one
-        others = [one for one, _ in read_share_files(path)]  # so that a mixed-up stick's owner can be named
+        others = [
+            share_path for share_path, _ in read_share_files(path)
+        ]  # so that a mixed-up stick's owner can be named
         return find(path) or (others[0] if len(others) == 1 else path / f"{trustee.id}.share")
 
     def open_share(
@@ -78,8 +87,8 @@ class SharePrompt:
     ) -> Trustee:
         """Ask a trustee for their share file and code, and check the share's owner (KEY-8) and commitment (KEY-5).
 
-        `verify` runs before and after they type, and raises if another window has changed their task. `Back` is raised
-        if the trustee gives up.
+        `verify` runs before and after they type, and raises if another window has changed their task. `GoBack` is
+        raised if the trustee gives up.
         """
         verify()
         if keys.is_distributed and not self.warned:

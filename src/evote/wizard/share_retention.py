@@ -16,11 +16,11 @@ RETENTION_ADVICE: Final = Phrase(
 
 
 def keeps_shares(election: Election) -> bool:
-    """Tell whether this elects a works council, the one kind of election in which names are struck out."""
-    return any(one.strike for one in election.questions.values())
+    """Tell whether the key shares must be kept after the count: in a works council, known by its strike-outs."""
+    return any(question.strike for question in election.questions.values())
 
 
 def warn_before_destroying(election: Election) -> None:
-    """Say that the shares should be kept, if they should."""
+    """Warn against destroying key shares if the election is a works council's."""
     if keeps_shares(election):
         tell(RETENTION_ADVICE)

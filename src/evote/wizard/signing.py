@@ -33,13 +33,16 @@ AT_THIS_MACHINE = Phrase("{who}, at this machine")
 def trustee_menu(
     line: Phrase, people: Iterable[TrusteeRecord], visit: Callable[[TrusteeRecord], object], help_text: Phrase
 ) -> list[MenuEntry]:
-    """Return a menu entry for each trustee; if a visit fails, another trustee may go first."""
+    """Return a menu entry per trustee that runs `visit`; after a failure, another trustee may go first."""
     tried = partial(run_with_retry, help_text=help_text, other=OTHER_TRUSTEE)
-    return [(line.filled(who=describe_member(one)), partial(tried, partial(visit, one))) for one in people]
+    return [
+        (line.filled(who=describe_member(trustee)), partial(tried, partial(visit, trustee)))
+        for trustee in people
+    ]
 
 
 def usb_drive_entry(directory: Path, command: Phrase, help_text: Phrase = HELP_SHARES) -> MenuEntry:
-    """Return the menu entry for trustees who run `command` on their own machines."""
+    """Return the menu entry that exchanges files by USB drive with trustees who run `command` at home."""
     return USB_DRIVE_LABEL, partial(
         run_with_retry, partial(exchange_files, directory, command), help_text=help_text, other=OTHER_TRUSTEE
     )
@@ -81,7 +84,7 @@ def collect_signatures(
 
 @dataclass(frozen=True, slots=True)
 class _SignatureRound:
-    """Collects signatures on an act as it was read out."""
+    """Collects trustees' signatures on an act, and stops if it differs from the one that was shown."""
 
     folder: ActsFolder
     proposal: Proposal
@@ -107,7 +110,9 @@ class _SignatureRound:
         for sentence in collected.refused:
             tell("Refused: {sentence}", sentence=sentence)
         tell("Signatures still needed: {need}.", need=collected.need)
-        return [one for one in self.keys.trustees if is_wanted(self.keys, one, collected.act.signers)]
+        return [
+            trustee for trustee in self.keys.trustees if is_wanted(self.keys, trustee, collected.act.signers)
+        ]
 
     def _verify_unchanged(self) -> None:
         objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).has_draft()

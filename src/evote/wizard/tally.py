@@ -92,23 +92,23 @@ class TallySession:
         self.counted = ResultSteps(self.office, self.election, self.share_prompt)
 
     def run(self) -> None:
-        """Run the remaining steps."""
+        """Run the unfinished steps of the tally, then mention any observations that came too late."""
         run_session(self.office, self.plan)
         tell("Done: the count is finished and verified.")
-        self.counted.say_late_remarks()
+        self.counted.show_late_remarks()
 
     def plan(self, agenda: Agenda) -> SessionPlan:
-        """Return the steps for this agenda."""
+        """Return the manifest and all steps of the tally, each marked as done or not according to the agenda."""
         manifest, done = self.election.manifest, agenda.done
         return manifest, (
-            self._close(done="closing" in done),
-            *((self._ask_witnesses(done="witnesses" in done),) if manifest.witness_quorum else ()),
-            self._start(done=self.closing is not None or "end" in done),
-            self._decrypt(counted="decryption" in done),
+            self._close_step(done="closing" in done),
+            *((self._witness_step(done="witnesses" in done),) if manifest.witness_quorum else ()),
+            self._verify_and_add_step(done=self.closing is not None or "end" in done),
+            self._decrypt_step(counted="decryption" in done),
             *self.counted.steps(ended="end" in done),
         )
 
-    def _close(self, *, done: bool) -> GuidedStep:
+    def _close_step(self, *, done: bool) -> GuidedStep:
         def close() -> None:
             early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
             if early and not confirm(
@@ -132,12 +132,12 @@ class TallySession:
     def _close_vote(self) -> None:
         with waiting("Closing"):
             act = self.office.close_vote()
-        voters = sum(one.voters for one in act.marks)
+        voters = sum(marks.voters for marks in act.marks)
         tell("Closed {time}: {ballots}, {marks}.", time=hour_in_words(act.time),
              ballots=Phrase("{number} ballot", "{number} ballots", voters),
              marks=Phrase("{number} attendance mark", "{number} attendance marks", voters))  # fmt: skip
 
-    def _ask_witnesses(self, *, done: bool) -> GuidedStep:
+    def _witness_step(self, *, done: bool) -> GuidedStep:
         def say_how() -> None:
             current_ui().show_command(
                 Phrase("evote board cosign {directory} FILE", directory=self.office.folder)
@@ -163,7 +163,7 @@ class TallySession:
             help=Phrase("Is the network up, and are the witnesses running? They can also cosign by file."),
         )
 
-    def _start(self, *, done: bool) -> GuidedStep:
+    def _verify_and_add_step(self, *, done: bool) -> GuidedStep:
         def start() -> None:
             with progress_bar("Verifying the record") as progress:
                 self.closing = self.office.start_count(progress=progress)
@@ -188,7 +188,7 @@ class TallySession:
             help=Phrase("The failed checks are listed; nothing can be counted until they are resolved."),
         )
 
-    def _decrypt(self, *, counted: bool) -> GuidedStep:
+    def _decrypt_step(self, *, counted: bool) -> GuidedStep:
         given: tuple[str, ...] = ()
         need: Phrase | str = ""
         if self.closing is not None and not counted:
@@ -211,18 +211,26 @@ class TallySession:
 
     def _next_trustee(self, given: Sequence[str]) -> None:
         keys = self.election.keys
-        left = [one for one in keys.trustees if one.id not in given]
-        due = sorted(left, key=lambda one: not is_wanted(keys, one, given)) if self.common else []
+        left = [trustee for trustee in keys.trustees if trustee.id not in given]
+        due = sorted(left, key=lambda trustee: not is_wanted(keys, trustee, given)) if self.common else []
         here = Phrase("Trustees work at this machine: a common machine, which the minutes will record")
         lost = Phrase("A share or a code is lost or faulty: who can act instead?")
         entries: list[MenuEntry] = [
             *(
-                (AT_THIS_MACHINE.filled(who=describe_member(one)), partial(self._visit, one, given))
-                for one in due
+                (
+                    AT_THIS_MACHINE.filled(who=describe_member(trustee)),
+                    partial(self._decrypt_with_retry, trustee, given),
+                )
+                for trustee in due
             ),
             usb_drive_entry(self.office.folder, Phrase("evote tally FOLDER")),
             *(() if self.common else ((here, self._choose_this_machine),)),
-            (lost, partial(self._declare_lost, [one for one in left if one.id not in self.lost], given)),
+            (
+                lost,
+                partial(
+                    self._declare_lost, [trustee for trustee in left if trustee.id not in self.lost], given
+                ),
+            ),
             (LATER, quit_session),
         ]
         offer("Who is next?", entries)
@@ -232,7 +240,7 @@ class TallySession:
             "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
         )
 
-    def _visit(self, trustee: TrusteeRecord, given: Sequence[str]) -> None:
+    def _decrypt_with_retry(self, trustee: TrusteeRecord, given: Sequence[str]) -> None:
         instead = describe_replacements(self.election.keys, trustee.id, given, self.lost)
         run_with_retry(
             partial(self._decrypt_here, trustee), help_text=HELP_SHARES, other=OTHER_TRUSTEE, instead=instead
@@ -246,7 +254,9 @@ class TallySession:
             return
         self.lost.add(holders[chosen].id)
         tell(describe_replacements(keys, holders[chosen].id, given, self.lost))
-        if keys.still_needed({*given, *(one.id for one in keys.trustees if one.id not in self.lost)}):
+        if keys.still_needed(
+            {*given, *(trustee.id for trustee in keys.trustees if trustee.id not in self.lost)}
+        ):
             tell(
                 "No lawful quorum is left: as it stands, nobody can open the box. Do not end anything now. Look for "
                 "every copy of every share and code first; a share that is found can still be used here. Further "

@@ -120,27 +120,27 @@ def _perform_duties(directory: Path, path: Path, file: KeyShareFile) -> None:
         tell("Nothing for {who} to do now.", who=describe_member(trustee))
         return
     tell("Tasks for {who}:", who=describe_member(trustee))
-    tell_each(one.text for one in duties)
-    work = [_prepare_duty(directory, keys, trustee, one) for one in duties]
+    tell_each(duty.text for duty in duties)
+    work = [_prepare_duty(directory, keys, trustee, duty) for duty in duties]
     if not confirm("Do you agree?"):
         raise QuitSession
     unlocked = open_with_code(directory, path, keys, trustee)
-    for one in work:
-        one(unlocked)
+    for action in work:
+        action(unlocked)
 
 
 def _ask_share_file(directory: Path, known: Path | None) -> Path:
     """Ask for a share file, or a folder that holds exactly one for this election."""
     path = current_ui().ask_share_file(Phrase("Your share file:"), known, lambda _: None)
     right = []
-    for one, file in read_share_files(path) if is_folder(path) else ():
+    for share_path, file in read_share_files(path) if is_folder(path) else ():
         try:
             key_record_for_share(directory, file)
         except StateError as error:
             if error.check != "KEY-8":  # the fault is the copy's, not the share's
                 raise
         else:
-            right.append(one)
+            right.append(share_path)
     if is_folder(path) and not right:
         raise StateError(
             "{folder} holds no share of this election. Plug in your own stick, not the bureau's.",

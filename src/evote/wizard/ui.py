@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a guided session needs from the terminal or page that shows it."""
+"""The interface that a terminal or web page implements in order to show guided sessions."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ if TYPE_CHECKING:  # every command loads this module
     from evote.verify.report import Report
 
 PathPurpose = Literal["roll", "exchange", "share"]
-"""What a path is for: the roll's table, a stick that carries public files, or the folder for one holder's share."""
+"""What a path is for: the roll's file, a folder for public files on a USB drive, or one for a trustee's share."""
 ShareFinder = Callable[[Path], Path | None]
-"""Returns the share file that is wanted, if a folder holds it."""
+"""Searches a folder for the share file that is needed, and returns it or None."""
 
 
 class GoBack(Exception):
-    """The user cancels a question and returns to the previous menu."""
+    """Raised by a `WizardUI` when the user cancels a question; the session returns to the previous menu."""
 
 
 class RemarksDraft(Protocol):
@@ -39,7 +39,14 @@ class RemarksDraft(Protocol):
 
 
 class WizardUI(ABC):
-    """Shows what a session says, and asks its questions. Any question may raise `Leave`."""
+    """The user interface of a guided session. Subclass it, implement every method, and set `is_terminal`.
+
+    Methods that ask block until the user answers; any method may raise `QuitSession`. Translate each `Phrase` with
+    `evote.languages`, and escape it: it may hold names that people typed.
+
+    Attributes:
+        is_terminal: Whether the user can type commands; if not, the session leaves out advice about them.
+    """
 
     is_terminal: bool
 
@@ -50,19 +57,19 @@ class WizardUI(ABC):
 
     @abstractmethod
     def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
-        """Begin a step; `steps` has the titles of all, or none if there is only this one."""
+        """Show the heading of a new step. `steps` has the titles of all steps, or is empty if there is just one."""
 
     @abstractmethod
     def set_current_person(self, who: Phrase) -> None:
-        """Note that the next questions are for one person."""
+        """Announce that the following questions are for one trustee, given as name and role."""
 
     @abstractmethod
     def show_text(self, text: Phrase) -> None:
-        """Show a paragraph."""
+        """Show a paragraph of text."""
 
     @abstractmethod
     def show_list(self, items: Sequence[Phrase | str]) -> None:
-        """Show a list."""
+        """Show a list of items, which may be empty."""
 
     @abstractmethod
     def show_digest(self, digest: bytes) -> None:
@@ -70,31 +77,34 @@ class WizardUI(ABC):
 
     @abstractmethod
     def show_command(self, command: Phrase) -> None:
-        """Show a command to type."""
+        """Show a shell command that the user should type."""
 
     @abstractmethod
     def show_failure(self, sentence: Phrase) -> None:
-        """Say that something did not work."""
+        """Show an error message."""
 
     @abstractmethod
     def show_check(self, item: object, found: object, *, right: bool) -> None:
-        """Show an item of a checklist, with what was found or what is wrong."""
+        """Show an item of a checklist: its name, and what was found or, unless `right`, what is wrong.
+
+        `item` and `found` are phrases, errors or plain text.
+        """
 
     @abstractmethod
     def show_report(self, report: Report) -> None:
-        """Show what a verification found."""
+        """Show the steps, failures and verdict of a record's verification."""
 
     @abstractmethod
     def waiting(self, title: Phrase) -> AbstractContextManager[None]:
-        """Show that work of unknown length is going on."""
+        """Return a context manager that shows a busy indicator during its block."""
 
     @abstractmethod
     def progress(self, title: Phrase) -> AbstractContextManager[Progress]:
-        """Show how far work has come, as the yielded function reports it."""
+        """Return a context manager that shows a progress bar, and yields its callback (what, done, total)."""
 
     @abstractmethod
     def pause(self, seconds: float) -> None:
-        """Do nothing for a moment, during which the user may leave."""
+        """Sleep between two polls for other trustees' messages; raise `QuitSession` if the user has left."""
 
     @abstractmethod
     def confirm(self, question: Phrase) -> bool:
@@ -102,7 +112,7 @@ class WizardUI(ABC):
 
     @abstractmethod
     def choose(self, question: Phrase, entries: Sequence[Phrase]) -> int:
-        """Offer a menu, and return the index of the choice."""
+        """Show a menu, and return the zero-based index of the entry chosen."""
 
     @abstractmethod
     def ask(self, question: Phrase) -> str:
@@ -110,52 +120,61 @@ class WizardUI(ABC):
 
     @abstractmethod
     def ask_hidden(self, question: Phrase) -> str:
-        """Ask for a secret, which may be empty."""
+        """Ask for a secret without showing it. An empty activation code means that the user goes back."""
 
     @abstractmethod
     def ask_new_secret(self, question: Phrase) -> str:
-        """Ask for a secret twice."""
+        """Ask for a new secret without showing it, and again until both entries match."""
 
     @abstractmethod
     def ask_new_code(self, name: str, verify: Callable[[str], None]) -> str:
-        """Let a holder choose a code that `verify` accepts, or take a random one (KEY-13)."""
+        """Ask the trustee `name` for a new activation code, hidden and twice (KEY-13).
+
+        `verify` raises an `EvoteError` for a weak code: show it and ask again. You may offer `evote.keys.random_code()`.
+        """
 
     @abstractmethod
     def ask_remarks(self, remarks: RemarksDraft) -> str:
-        """Let the bureau write its observations, saving them as it types."""
+        """Let the bureau edit its observations for the minutes, saving the draft as it types.
+
+        Return the final text, as `evote.office.publishable_remarks` returns it.
+        """
 
     @abstractmethod
     def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
-        """Ask for a file or folder; raise `GoBack` if the user cancels."""
+        """Ask for the path of a file or folder on this machine; raise `GoBack` if the user cancels."""
 
     @abstractmethod
     def ask_share_file(self, question: Phrase, known: Path | None, find: ShareFinder) -> Path:
-        """Ask for a share file or its folder; raise `GoBack` if the user cancels."""
+        """Ask for a trustee's share file or its folder; raise `GoBack` if the user cancels.
+
+        `known` is the file to suggest, if any. `find` searches a folder, such as a USB drive, for the right file.
+        """
 
     @abstractmethod
     def wait_for_usb_drive(self, who: Phrase) -> None:
-        """Let somebody plug in their stick."""
+        """Ask a trustee to plug in their USB drive; the question for its folder follows."""
 
     @abstractmethod
     def deliver_share(self, who: Phrase, share: Path) -> None:
-        """Say where a holder's share was written, or let them take it from there."""
+        """Tell a trustee where their share file was written, or let them download it from there."""
 
     @abstractmethod
     def is_temporary_copy(self, share: Path) -> bool:
-        """Tell whether `ask_share` returned a copy, so that erasing it leaves the holder's file."""
+        """Tell whether a share file is only an uploaded copy, whose original the trustee must destroy."""
 
 
 _current: Final = ContextVar[WizardUI]("front")
 
 
 def current_ui() -> WizardUI:
-    """Return the front of this thread."""
+    """Return the user interface that `using_ui` set for this thread."""
     return _current.get()
 
 
 @contextmanager
 def using_ui(chosen: WizardUI) -> Iterator[None]:
-    """Speak through a front in this block."""
+    """Send this thread's messages and questions to a user interface for the duration of the block."""
     token = _current.set(chosen)
     try:
         yield

@@ -11,14 +11,13 @@ from enum import Enum
 from functools import cache
 from importlib import import_module
 from pathlib import Path
-from pkgutil import iter_modules
 from tempfile import TemporaryDirectory
 from typing import is_typeddict
 
 import click
 
-import evote
 from evote.web import file_routes, public_routes, voter_routes
+from support.public_api import PUBLIC_MODULES
 from voting_site.asset_digests import PACKAGE
 
 ROOT = Path(__file__).parents[3]
@@ -100,8 +99,7 @@ def button_name(template: Path, found: re.Match[str]) -> str:
 
 def exported() -> dict[str, object]:
     """Return what the packages' `__all__` name, as the reference does."""
-    packages = [one.name for one in iter_modules(evote.__path__, "evote.") if one.ispkg]
-    modules = map(import_module, ["evote", *packages, "evote.box.stores"])
+    modules = map(import_module, PUBLIC_MODULES)
     return {name: getattr(module, name) for module in modules for name in getattr(module, "__all__", ())}
 
 
