@@ -30,7 +30,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/explanation/one-ballot
             docs/how-to/selftest docs/explanation/second-verifier docs/explanation/mutation
             docs/explanation/mutants docs/explanation/unlinkability docs/explanation/performance
-            docs/explanation/measurements docs/how-to/witness docs/how-to/cluster docs/bibliography
+            docs/explanation/measurements docs/how-to/witness docs/how-to/cluster docs/how-to/windows docs/bibliography
         """,
         "Project": "CONTRIBUTING tests/README tests/released/README CHANGELOG SECURITY",
     },

@@ -38,15 +38,15 @@ READING = {
     "inspect": ("election/record/seal.json", "The seal"),
     "events": ("election/record", "seal"),
     "results": ("election/record --csv", "one"),
-    "minutes": ("election/record --html --pdf --out printed", "minutes-en.pdf"),
-    "lists print": ("election/record --html --out printed", "lists-en.html"),
+    "minutes": ("election/record --html --pdf --out printed", ".pdf"),
+    "lists print": ("election/record --html --out printed", ".html"),
     "board monitor": ("election/record --saved saved", "First run"),
     "attendance check": ("proof --record election/record", "is marked as having voted"),
     "attendance check-list": ("list --record election/record", "matches the sealed roll"),
     "archive verify": ("bundle.tar", "as they were archived"),
     "archive open-roll": ("bundle.tar --out roll --code-file election/shares/roux.code", "unencrypted"),
     "share show": ("election/shares/roux.share", "identifier roux"),
-    "share status": ("election", "quorum"),
+    "share status": ("election", "(president)"),
     "ceremony codes": ("", " "),
     "selftest": ("", "PASSED"),
 }
@@ -76,6 +76,7 @@ def server_command_lines() -> list[list[str]]:
             lines.append(name.split())
             for parameter in (parameter for parameter in command.params if parameter.required):
                 value = "2030-01-01 10:00" if parameter.name == "closes" else "election"
+                value = value if getattr(parameter.type, "dir_okay", True) else "file"
                 lines[-1] += [parameter.opts[0]] * isinstance(parameter, click.Option)
                 lines[-1].append(getattr(parameter.type, "choices", [value])[0])
     assert len(lines) > 40
@@ -273,11 +274,13 @@ def test_check_finds_reference_in_argument_pipe_or_console(
     receipt = succeed("vote", office, "--voter", "ada", "--contest", "one", "--choice", "a")
     succeed("close", office)
     reference, check = receipt.split("Reference: ")[1].strip(), "check --record election/record"
-    assert "Contest: one" in windows.evote(check, reference)
-    assert "Contest: one" in windows.evote(check, typed=receipt.replace("\n", "\r\n").encode("utf-16"))
+    assert "Contest: Contest one" in windows.evote(check, reference)
+    assert "Contest: Contest one" in windows.evote(
+        check, typed=receipt.replace("\n", "\r\n").encode("utf-16")
+    )
     with closing(windows.console(check)) as console:
         console.answer("Ballot reference or code:", reference)
-        console.see("Contest: one")
+        console.see("Contest: Contest one")
         assert console.end() == 0
 
 

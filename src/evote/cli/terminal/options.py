@@ -57,7 +57,7 @@ def _login_name() -> str:
     """Return the current user's login name."""
     try:
         return printable(getuser()) or "unknown"
-    except (OSError, KeyError):  # a user without a name
+    except (OSError, KeyError, ImportError):  # a user without a name, or no `pwd` module to look it up
         return "unknown"
 
 
