@@ -242,7 +242,7 @@ def test_check_command_stops_listing_resolved_items(copy: Path, tmp_path: Path) 
 
 def test_check_command_succeeds_when_nothing_is_missing(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     start_django()
-    for part in ("_elections", "_people", "_look"):
+    for part in ("_election_problems", "_account_problems", "_appearance_problems"):
         monkeypatch.setattr(f"voting_site.command.readiness.{part}", tuple)
     assert evote_site("check", site).startswith("Nothing is missing.")
 

@@ -76,7 +76,7 @@ class Crooked(Provider):
 
     async def token(self, request: Request) -> JSONResponse:
         answer = await super().token(request)
-        return JSONResponse({"access_token": "x", "token_type": "Bearer"}) if self.is_unresponsive else answer
+        return JSONResponse({"access_token": "x", "token_type": "Bearer"}) if self.silent else answer
 
 
 @pytest.fixture

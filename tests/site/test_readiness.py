@@ -30,7 +30,7 @@ def test_readiness_check_reports_each_problem_only_when_present(
     usual = said(ORGANISER="n" * 60, EMBLEM=light)
     assert "Voters without an account: 24 of 28." in usual
     for name, value, sentence in (
-        ("TRIAL", True, "WITHOUT_TLS is on."),
+        ("WITHOUT_TLS", True, "WITHOUT_TLS is on."),
         ("SEND_TEXT", "", "cannot receive a code: 1."),
         ("SEND_TEXT", "voting_site.missing", "Text messages cannot be sent"),
         ("ALERTS_TO", [], "ALERTS_TO is empty"),

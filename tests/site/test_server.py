@@ -101,7 +101,7 @@ def served(folder: Path) -> Iterator[Served]:
     site = Served(folder, server, f"http://localhost:{port}/", said)
     try:
         wait_until(site.answers, "the site")
-        site.wait_for_prompt()
+        site.settle()
         yield site
     finally:
         server.send_signal(signal.SIGTERM)
@@ -117,7 +117,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
 def test_killed_site_worker_is_replaced_and_logged(site) -> None:
     killed = min(site.workers())
     os.kill(killed, signal.SIGKILL)
-    site.wait_for_prompt(killed)
+    site.settle(killed)
     assert f"Child process [{killed}] died" in site.said
     assert site.answers()
 
@@ -140,7 +140,7 @@ def test_site_restart_with_slow_workers_drops_no_request(site, seconds: int) -> 
         ):  # a box that opens waits for it
             site.server.send_signal(signal.SIGHUP)
             ended.wait(seconds)
-        site.wait_for_prompt(*before)
+        site.settle(*before)
     finally:
         ended.set()
         voter.join()

@@ -29,7 +29,7 @@ def test_home_page_before_opening_links_to_sign_in_and_id_recovery(start_site: S
     site = start_site("sealed")
     anna = Stranger(site).visit("/")
     assert {"/scrutins/", "/recover/"} <= {one["href"] for one in anna.page.select(".opening a")}
-    assert anna.page.select(".ballots .envelope")  # an empty box with a lid looks like a dustbin
+    assert anna.page.select(".urn .envelope")  # an empty box with a lid looks like a dustbin
     assert "Voting opens on" in anna.follow("Sign in to see my ballots").text
     assert anna.enters(anna.code_of(ANNA))
     assert "CSPM, collège 1" in anna.visit("/").follow("See my ballots").text

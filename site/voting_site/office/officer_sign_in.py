@@ -69,9 +69,8 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     would delay voters.
     """
     address = f"officers at {request.META.get('REMOTE_ADDR')}"
-    if request.method == "POST" and not within_limit(
-        address, MAX_FAILED_SIGN_INS - 1, count=0
-    ):  # room for this one
+    # Leave room for this attempt, which is counted only if it fails.
+    if request.method == "POST" and not within_limit(address, MAX_FAILED_SIGN_INS - 1, count=0):
         return render(request, "office/sign-in.html", {"form": OfficerForm(), "limit": True}, status=429)
     form = OfficerForm(request, request.POST or None)
     if not form.is_valid():
