@@ -87,7 +87,7 @@ class FilledBox:
                     )
                 with box.transaction() as connection:
                     connection.execute(insert(_SEALED), [_sealed_values(one) for one in sealed])
-            HighWaterMark(context.private).note(register.confirmed())
+            HighWaterMark(context.private).raise_to(register.confirmed())
             for store in (register, box):
                 _let_rest(store.engine)
         finally:

@@ -68,7 +68,7 @@ def all_needles(vote: Vote, key: SlotKey, rows: list[SealedBallot]) -> list[byte
 
 
 def test_sqlite_file_snapshots_do_not_link_voters_to_ballots(tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr(sealed_ballots, "_AT_ONCE", 4)  # as a slot of many ballots is worked through
+    monkeypatch.setattr(sealed_ballots, "_BATCH_SIZE", 4)  # as a slot of many ballots is worked through
     folder = polling_place(tmp_path / "e", VOTERS, contests=CONTESTS)
     box = folder / "private" / "box.db"
     traces, keys = Traces(), [frozenset()]
@@ -159,7 +159,7 @@ class Databases:
 def test_postgresql_wal_backups_and_standby_do_not_link_voters_to_ballots(
     tmp_path, servers, monkeypatch
 ) -> None:
-    monkeypatch.setattr(sealed_ballots, "_AT_ONCE", 4)
+    monkeypatch.setattr(sealed_ballots, "_BATCH_SIZE", 4)
     databases = Databases(servers)
     folder = polling_place(tmp_path / "e", VOTERS, databases.urls, CONTESTS)
     known = databases.backup("before"), databases.archived()

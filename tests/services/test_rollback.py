@@ -119,7 +119,7 @@ def test_periodic_recount_detects_in_place_database_rollback(tmp_path, postgres,
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
         box.cast(name(0), ballots[0])
         box.cast(name(1), ballots[1])
-        monkeypatch.setattr(rollback_detection, "_SECONDS", 0.0)
+        monkeypatch.setattr(rollback_detection, "_SECONDS_BETWEEN_COUNTS", 0.0)
         monkeypatch.setattr(rollback_detection, "_SECONDS_TO_WAIT", DEADLINE)
         lost = "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = %s"
         postgres.sql(lost, [name(0)], database=make_url(urls[0]).database)

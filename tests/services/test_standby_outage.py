@@ -47,7 +47,7 @@ def test_cancelled_wait_for_standby_gives_no_receipt_until_retry(
     """At each of the three commits of a cast; the same ballot sent again gets its receipt once the standby is back."""
     monkeypatch.setattr(postgresql, "_SLOW_SECONDS", 0.1)
     monkeypatch.setattr(
-        "evote.box.stores.operator_log._told", {}
+        "evote.box.stores.operator_log._logged_at", {}
     )  # what another test has logged is not logged again
     primary = servers.new("primary")
     databases = [make_url(url) for url in primary.fresh_urls()]

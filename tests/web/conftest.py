@@ -38,9 +38,9 @@ def site_of(
 
     The copy is in memory, unless the test is marked `on_disk`.
     """
-    monkeypatch.setattr("evote.web.service._SECONDS_BETWEEN_LOOKS", 0)
+    monkeypatch.setattr("evote.web.service._RETRY_SECONDS", 0)
     monkeypatch.setattr(
-        "evote.box.stores.operator_log._told", {}
+        "evote.box.stores.operator_log._logged_at", {}
     )  # what another test has logged is not logged again
     with ExitStack() as stack:
         numbers = count()

@@ -56,12 +56,12 @@ class Alert:
 
     @property
     def detail(self) -> str:
-        """The sentence in English."""
+        """The alert's message in English."""
         return str(self.phrase)
 
 
 def make_alert(kind: AlertKind, subject: str, sentence: LiteralString, /, **values: object) -> Alert:
-    """Return an alert whose sentence is a template filled with `values`."""
+    """Return an alert whose message is the template `sentence` filled with `values`."""
     return Alert(kind, subject, Phrase(sentence, **values))
 
 
@@ -89,5 +89,5 @@ class IntegrityReport:
 
     @property
     def sound(self) -> bool:
-        """Whether nothing is wrong."""
+        """Whether the check raised no alert."""
         return not self.alerts

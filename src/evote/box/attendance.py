@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Attendance proofs for voters and the attendance list for the bureau.
+"""A voter's status, attendance note and attendance proof, and the attendance list for the bureau.
 
 Spec: ATT
 """
@@ -7,24 +7,72 @@ Spec: ATT
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Final, Literal
 
 from evote.box import locks
+from evote.box.casting import settled_state
 from evote.box.context import BoxContext
 from evote.box.operations_log import record_operation
 from evote.box.phase import Phase
 from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
+from evote.box.service_keys import REGISTER_KEY
 from evote.box.stores.interfaces import Attendance
-from evote.errors import ParameterError, StateError, VerificationError
+from evote.errors import NotEligible, ParameterError, StateError, VerificationError
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof, attendance_mark
 from evote.record.attendance_list import write_attendance_list
+from evote.record.attendance_note import AttendanceNote
 from evote.record.roll import Roll
 from evote.verify.claims.attendance import verify_attendance
 
+VoterStatus = Literal["not voted", "in progress", "voted"]
+_STATUS: Final[dict[Attendance, VoterStatus]] = {
+    Attendance.NONE: "not voted",
+    Attendance.IN_PROGRESS: "in progress",
+    Attendance.VOTED: "voted",
+}
+
+
+def voter_status(context: BoxContext, voter: str) -> dict[str, VoterStatus]:
+    """Return whether a voter has voted in each contest that has candidates; see `BallotBox.status`."""
+    rights = context.rights(voter)
+    if not rights:
+        raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
+    empty = _empty_contests(context)
+    return {
+        contest: _STATUS[settled_state(context, voter, contest, right)]
+        for contest, right in rights.items()
+        if contest not in empty
+    }
+
+
+def contests_without_candidates(context: BoxContext, voter: str) -> tuple[str, ...]:
+    """Return the ids of a voter's contests that have no candidates."""
+    empty = _empty_contests(context)
+    rights = context.rights(voter) if empty else {}
+    return tuple(contest for contest in empty if contest in rights)
+
+
+def _empty_contests(context: BoxContext) -> list[str]:
+    contests = () if context.phase == Phase.DRAFT else context.manifest.contests
+    return [contest.id for contest in contests if not contest.has_candidates]
+
+
+def sign_attendance_note(context: BoxContext, voter: str, contest: str) -> bytes:
+    """Return the register's signed statement that a voter has voted; see `BallotBox.attendance_note`.
+
+    Spec: ATT-12
+    """
+    right = context.entitlement(voter, contest)
+    if right.state != Attendance.VOTED or right.in_flight:
+        raise StateError("This voter has no attendance mark in this contest.", check="BOX-7", subject=contest)
+    note = AttendanceNote.make(contest=contest, voter=voter, minute=right.voted_at)
+    return note.sign(context.election, context.signer(REGISTER_KEY))
+
 
 def prove_attendance(context: BoxContext, voter: str, contest: str) -> AttendanceProof:
-    """Return a voter's proof, checked against the closing; see `BallotBox.prove_attendance`.
+    """Return a voter's attendance proof, checked against the closing; see `BallotBox.prove_attendance`.
 
     Spec: ATT-4 to ATT-6, ATT-11
     """
@@ -52,7 +100,7 @@ def prove_attendance(context: BoxContext, voter: str, contest: str) -> Attendanc
 
 
 def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
-    """Log the export, then return the secret list with every salt; see `BallotBox.export_attendance`.
+    """Log the export, then return the secret attendance list as CSV; see `BallotBox.export_attendance`.
 
     Spec: ATT-7, ATT-11
     """
@@ -67,7 +115,7 @@ def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
         record_operation(context, "attendance-exported", actor=actor, reason=reason)
         trees = build_unit_trees(context)
     order = {contest.id: place for place, contest in enumerate(context.manifest.contests)}
-    lines = [line for one in trees.values() for line in one.lines]
+    lines = [line for tree in trees.values() for line in tree.lines]
     lines.sort(key=lambda line: (order[line.contest], line.voter))
     return write_attendance_list(lines)
 

@@ -16,22 +16,22 @@ from evote.box.stores.sealed_ballots import SealedBallots
 
 
 class BallotScan:
-    """The ballots read so far. The caller holds `sequencing`, so nothing is published meanwhile.
+    """An incremental count of the box's ballots. The caller holds the sequencer lock, so none is published meanwhile.
 
     Attributes:
         published: Digests of the published ballots.
         sealed: Digests of the others; after an interrupted publication a ballot can be in both sets.
     """
 
-    def __init__(self, urn: SealedBallots) -> None:
-        self._urn = urn
+    def __init__(self, ballots: SealedBallots) -> None:
+        self._urn = ballots
         self._names: set[bytes] = set()
         self._found: defaultdict[str, Counter[int]] = defaultdict(Counter)
         self.published: set[bytes] = set()
         self.sealed: set[bytes] = set()
 
     @property
-    def twice(self) -> int:
+    def stored_twice(self) -> int:
         """How many ballots are stored both sealed and published."""
         return len(self.published & self.sealed)
 
@@ -59,6 +59,7 @@ class BallotScan:
                 self._count(ballot.body)
 
     def _count(self, body: bytes) -> None:
+        """Add a ballot to the count of its unit and weight."""
         ballot = json.loads(body)  # it was verified when it was cast, and is unaltered
         self._found[ballot["unit"]][ballot["weight"]] += 1
 

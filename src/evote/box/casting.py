@@ -17,6 +17,7 @@ from evote.box.context import BoxContext
 from evote.box.phase import Phase
 from evote.box.proof_pool import verify_proof
 from evote.box.publication import publication_slot
+from evote.box.roll_proofs import slot_with_proof
 from evote.box.service_keys import REFERENCE_KEY
 from evote.box.stores.interfaces import Attendance, Entitlement
 from evote.errors import (
@@ -57,26 +58,39 @@ def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
     except REFUSALS as error:
         raise invalid_ballot(error) from None
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
-    right = _settled_right(context, voter, ballot.contest)
+    right = _settled_entitlement(context, voter, ballot.contest)
     verify_has_candidates(context, ballot.contest)
     if right.state == Attendance.VOTED:
-        return _receipt_again(context, data)
+        return _existing_receipt(context, data)
     # 4. Voting hours.
-    _verify_taken_now(context, ballot.contest, right)
+    _verify_may_cast_now(context, ballot.contest, right)
     # 5. Unit and weight. 6. The proof, verified without holding a lock.
     square = _verify_ballot(context, ballot, data, right.slot)
     # Store the mark and the ballot.
     for _ in range(_ATTEMPTS):
         with suppress(_Unsettled):
-            slot = _record(context, voter, ballot.contest, data, square)
+            slot = _store_mark_and_ballot(context, voter, ballot.contest, data, square)
             return sign_receipt(context.election, context.signer(REFERENCE_KEY), ballot, slot)
         if _settle(context, voter, ballot.contest).state == Attendance.VOTED:
-            return _receipt_again(context, data)
+            return _existing_receipt(context, data)
     raise CouldNotCheck("The box is busy; cast the same ballot again.", check="BOX-6")
 
 
-def _settled_right(context: BoxContext, voter: str, contest: str) -> Entitlement:
-    """Return a voter's entitlement, marked as voted only if their ballot is in the box."""
+def connect_voter(context: BoxContext, voter: str, contest: str) -> Slot:
+    """Return the unit and weight of a voter's ballot, and mark the voter as connected; see `BallotBox.slot`.
+
+    Spec: BOX-8, BOX-16
+    """
+    right = context.entitlement(voter, contest)
+    verify_has_candidates(context, contest)
+    verify_not_suspended(context, contest)
+    if right.state == Attendance.NONE and context.phase == Phase.OPEN:
+        context.register.connect(voter, contest, floor_to_minute(context.clock()))
+    return slot_with_proof(context, right.slot, voter)
+
+
+def _settled_entitlement(context: BoxContext, voter: str, contest: str) -> Entitlement:
+    """Return a voter's entitlement, after settling any unfinished cast of theirs."""
     right = context.entitlement(voter, contest)
     return _settle(context, voter, contest) if right.in_flight else right
 
@@ -95,25 +109,27 @@ def _settle(context: BoxContext, voter: str, contest: str) -> Entitlement:
         return context.entitlement(voter, contest)
 
 
-def _record(context: BoxContext, voter: str, contest: str, data: bytes, square: bytes) -> int:
-    """Make mark and ballot durable; return the ballot's publication slot, or raise `_Unsettled`.
+def _store_mark_and_ballot(context: BoxContext, voter: str, contest: str, data: bytes, square: bytes) -> int:
+    """Store the attendance mark and the ballot durably; return the publication slot, or raise `_Unsettled`.
 
     Spec: BOX-6
     """
-    register, urn = context.register, context.ballots
+    register, ballots = context.register, context.ballots
     with locks.shared_lock(context.private):
-        _verify_taken_now(context, contest, context.entitlement(voter, contest))
+        # Again, since the vote may have been closed while the proof was verified.
+        _verify_may_cast_now(context, contest, context.entitlement(voter, contest))
         context.signer(REFERENCE_KEY)  # accept no ballot unless its receipt can be signed
         context.rollback_detector.verify_periodically()
-        now, key = context.clock(), urn.keys.find()
+        now, key = context.clock(), ballots.keys.find()
         if key is None:
             raise _Unsettled("the replacement of the slot key was interrupted")
-        slot = publication_slot(context.election, now, urn.store.state().closed_until)
+        slot = publication_slot(context.election, now, ballots.store.state().closed_until)
         ballot = key.seal(data, square, slot)
         ticket = key.ticket(ballot.head)
+        # The two stores share no transaction. After a crash, the ticket on the mark tells whether its ballot arrived.
         if not register.reserve(voter, contest, ticket, floor_to_minute(now)):
             raise _Unsettled("another cast holds this voter's mark")
-        stored = urn.put(key, ballot, data, square)
+        stored = ballots.put(key, ballot, data, square)
         if stored == "stored":
             register.confirm(voter, contest, ticket)
             with suppress(OSError):  # the ballot is accepted regardless
@@ -151,7 +167,7 @@ def _verify_voting_hours(context: BoxContext) -> Phase:
 
 
 def verify_has_candidates(context: BoxContext, contest: str) -> None:
-    """Raise `NotOpen` if nobody stands in the contest.
+    """Raise `NotOpen` if the contest has no candidates.
 
     Spec: BOX-7
     """
@@ -176,7 +192,7 @@ def verify_not_suspended(context: BoxContext, contest: str) -> None:
         )
 
 
-def _verify_taken_now(context: BoxContext, contest: str, right: Entitlement) -> None:
+def _verify_may_cast_now(context: BoxContext, contest: str, right: Entitlement) -> None:
     """Raise `NotOpen` unless this voter may cast a ballot now.
 
     Spec: BOX-8, BOX-16
@@ -190,7 +206,7 @@ def _verify_taken_now(context: BoxContext, contest: str, right: Entitlement) -> 
 
 
 def _verify_ballot(context: BoxContext, ballot: Ballot, data: bytes, slot: Slot) -> bytes:
-    """Check a ballot's election, unit, weight and proof; return the digest of its square.
+    """Check a ballot's election, unit, weight and proof; return the digest of c^2, which identifies copies.
 
     Spec: BAL-2, BAL-3, SEL
     """
@@ -204,8 +220,8 @@ def _verify_ballot(context: BoxContext, ballot: Ballot, data: bytes, slot: Slot)
         raise invalid_ballot(error) from None
 
 
-def _receipt_again(context: BoxContext, data: bytes) -> Receipt:
-    """Return the receipt of a ballot that is in the box; refuse any other."""
+def _existing_receipt(context: BoxContext, data: bytes) -> Receipt:
+    """Return the receipt of a ballot that was sent again; raise `AlreadyVoted` if it is another ballot."""
     try:
         return find_receipt(context, data)
     except StateError as error:
@@ -217,7 +233,7 @@ def _receipt_again(context: BoxContext, data: bytes) -> Receipt:
 
 
 def find_receipt(context: BoxContext, data: bytes) -> Receipt:
-    """Return the receipt of a ballot in the box to whoever holds its bytes, until the vote is closed.
+    """Return the receipt of a stored ballot, given its bytes; this works until the vote is closed.
 
     Raises:
         StateError: The box does not hold this ballot, or was rebuilt at closing (BOX-6);

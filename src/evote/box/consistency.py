@@ -35,17 +35,17 @@ from evote.storage.location import Location
 
 @dataclass(frozen=True, slots=True)
 class StoreCounts:
-    """Simultaneous counts of marks and ballots (sealed and published); `most` is the high-water mark."""
+    """Simultaneous counts of attendance marks and ballots (sealed and published), with the high-water mark."""
 
     marks: int
     ballots: int
-    most: int
+    high_water: int
 
 
 def count_stores(context: BoxContext) -> StoreCounts:
-    """Count what register and box hold; the caller holds `alone`."""
-    most = context.high_water.read()
-    return StoreCounts(context.register.confirmed(), context.ballots.store.count(), most)
+    """Count the register's marks and the box's ballots; the caller holds the exclusive lock."""
+    high_water = context.high_water.read()
+    return StoreCounts(context.register.confirmed(), context.ballots.store.count(), high_water)
 
 
 def count_during_casts(context: BoxContext) -> StoreCounts:
@@ -55,9 +55,9 @@ def count_during_casts(context: BoxContext) -> StoreCounts:
         with context.exclusive_lock():
             if not (isinstance(register, SnapshotStore) and isinstance(box, SnapshotStore)):
                 return count_stores(context)
-            most = context.high_water.read()
+            high_water = context.high_water.read()
             marks, ballots = held.enter_context(register.snapshot()), held.enter_context(box.snapshot())
-        return StoreCounts(marks(), ballots(), most)
+        return StoreCounts(marks(), ballots(), high_water)
 
 
 def verify_at_start(context: BoxContext) -> None:
@@ -71,15 +71,15 @@ def verify_at_start(context: BoxContext) -> None:
     for store in (context.register, context.ballots.store):
         if isinstance(store, CopiedStore):
             store.wait_for_copy()  # trigger the server's first count before casts are blocked
-    with locks.try_sequencer_lock(context.private) as sequences:
+    with locks.try_sequencer_lock(context.private) as has_lock:
         context.settle()
-        if sequences:
-            verify_stores(context, beside_casts=True)
+        if has_lock:
+            verify_stores(context, during_casts=True)
         else:
             context.rollback_detector.verify_now()
 
 
-def _keep_pace(context: BoxContext) -> bool:
+def _counts_match_high_water(context: BoxContext) -> bool:
     """Tell whether SQLite stores hold the expected numbers, allowing for ballots cast during the count.
 
     An exact count would block those casts. A database server can count exactly without blocking.
@@ -92,67 +92,68 @@ def _keep_pace(context: BoxContext) -> bool:
         return before <= min(counts) <= max(counts) <= context.high_water.read()
 
 
-def verify_stores(context: BoxContext, *, beside_casts: bool = False) -> None:
+def verify_stores(context: BoxContext, *, during_casts: bool = False) -> None:
     """Raise `StateError` unless log, register and box agree: a restored backup would let people vote twice.
 
-    The caller holds `sequencing`, and `alone` too unless `beside_casts` is set. Ballots are read only if the log is
-    ahead of the box, as after an interrupted publication. After closing, this erases any surviving slot key instead.
+    The caller holds the sequencer lock, and the exclusive lock too unless `during_casts` is set. Ballots are read only
+    if the log is ahead of the box, as after an interrupted publication. After closing, this only erases any slot key.
 
     Spec: BOX-4
     """
-    phase, urn = log_phase(context.private), context.ballots
-    if phase in (LogPhase.CLOSED, LogPhase.ENDED) and not urn.store.state().slot_key:
-        urn.keys.destroy()  # a crash or an unavailable spare folder may have left one
+    phase, ballots = log_phase(context.private), context.ballots
+    if phase in (LogPhase.CLOSED, LogPhase.ENDED) and not ballots.store.state().slot_key:
+        ballots.keys.destroy()  # a crash or an unavailable spare folder may have left one
     if phase != LogPhase.VOTING:
         return
-    if not urn.store.state().slot_key:
+    if not ballots.store.state().slot_key:
         raise rollback_error(Phrase("the box was never opened, but the log was"))
     with context.log() as log:
-        lost, twice = _compare_newest(urn, log)
+        lost, twice = _compare_newest(ballots, log)
     if lost:
-        raise _lost(lost)
-    if beside_casts and not twice and _keep_pace(context):
+        raise _lost_ballots_error(lost)
+    if during_casts and not twice and _counts_match_high_water(context):
         return
-    numbers = count_during_casts(context) if beside_casts else count_stores(context)
-    ballots = numbers.ballots - twice
-    if numbers.marks != ballots:
+    numbers = count_during_casts(context) if during_casts else count_stores(context)
+    stored = numbers.ballots - twice
+    if numbers.marks != stored:
         raise rollback_error(
             Phrase(
                 "the register holds {marks}, the box {ballots}",
                 marks=marks_in_words(numbers.marks),
-                ballots=ballots_in_words(ballots),
+                ballots=ballots_in_words(stored),
             )
         )
-    verify_not_fewer(numbers.most, ballots)
-    context.high_water.note(ballots)  # a crash may have left a ballot uncounted
+    verify_not_fewer(numbers.high_water, stored)
+    context.high_water.raise_to(stored)  # a crash may have left a ballot uncounted
 
 
 def verify_logged_ballots_stored(context: BoxContext, stored: AbstractSet[bytes]) -> None:
-    """Raise `StateError` unless every logged ballot's digest is in `stored`; the caller holds `sequencing`.
+    """Raise `StateError` unless every logged ballot's digest is in `stored`; hold the sequencer lock.
 
     Spec: BOX-4
     """
     with context.log() as log:
         if lost := sum(digest not in stored for digest in logged_ballots(log)):
-            raise _lost(lost)
+            raise _lost_ballots_error(lost)
 
 
-def _compare_newest(urn: SealedBallots, log: LogWriter) -> tuple[int, int]:
+def _compare_newest(ballots: SealedBallots, log: LogWriter) -> tuple[int, int]:
     """Count the ballots logged since the box's last checkpoint that are (missing, both sealed and published)."""
-    digests = set(logged_ballots(log, urn.store.state().log_size))
+    digests = set(logged_ballots(log, ballots.store.state().log_size))
     if not digests:
         return 0, 0
-    published, sealed = digests.intersection(urn.store.digests()), set(urn.find(digests))
+    published, sealed = digests.intersection(ballots.store.digests()), set(ballots.find(digests))
     return len(digests - published - sealed), len(published & sealed)
 
 
-def _lost(ballots: int) -> StateError:
+def _lost_ballots_error(ballots: int) -> StateError:
     return rollback_error(
         Phrase("the log holds {ballots} that the box does not", ballots=ballots_in_words(ballots))
     )
 
 
 def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
+    """Tell whether a manifest equals a draft in every field but the counting plan and the format."""
     names = set(Draft.model_fields) - {"type", "version", "counting"}
     return all(getattr(draft, name) == getattr(manifest, name) for name in names)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of the voting service: the election folder, its two stores and its keys.
+"""The resources shared by all operations of the ballot box: election folder, stores, keys and clock.
 
 Spec: BOX-6, BOX-8
 """
@@ -58,20 +58,23 @@ from evote.record.roll import RegisteredVoter, Roll
 from evote.storage.file_lock import require_posix
 from evote.storage.location import Location
 
-_SECONDS_AT_START = 2.0
-_SECONDS_BETWEEN_QUESTIONS = 60.0
+_WITNESS_START_SECONDS = 2.0
+_WITNESS_RETRY_SECONDS = 60.0
 
 
-def _is_hostile(voter: str) -> bool:
-    """Tell whether an id has characters that a database cannot store, and so cannot be on any roll."""
+def _is_unstorable(voter: str) -> bool:
+    """Tell whether a voter id has characters that a database cannot store, and so cannot be on any roll."""
     return any(character == "\0" or "\ud800" <= character <= "\udfff" for character in voter)
 
 
 @dataclass(slots=True)
 class BoxContext:
-    """The resources of the voting service.
+    """An election folder with its two open stores; the first argument of the ballot box's operations.
 
     Attributes:
+        directory: The election folder.
+        register: Who may vote, and who has voted.
+        ballots: The ballot store with its slot key.
         clock: Returns POSIX seconds.
         proofs: Verifies ballot proofs; None to verify in the casting thread.
         alert: Called as soon as a problem is detected.
@@ -130,22 +133,22 @@ class BoxContext:
 
     @property
     def private(self) -> Location:
-        """The private folder."""
+        """The election's `private/` folder, which holds keys, locks and the state of the log."""
         return ElectionFolder(self.directory).private
 
     @property
     def high_water(self) -> HighWaterMark:
-        """The highest number of ballots so far."""
+        """The counter of the most ballots that the box has held, which exposes a restored backup."""
         return HighWaterMark(self.private)
 
     @property
     def record(self) -> RecordFolder:
-        """The record."""
+        """The election's public record."""
         return ElectionFolder(self.directory).record
 
     @property
     def acts(self) -> ActsFolder:
-        """The pending acts."""
+        """The acts that are proposed and wait for the bureau's signatures."""
         return ActsFolder(self.directory)
 
     @property
@@ -191,7 +194,7 @@ class BoxContext:
 
     @contextmanager
     def exclusive_lock(self) -> Iterator[None]:
-        """Lock the box and the register exclusively, after settling any interrupted casts.
+        """Lock the box and the register exclusively, after finishing or undoing any interrupted casts.
 
         Spec: BOX-6
         """
@@ -228,17 +231,17 @@ class BoxContext:
             Journal(self.private).record("settled", actor="service", now=self.clock())
         self.rollback_detector.verify_now()  # against a restored box, valid marks would be undone
         stored = self.ballots.tickets()
-        for one in waiting:
-            settle = self.register.confirm if one.ticket in stored else self.register.release
-            settle(one.voter, one.contest, one.ticket)
+        for unfinished in waiting:
+            settle = self.register.confirm if unfinished.ticket in stored else self.register.release
+            settle(unfinished.voter, unfinished.contest, unfinished.ticket)
 
     def roll(self, election: Election) -> Roll:
         """Return the roll with an election's units; refuse an unknown contest or section (BOX-1)."""
         units = units_by_section(election)
-        return Roll(tuple(_placed(voter, units) for voter in self.register.voters()))
+        return Roll(tuple(_with_units(voter, units) for voter in self.register.voters()))
 
     def ask_witnesses(self) -> CosignResult:
-        """Ask the witnesses to cosign the published log. Do not hold `alone` during this call.
+        """Ask the witnesses to cosign the published log. Do not hold the exclusive lock: they may be slow.
 
         Spec: WIT-7
         """
@@ -247,10 +250,10 @@ class BoxContext:
         return self.cosigned
 
     def ask_witnesses_again(self) -> None:
-        """Ask again, at most once a minute, as long as cosignatures are missing and the vote is not over."""
+        """Retry `ask_witnesses`, at most once a minute, while cosignatures are missing and the vote is open."""
         if not self.manifest.witnesses or self.phase not in (Phase.OPEN, Phase.GRACE):
             return
-        if time.monotonic() - self._asked_at < _SECONDS_BETWEEN_QUESTIONS:
+        if time.monotonic() - self._asked_at < _WITNESS_RETRY_SECONDS:
             return
         if not count_cosignatures(self.record, self.manifest, CHECKPOINT).complete:
             self.ask_witnesses()
@@ -261,7 +264,7 @@ class BoxContext:
         Spec: BRD-18
         """
         if log_phase(self.private) in (LogPhase.VOTING, LogPhase.CLOSED):
-            verify_no_rollback(self.record, self.election, self.private, seconds=_SECONDS_AT_START)
+            verify_no_rollback(self.record, self.election, self.private, seconds=_WITNESS_START_SECONDS)
 
     def log(self) -> LogWriter:
         """Open the log for writing and repair its last bundles; refuse an outdated copy (BOX-4, BRD-18)."""
@@ -279,7 +282,7 @@ class BoxContext:
         return log
 
     def _writer(self) -> LogWriter:
-        """Refuse a log that does not extend the box's checkpoint: its key would sign two histories (BOX-4)."""
+        """Open the log writer, unless the log lacks the box's checkpoint: it would sign two histories (BOX-4)."""
         state = self.ballots.store.state()
         if state.log_size and not self._log_extends(state.log_size, state.log_root):
             raise rollback_error(
@@ -288,6 +291,7 @@ class BoxContext:
         return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
 
     def _log_extends(self, size: int, root: bytes) -> bool:
+        """Tell whether the published log had this root when it had `size` entries."""
         reader = self.record.log(self.election)
         try:
             return size <= reader.checkpoint.size and reader.root_at(size) == root
@@ -298,7 +302,7 @@ class BoxContext:
         """Return a voter's entitlements by contest; empty for an unknown voter."""
         if not isinstance(cast("object", voter), str):
             raise ParameterError("Pass the voter id as a str, exactly as on the roll.", check="BOX-7")
-        return {} if _is_hostile(voter) else self.register.rights(voter)
+        return {} if _is_unstorable(voter) else self.register.rights(voter)
 
     def entitlement(self, voter: str, contest: str) -> Entitlement:
         """Return a voter's entitlement in a contest, or raise `NotEligible` or `UnknownContest` (BOX-7)."""
@@ -317,8 +321,8 @@ class BoxContext:
         return found
 
 
-def _placed(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) -> RegisteredVoter:
-    """Assign a plan's units to a voter; after sealing, the register already has them."""
+def _with_units(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) -> RegisteredVoter:
+    """Return a voter with the counting unit of each section filled in; after sealing, the register has them."""
     found = [units.get((slot.contest, slot.section)) for slot in voter.slots]
     if found == [slot.unit for slot in voter.slots]:
         return voter

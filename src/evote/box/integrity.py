@@ -37,7 +37,7 @@ from evote.verify import audit_record
 from evote.verify.report import Stage
 
 _KINDS: Final = {"BOX-15": AlertKind.CASTS_UNSETTLED, "BOX-4": AlertKind.BALLOT_ALTERED}
-_LOOKS: Final = 3
+_COUNT_ATTEMPTS: Final = 3
 _STAGES: Final[dict[Phase, Stage]] = {
     Phase.SEALED: "sealed",
     Phase.OPEN: "open",
@@ -55,42 +55,44 @@ def check_integrity(context: BoxContext, *, actor: str, reason: str) -> Integrit
     """
     context.verify_sealed()
     with locks.sequencer_lock(context.private):
-        time, alerts = int(context.clock()), _look(context)
+        time, alerts = int(context.clock()), _run_checks(context)
         try:
-            _note(context, alerts, actor, reason)
+            _record_check(context, alerts, actor, reason)
         except StateError as error:
             alerts.append(Alert(AlertKind.CHECK_NOT_NOTED, "events", error.phrase))
     context.ask_witnesses()  # the check added entries to the log
     return IntegrityReport(time, tuple(alerts))
 
 
-def _note(context: BoxContext, alerts: list[Alert], actor: str, reason: str) -> None:
+def _record_check(context: BoxContext, alerts: list[Alert], actor: str, reason: str) -> None:
+    """Record the check, and the kind of each alert, in the log of operations."""
     if context.phase != Phase.TALLIED:
         record_operation(context, "integrity-checked", actor=actor, reason=reason)
         for kind in dict.fromkeys(alert.kind for alert in alerts):
             record_operation(context, "alert", detail=kind.value)
 
 
-def _look(context: BoxContext) -> list[Alert]:
+def _run_checks(context: BoxContext) -> list[Alert]:
     """Run every check. One that cannot be completed does not hide the findings of the others."""
     with suppress(*REFUSALS):  # unrepaired damage is reported below
         with context.log() as log:
             repair_log(log, context.ballots)
         publish_operations(context)
     alerts, unchecked = list[Alert](), list[CouldNotCheck]()
-    for look in (_look_at_stores, _look_at_record, _look_at_witnesses, _look_at_keys, _look_at_machine):
+    for check in (_check_stores, _check_record, _check_witnesses, _check_keys, _check_machine):
         try:
-            alerts.extend(look(context))
+            alerts.extend(check(context))
         except CouldNotCheck as error:
             unchecked.append(error)
     if unchecked and not alerts:
         raise unchecked[0]
-    for one in unchecked:
-        notice("Could not be checked or finished: {reason}", reason=one)
+    for failure in unchecked:
+        notice("Could not be checked or finished: {reason}", reason=failure)
     return alerts
 
 
-def _look_at_machine(context: BoxContext) -> Iterator[Alert]:
+def _check_machine(context: BoxContext) -> Iterator[Alert]:
+    """Check the software, the database roles, the spare folder and the clock."""
     if software() != context.election.software:
         yield make_alert(
             AlertKind.SOFTWARE_CHANGED,
@@ -112,7 +114,7 @@ def _look_at_machine(context: BoxContext) -> Iterator[Alert]:
 
 
 def _verify_no_act_is_half_done(context: BoxContext) -> None:
-    """Refuse to judge a record in which an act's file is written but its later steps are not.
+    """Raise `CouldNotCheck` if an act's file is written, but its command was interrupted before the end.
 
     Spec: ANS-1
     """
@@ -136,7 +138,8 @@ def _verify_no_act_is_half_done(context: BoxContext) -> None:
         )
 
 
-def _look_at_keys(context: BoxContext) -> Iterator[Alert]:
+def _check_keys(context: BoxContext) -> Iterator[Alert]:
+    """Check that the signing keys are present, and closed to other users."""
     protect(context.private)
     if is_exposed(context.private):
         yield make_alert(AlertKind.SECRETS_EXPOSED, "private", "Others on this machine can read the secrets.")
@@ -147,13 +150,13 @@ def _look_at_keys(context: BoxContext) -> Iterator[Alert]:
             yield make_alert(AlertKind.SERVICE_KEY_MISSING, file, "{error} Restore it.", error=error)
 
 
-def _look_at_stores(context: BoxContext) -> Iterator[Alert]:
+def _check_stores(context: BoxContext) -> Iterator[Alert]:
     """Compare register, box and log, blocking casts only while counting."""
-    census = BallotScan(context.ballots)
+    scan = BallotScan(context.ballots)
     try:
-        most = context.high_water.read()
+        high_water = context.high_water.read()
         context.settle()
-        if altered := census.read_published():
+        if altered := scan.read_published():
             yield make_alert(
                 AlertKind.BALLOT_ALTERED,
                 "box",
@@ -161,77 +164,78 @@ def _look_at_stores(context: BoxContext) -> Iterator[Alert]:
                 number=altered,
             )
             return
-        yield from _compare_counts(context, census)
-        yield from _compare_log(context, census, most)
+        yield from _compare_counts(context, scan)
+        yield from _compare_log(context, scan, high_water)
     except StateError as error:
         kind = _KINDS.get(error.check, AlertKind.RECORD_WRONG)
         yield Alert(kind, error.subject, error.phrase)
 
 
-def _compare_counts(context: BoxContext, census: BallotScan) -> Iterator[Alert]:
+def _compare_counts(context: BoxContext, scan: BallotScan) -> Iterator[Alert]:
     """Compare each unit's marks and ballots while voting continues; on a mismatch, recount with casts blocked."""
-    if any(_fits(context, census) for _ in range(_LOOKS)):
+    if any(_counts_agree(context, scan) for _ in range(_COUNT_ATTEMPTS)):
         return
     with context.exclusive_lock():
-        census.read_sealed()
+        scan.read_sealed()
         marks = marks_by_unit(context.manifest, context.register.marks())
-    for unit, one in marks.items():
-        ballots = _ballots(census, unit)
-        if one != ballots:
+    for unit, marked in marks.items():
+        ballots = _ballot_totals(scan, unit)
+        if marked != ballots:
             yield make_alert(
                 AlertKind.BALLOTS_AND_MARKS_DIFFER,
                 unit,
                 "Marks: {marks}, of weight {marks_weight}. Ballots: {ballots}, of weight {weight}.",
-                marks=one.voters,
-                marks_weight=one.weight,
+                marks=marked.voters,
+                marks_weight=marked.weight,
                 ballots=ballots.voters,
                 weight=ballots.weight,
             )
 
 
-def _fits(context: BoxContext, census: BallotScan) -> bool:
+def _counts_agree(context: BoxContext, scan: BallotScan) -> bool:
     """Tell whether the totals agree, and each unit's ballots fall between two counts of its marks."""
     numbers = count_during_casts(context)
     before = marks_by_unit(context.manifest, context.register.marks())
-    census.read_sealed()
+    scan.read_sealed()
     after = marks_by_unit(context.manifest, context.register.marks())
-    return numbers.marks == numbers.ballots - census.twice and all(
+    return numbers.marks == numbers.ballots - scan.stored_twice and all(
         before[unit].voters <= ballots.voters <= after[unit].voters
         and before[unit].weight <= ballots.weight <= after[unit].weight
-        for unit, ballots in ((unit, _ballots(census, unit)) for unit in after)
+        for unit, ballots in ((unit, _ballot_totals(scan, unit)) for unit in after)
     )
 
 
-def _ballots(census: BallotScan, unit: str) -> Marks:
-    weights = census.of_unit(unit)
+def _ballot_totals(scan: BallotScan, unit: str) -> Marks:
+    """Return the number and total weight of a unit's ballots."""
+    weights = scan.of_unit(unit)
     return Marks(weights.total(), total_weight(weights))
 
 
-def _compare_log(context: BoxContext, census: BallotScan, most: int) -> Iterator[Alert]:
+def _compare_log(context: BoxContext, scan: BallotScan, high_water: int) -> Iterator[Alert]:
     """Compare the log's ballots with the box's, and check for an overdue publication."""
     with context.log() as log:
         logged = set(logged_ballots(log))
-    if lost := logged - census.published - census.sealed:
+    if lost := logged - scan.published - scan.sealed:
         yield make_alert(
             AlertKind.BALLOT_LOST,
             "box",
             "Ballots that are in the log, but not in the box: {number}.",
             number=len(lost),
         )
-    elif most > (now := len(census.published | census.sealed)):
+    elif high_water > (now := len(scan.published | scan.sealed)):
         yield make_alert(
             AlertKind.BALLOT_LOST,
             "box",
             "The number of ballots has dropped from {most} to {now}.",
-            most=most,
+            most=high_water,
             now=now,
         )
-    if strange := census.published - logged:
+    if unlogged := scan.published - logged:
         yield make_alert(
             AlertKind.BALLOT_ALTERED,
             "box",
             "Ballots that the box wrongly marks as published: {number}.",
-            number=len(strange),
+            number=len(unlogged),
         )
     if context.phase in (Phase.OPEN, Phase.GRACE):
         state, delay = context.ballots.store.state(), context.manifest.publication.delay
@@ -241,7 +245,7 @@ def _compare_log(context: BoxContext, census: BallotScan, most: int) -> Iterator
             )
 
 
-def _look_at_record(context: BoxContext) -> Iterator[Alert]:
+def _check_record(context: BoxContext) -> Iterator[Alert]:
     """Verify the record up to the current phase, and report evidence of altered files."""
     if paths_in(context.private / EVIDENCE):
         yield make_alert(
@@ -263,7 +267,7 @@ def _look_at_record(context: BoxContext) -> Iterator[Alert]:
         )
 
 
-def _look_at_witnesses(context: BoxContext) -> Iterator[Alert]:
+def _check_witnesses(context: BoxContext) -> Iterator[Alert]:
     """Check the witnesses' cosignatures once the vote has opened."""
     if context.phase == Phase.SEALED:
         return

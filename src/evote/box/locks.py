@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Locks of the box: casts run concurrently, while publishing, opening, closing and recovery are exclusive.
 
-Both kinds pass through one gate, so a stream of casts cannot starve exclusive work. The system releases a dead
+Both kinds queue on one gate lock, so a stream of casts cannot starve exclusive work. The system releases a dead
 process's locks, so any unfinished cast seen under the exclusive lock has been abandoned.
 
 Spec: BOX-6
@@ -20,14 +20,14 @@ from evote.storage.location import Location
 _GATE: Final = "gate.lock"
 _SEQUENCER: Final = "sequencer.lock"
 _BOX: Final = "box.lock"
-_PASSING: Final = "passing.lock"
-_PATIENCE: Final = 4
-_SOON: Final = 2.0  # seconds
-_LOOK: Final = 0.002  # seconds
+_CASTING: Final = "passing.lock"
+_MAX_WAIT_FACTOR: Final = 4
+_TRY_SECONDS: Final = 2.0  # seconds
+_POLL_SECONDS: Final = 0.002  # seconds
 
 
 def sequencer_lock(private: Location) -> AbstractContextManager[None]:
-    """Lock the log for writing while casts continue. Take it before `exclusive_lock`, never inside it.
+    """Lock the log for writing while casts continue. Take this before `exclusive_lock`, never inside it.
 
     Spec: BRD-17
     """
@@ -36,55 +36,57 @@ def sequencer_lock(private: Location) -> AbstractContextManager[None]:
 
 @contextmanager
 def try_sequencer_lock(private: Location) -> Iterator[bool]:
-    """Try for two seconds to take `sequencer_lock`; yield whether that succeeded."""
-    with lock_file(private / _SEQUENCER) as take:
-        yield _lock_within(take, _SOON)
+    """Try for two seconds to take the sequencer lock; yield whether that succeeded."""
+    with lock_file(private / _SEQUENCER) as acquire:
+        yield _lock_within(acquire, _TRY_SECONDS)
 
 
 def shared_lock(private: Location) -> AbstractContextManager[None]:
-    """Take the box lock in shared mode."""
-    return _holding(private, shared=True)
+    """Take the box lock in shared mode, as casts do; this waits only for an exclusive holder."""
+    return _box_lock(private, shared=True)
 
 
 def exclusive_lock(private: Location) -> AbstractContextManager[None]:
     """Take the box lock exclusively among this machine's threads and processes, waiting if necessary."""
-    return _holding(private, shared=False)
+    return _box_lock(private, shared=False)
 
 
 @contextmanager
 def all_locks(private: Location) -> Iterator[None]:
-    """Take `sequencer_lock` and `exclusive_lock`, in the right order."""
+    """Take the sequencer lock and then the exclusive box lock; the other order could deadlock."""
     with sequencer_lock(private), exclusive_lock(private):
         yield
 
 
 @contextmanager
 def cast_in_progress(private: Location) -> Iterator[None]:
-    """Signal to `yield_to_casts` that a cast is running; this blocks nobody."""
-    with lock_file(private / _PASSING) as take:
-        take(shared=True)
+    """Signal to `yield_to_casts` that a cast is running; this blocks no other cast."""
+    with lock_file(private / _CASTING) as acquire:
+        acquire(shared=True)
         yield
 
 
 def yield_to_casts(private: Location, seconds: float) -> None:
-    """Pause, then wait for running casts, but only a few times as long: they may never stop arriving."""
+    """Sleep for `seconds`, then wait for running casts, but at most four times as long: they may never stop."""
     time.sleep(seconds)
-    with lock_file(private / _PASSING) as take:
-        _lock_within(take, _PATIENCE * seconds)
+    with lock_file(private / _CASTING) as acquire:
+        _lock_within(acquire, _MAX_WAIT_FACTOR * seconds)
 
 
-def _lock_within(take: Callable[..., bool], seconds: float) -> bool:
+def _lock_within(acquire: Callable[..., bool], seconds: float) -> bool:
+    """Poll for an exclusive lock for up to `seconds`; return whether it was acquired."""
     end = time.monotonic() + seconds
-    while not take(wait=False):
+    while not acquire(wait=False):
         if time.monotonic() > end:
             return False
-        time.sleep(_LOOK)
+        time.sleep(_POLL_SECONDS)
     return True
 
 
 @contextmanager
-def _holding(private: Location, *, shared: bool) -> Iterator[None]:
-    with lock_file(private / _BOX) as take:
+def _box_lock(private: Location, *, shared: bool) -> Iterator[None]:
+    """Hold the box lock. A waiting exclusive caller holds the gate lock, which keeps new casts out."""
+    with lock_file(private / _BOX) as acquire:
         with hold_lock(private / _GATE):
-            take(shared=shared)
+            acquire(shared=shared)
         yield

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Repairing damaged log files from the box and the rest of the record. The caller holds `sequencing`.
+"""Repairing damaged log files from the box and the rest of the record, under the sequencer lock.
 
 Spec: ANS-4
 """
@@ -50,17 +50,17 @@ from evote.storage.files import checkpoint_lock, exists, read_bounded, read_docu
 from evote.storage.location import Location
 
 
-def repair_last_bundles(log: LogWriter, urn: SealedBallots) -> None:
-    """Repair the last, partial bundles; raise `StateError` if they cannot be recovered (ANS-4)."""
+def repair_last_bundles(log: LogWriter, ballots: SealedBallots) -> None:
+    """Repair the log's last, partial bundles; raise `StateError` if they cannot be recovered (ANS-4)."""
     if log.size % TILE_WIDTH:
-        _mend(log, urn, log.size // TILE_WIDTH)
+        _repair_bundles(log, ballots, log.size // TILE_WIDTH)
 
 
-def repair_log(log: LogWriter, urn: SealedBallots) -> None:
+def repair_log(log: LogWriter, ballots: SealedBallots) -> None:
     """Repair every tile, bundle, act and operation; raise `StateError` if a bundle cannot be recovered (ANS-4)."""
     repair_tiles(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
-        _mend(log, urn, number)
+        _repair_bundles(log, ballots, number)
     repair_acts(log.folder.parent)
     logged = {entry.digest for entry in log.acts()}
     with suppress(*REFUSALS):  # a damaged journal is reported at the next operation
@@ -104,7 +104,8 @@ def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]
     return edge.root(), {tile.path: tile.data for tile in (*tiles, *edge.partial_tiles())}
 
 
-def _mend(log: LogWriter, urn: SealedBallots, number: int) -> None:
+def _repair_bundles(log: LogWriter, ballots: SealedBallots, number: int) -> None:
+    """Rewrite the entry bundle and the ballot bundle of this number if they do not match their tile."""
     width = min(TILE_WIDTH, log.size - number * TILE_WIDTH)
     tile = log.folder / tile_path(0, number, width)
     leaves = split_hashes(read_bounded(tile, TILE_BYTES))
@@ -116,20 +117,24 @@ def _mend(log: LogWriter, urn: SealedBallots, number: int) -> None:
             LogReader(log.folder, log.signer.note_key).inclusion_proof(number * TILE_WIDTH)
         except VerificationError:
             raise damaged_file_error(tile) from None
-        entries = _entries_again(log, urn, number, leaves)
+        entries = _rebuild_entries(log, ballots, number, leaves)
     if read_intact_ballots(log.folder, number, entries) is None:
         path = log.folder / ballots_path(number, width)
         if log.phase == LogPhase.ENDED and not exists(path):
             return  # ballots are withdrawn after the archive period
-        ballots = [
-            _ballot(urn, entry.digest, path) if entry.kind == Kind.BALLOT else b"" for entry in entries
+        bodies = [
+            _stored_ballot(ballots, entry.digest, path) if entry.kind == Kind.BALLOT else b""
+            for entry in entries
         ]
-        restore_signed_file(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, ballots)))
+        restore_signed_file(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, bodies)))
 
 
-def _entries_again(log: LogWriter, urn: SealedBallots, number: int, leaves: Sequence[bytes]) -> list[Entry]:
+def _rebuild_entries(
+    log: LogWriter, ballots: SealedBallots, number: int, leaves: Sequence[bytes]
+) -> list[Entry]:
+    """Rewrite an entry bundle by finding the entry behind each leaf hash, and return the entries."""
     name, wanted = entries_path(number, len(leaves)), set(leaves)
-    possible = _possible_entries(RecordFolder(log.folder), urn)
+    possible = _possible_entries(RecordFolder(log.folder), ballots)
     found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
     if len(found) < len(wanted):
         raise damaged_file_error(log.folder / name)
@@ -138,17 +143,19 @@ def _entries_again(log: LogWriter, urn: SealedBallots, number: int, leaves: Sequ
     return entries
 
 
-def _possible_entries(record: RecordFolder, urn: SealedBallots) -> Iterator[Entry]:
-    yield from (Entry(Kind.BALLOT, digest) for digest in urn.store.digests())
-    yield from (Entry(Kind.BALLOT, ballot.digest) for _, ballot in urn.sealed())
+def _possible_entries(record: RecordFolder, ballots: SealedBallots) -> Iterator[Entry]:
+    """Yield every log entry that the stored ballots and the record's documents could have produced."""
+    yield from (Entry(Kind.BALLOT, digest) for digest in ballots.store.digests())
+    yield from (Entry(Kind.BALLOT, ballot.digest) for _, ballot in ballots.sealed())
     for name in record.files():
         if name.endswith(".json"):
             digest = hashlib.sha256(record.bytes_of(name)).digest()
             yield from (Entry(kind, digest) for kind in Kind)
 
 
-def _ballot(urn: SealedBallots, digest: bytes, bundle: Location) -> bytes:
-    stored = urn.get(digest)
+def _stored_ballot(ballots: SealedBallots, digest: bytes, bundle: Location) -> bytes:
+    """Return a ballot's bytes from the box; report `bundle` as damaged if they are missing or altered."""
+    stored = ballots.get(digest)
     if stored is None or hashlib.sha256(stored.body).digest() != digest:
         raise damaged_file_error(bundle)
     return stored.body

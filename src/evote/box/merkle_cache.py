@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Merkle trees of salted hashes, cached on disk so that inclusion proofs need not be recomputed.
+"""Merkle trees of salted hashes, cached in files so that inclusion proofs need not be recomputed.
 
 Each file is named after its root, and everything read from it is checked against that root.
 
@@ -31,7 +31,7 @@ TREES: Final = "trees"
 
 
 class CachedTree:
-    """A tree in an open file: its entries of 32 bytes, then every level of complete subtrees above them."""
+    """A Merkle tree in an open cache file: its 32-byte entries, then every level of complete subtrees above them."""
 
     def __init__(self, path: Location, file: BinaryIO, root: bytes, size: int) -> None:
         self._path, self._file = path, file
@@ -63,8 +63,8 @@ class CachedTree:
         verify_inclusion(place, self._size, leaf_hash(entry), proof, self._root)
         return tuple(proof)
 
-    def is_whole(self) -> bool:
-        """Read the whole file and tell whether it is intact."""
+    def is_intact(self) -> bool:
+        """Read the whole cache file and tell whether it matches the tree's root."""
         data = self._read(2 * self._size + 1, 0)
         entries = split_hashes(data)[: self._size]
         return (
@@ -74,10 +74,11 @@ class CachedTree:
         )
 
     def remove(self) -> None:
-        """Remove the file so that the tree is rebuilt."""
+        """Remove the cache file so that the tree is rebuilt."""
         remove_file(self._path)
 
     def _node(self, height: int, index: int) -> bytes:
+        """Return the hash of a complete subtree; at height 0, of a leaf."""
         return self._entry(self._starts[height] + index) if height else leaf_hash(self._entry(index))
 
     def _entry(self, index: int) -> bytes:
@@ -93,7 +94,7 @@ class CachedTree:
 
 
 def cache_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None:
-    """Write a tree of 32-byte entries, readable only by its owner."""
+    """Write the cache file of a Merkle tree of 32-byte entries, readable only by its owner."""
     path = _path(private, root)
     with storing(path):
         make_folder(path.parent, mode=0o700)
@@ -103,7 +104,7 @@ def cache_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None
 def prune_cache(private: Location, roots: Collection[bytes]) -> set[bytes]:
     """Remove all cached files except the trees of these roots; return the roots that have no tree yet."""
     folder = private / TREES
-    names = {one.name for one in entries_of(folder, leftovers=True) if one.kind == "file"}
+    names = {entry.name for entry in entries_of(folder, leftovers=True) if entry.kind == "file"}
     for name in names - {root.hex() for root in roots}:
         remove_file(folder / name)
     return {root for root in roots if root.hex() not in names}
@@ -114,6 +115,7 @@ def _path(private: Location, root: bytes) -> Location:
 
 
 def _pack(entries: Sequence[bytes]) -> bytes:
+    """Return the contents of a cache file: the entries, then each level of hashes."""
     parts, level = list(entries), fold_level([leaf_hash(entry) for entry in entries])
     while level:
         parts += level

@@ -56,10 +56,10 @@ def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False
         if context.record.has(layout.OPEN):  # interrupted before it was logged
             act = context.record.read(layout.OPEN, Opening)
         else:
-            act = _opening(context)
+            act = _current_opening(context)
             if _needs_signatures(context, OPEN, signed=signed):
                 act = _signed_opening(context, act)
-            context.ballots.turn(frozenset(), -1, context.record.log(election).checkpoint)
+            context.ballots.rotate_key(frozenset(), -1, context.record.log(election).checkpoint)
             context.record.write(layout.OPEN, act)
         record_operation(context, "opened", actor=actor, detail=election_detail(election.id), once=True)
         with context.log() as log:
@@ -75,12 +75,13 @@ def propose_opening(context: BoxContext) -> Opening:
     """
     with locks.sequencer_lock(context.private), context.exclusive_lock():
         _verify_openable(context)
-        act = _opening(context)
+        act = _current_opening(context)
         _propose_if_changed(context, act)
         return act
 
 
 def _propose_if_changed(context: BoxContext, act: Opening) -> None:
+    """Propose an opening, unless the same one is pending: proposing again would drop its signatures."""
     if not context.acts.has(OPEN) or context.acts.read(OPEN, Opening) != act:
         context.acts.propose(OPEN, act)
 
@@ -94,7 +95,7 @@ def _signed_opening(context: BoxContext, act: Opening) -> Opening:
     return act
 
 
-def _opening(context: BoxContext) -> Opening:
+def _current_opening(context: BoxContext) -> Opening:
     """Return the pending opening if it is still valid, otherwise a new one signed by the register's key."""
     verify_unchanged_since_sealing(context.directory, context.election)
     election, hours, now = context.election, context.election.timetable, int(context.clock())
@@ -106,14 +107,15 @@ def _opening(context: BoxContext) -> Opening:
         )
     if context.acts.has(OPEN):
         with suppress(*REFUSALS):
-            waiting = context.acts.read(OPEN, Opening)
-            verify_opening_act(election, waiting, signed=False)
-            return waiting
+            pending = context.acts.read(OPEN, Opening)
+            verify_opening_act(election, pending, signed=False)
+            return pending
     moment = max(now, hours.opens) if election.manifest.mode == "REAL" else now
     return context.acts.first_not_withdrawn(OPEN, lambda time: _make_opening(context, time), moment)
 
 
 def _make_opening(context: BoxContext, moment: int) -> Opening:
+    """Build the opening act for a time, signed by the register's key only."""
     election = context.election
     bare = Opening.make(
         election=election.id,
@@ -167,7 +169,7 @@ def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = Fals
         act = context.record.read(layout.CLOSE, Closing) if context.record.has(layout.CLOSE) else None
         if act is None:
             asks = _needs_signatures(context, CLOSE, signed=signed)
-            act = _closing(context)
+            act = _current_closing(context)
             if asks:
                 _propose_once(context, act)
                 act = cast("Closing", context.acts.require(CLOSE, context.election.keys))
@@ -191,18 +193,18 @@ def propose_closing(context: BoxContext) -> Closing:
         _verify_closable(context)
         if context.record.has(layout.CLOSE):
             raise StateError("The vote is already closed.", check="ACT-3")
-        act = _closing(context)
+        act = _current_closing(context)
         _propose_once(context, act)
         return act
 
 
 def is_pending_closing_valid(context: BoxContext) -> bool:
-    """Tell whether the pending closing still matches register, box and timetable. The caller holds `alone`.
+    """Tell whether the pending closing still matches register, box and timetable; hold the exclusive lock.
 
     Spec: ACT-3, ACT-4
     """
     try:
-        _closing(context)
+        _current_closing(context)
     except NotOpen:
         return True  # valid, but too early
     except StateError:
@@ -211,11 +213,13 @@ def is_pending_closing_valid(context: BoxContext) -> bool:
 
 
 def _propose_once(context: BoxContext, act: Closing) -> None:
+    """Propose a closing, unless one is pending."""
     if not context.acts.has(CLOSE):
         context.acts.propose(CLOSE, act)
 
 
 def _verify_closable(context: BoxContext) -> None:
+    """Check that the vote was opened, then repair the log and publish pending operations."""
     if log_phase(context.private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise NotOpen("The vote has not been opened.", check="ACT-3")
     with context.log() as log:
@@ -223,55 +227,56 @@ def _verify_closable(context: BoxContext) -> None:
     publish_operations(context)  # fail on a damaged journal before writing anything
 
 
-def _closing(context: BoxContext) -> Closing:
+def _current_closing(context: BoxContext) -> Closing:
     """Return the pending closing, or publish the remaining ballots and return a new one."""
-    waiting = context.acts.read(CLOSE, Closing) if context.acts.has(CLOSE) else None
+    pending = context.acts.read(CLOSE, Closing) if context.acts.has(CLOSE) else None
     _verify_closing_hour(context)
     trees = build_unit_trees(context)
-    census = BallotScan(context.ballots)
-    census.read_published()
-    census.read_sealed()
-    _verify_counts(context, trees, census)
+    scan = BallotScan(context.ballots)
+    scan.read_published()
+    scan.read_sealed()
+    _verify_counts(context, trees, scan)
     verify_stores(context)
-    verify_logged_ballots_stored(context, census.published | census.sealed)
-    if waiting is None:
+    verify_logged_ballots_stored(context, scan.published | scan.sealed)
+    if pending is None:
         publish_rest(context)
         earliest = max(int(context.clock()), context.record.read(layout.OPEN, Opening).time)
         return context.acts.first_not_withdrawn(
             CLOSE, lambda time: _make_closing(context, trees, time), earliest
         )
-    if _make_closing(context, trees, waiting.time) != waiting.replace(signatures=()):
+    if _make_closing(context, trees, pending.time) != pending.replace(signatures=()):
         raise StateError(
             "The pending closing no longer matches the register, box and timetable. Withdraw it and close "
             "again: evote withdraw {directory} close",
             directory=context.directory,
             check="ACT-3",
         )
-    return waiting
+    return pending
 
 
 def _verify_closing_hour(context: BoxContext) -> None:
+    """In mode REAL, refuse to close before the closing time, or in the grace period while voters are connected."""
     hours, now = context.election.timetable, context.clock()
     if context.manifest.mode != "REAL":
         return
     if now < hours.closes:
         raise NotOpen("It is not yet closing time.", check="ACT-3")
-    if now < hours.grace_ends and (waiting := context.register.connected()):
+    if now < hours.grace_ends and (connected := context.register.connected()):
         raise StateError(
             "Votes still in progress: {waiting}; close after the grace period, which ends {time}.",
-            waiting=waiting,
+            waiting=connected,
             time=hour_in_words(hours.grace_ends),
             check="ACT-3",
         )
 
 
-def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], census: BallotScan) -> None:
-    """Refuse to close if a unit's ballots and marks differ.
+def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], scan: BallotScan) -> None:
+    """Raise `StateError` if a unit's ballots and attendance marks differ in number or weight.
 
     Spec: ACT-4
     """
-    for unit in (one.id for one in context.manifest.counting.units):
-        marked, weights = trees[unit].marked, census.of_unit(unit)
+    for unit in (planned.id for planned in context.manifest.counting.units):
+        marked, weights = trees[unit].marked, scan.of_unit(unit)
         if marked != weights:
             raise StateError(
                 "{unit}: {marks} of weight {their_weight}, but {ballots} of weight "
@@ -287,6 +292,7 @@ def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], census: 
 
 
 def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: int) -> Closing:
+    """Build the closing act for a time, signed by the register's key only."""
     election, hours = context.election, context.election.timetable
     manifest = election.manifest
     opening = context.record.read(layout.OPEN, Opening)
@@ -301,8 +307,8 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
         ballots=context.record.log(election).ballots_head(),
         version=manifest.closing_version,
         marks=tuple(
-            UnitMarks.of(unit, one.marked, one.attendance_root(election.id), sealed=manifest.seals_weights)
-            for unit, one in trees.items()  # in the order of the plan
+            UnitMarks.of(unit, tree.marked, tree.attendance_root(election.id), sealed=manifest.seals_weights)
+            for unit, tree in trees.items()  # in the order of the plan
         ),
         turnout=turnout_cells(manifest, context.register.marks(), span),
     )
@@ -310,7 +316,7 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
 
 
 def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
-    """Append the closing if the log does not have it, and keep the checkpoint that ends with it.
+    """Append the closing act to the log if it is missing, and save the checkpoint that ends with that entry.
 
     Spec: ACT-5
     """
@@ -319,13 +325,13 @@ def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
         record_operation(context, "closed", actor=actor, detail=election_detail(act.election), once=True)
         with context.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
-            _keep_checkpoint(context, log)
+            _save_closing_checkpoint(context, log)
     elif not context.record.has(layout.CLOSING_CHECKPOINT):
         with context.log() as log:
-            _keep_checkpoint(context, log)
+            _save_closing_checkpoint(context, log)
 
 
-def _keep_checkpoint(context: BoxContext, log: LogWriter) -> None:
+def _save_closing_checkpoint(context: BoxContext, log: LogWriter) -> None:
     """Write the checkpoint that ends with the closing, even if the log has grown since."""
     kinds = [entry.kind for entry in log.entries(0, log.size)]
     size = kinds.index(Kind.CLOSE) + 1

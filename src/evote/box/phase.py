@@ -48,7 +48,7 @@ def log_phase(private: Location) -> LogPhase:
 
 
 def phase_of(directory: Location) -> Phase:
-    """Return the phase by the office's log; without a clock, GRACE reads as OPEN."""
+    """Return an election folder's phase without reading a clock, so GRACE is reported as OPEN."""
     folder = ElectionFolder(directory)
     phase = log_phase(folder.private)
     if phase != LogPhase.VOTING:

@@ -30,8 +30,8 @@ from evote.verify.parallel.process_pool import RespawningPool
 _Source = (
     str | tuple[tuple[str, bytes], ...]
 )  # a record's path, or the names and contents of its sealed files
-_PATIENCE: Final = 30.0  # seconds; a proof takes some milliseconds
-_START_UP: Final = 180.0  # seconds; loading the library and the election is slow on a busy machine
+_TIMEOUT: Final = 30.0  # seconds; a proof takes some milliseconds
+_START_TIMEOUT: Final = 180.0  # seconds; loading the library and the election is slow on a busy machine
 _KILLED: Final = "A process that verifies ballots was killed, and replaced. Is memory short?"
 _HUNG: Final = "A process that verifies ballots stopped answering, and was replaced."
 _NOT_STARTED: Final = (
@@ -66,45 +66,48 @@ class ProofProcesses(RespawningPool):
     """
 
     def __init__(self, count: int = 2, *, first: ProcessPoolExecutor | None = None) -> None:
-        self._spared_until: dict[int, float] = {}  # by process id
-        self._started: set[int] = set()
+        self._deadlines: dict[int, float] = {}  # by process id
+        self._answered: set[int] = set()
         self._why_lost = _KILLED
-        super().__init__(count, lost=self._tell_loss, first=first)
+        super().__init__(count, lost=self._log_loss, first=first)
 
-    def _tell_loss(self) -> None:
+    def _log_loss(self) -> None:
+        """Log why the processes were replaced, and forget their deadlines."""
         log_for_operator(self._why_lost)
-        self._spared_until, self._started, self._why_lost = {}, set(), _KILLED
+        self._deadlines, self._answered, self._why_lost = {}, set(), _KILLED
 
-    def _answer(self, call: Callable[[], _Verdict]) -> _Verdict:
-        """Wait for a call, and replace the processes if they hang."""
+    def _run_with_timeout(self, call: Callable[[], _Verdict]) -> _Verdict:
+        """Run a call in a worker process and wait for its result, replacing the processes if they hang."""
         answer = self.submit(_with_process_id, call)
-        self._note_new_processes()
+        self._set_start_deadlines()
         while True:
             try:
-                process, verdict = answer.result(_PATIENCE)
+                process, verdict = answer.result(_TIMEOUT)
             except TimeoutError:
                 self._kill_unless_starting()
             else:
-                self._note_started(process)
+                self._mark_started(process)
                 return verdict
 
-    def _note_new_processes(self) -> None:
+    def _set_start_deadlines(self) -> None:
+        """Give each new worker process its deadline for starting."""
         with self._lock:
             for process in self._running():
-                self._spared_until.setdefault(process, time.monotonic() + _START_UP)
+                self._deadlines.setdefault(process, time.monotonic() + _START_TIMEOUT)
 
-    def _note_started(self, process: int) -> None:
-        """Give a process that has answered for the first time the usual time for the calls that waited for it."""
+    def _mark_started(self, process: int) -> None:
+        """After a process's first result, give the calls queued behind its start-up the usual timeout."""
         with self._lock:
-            if process not in self._started and process in self._running():
-                self._started.add(process)
-                self._spared_until[process] = time.monotonic() + _PATIENCE
+            if process not in self._answered and process in self._running():
+                self._answered.add(process)
+                self._deadlines[process] = time.monotonic() + _TIMEOUT
 
     def _kill_unless_starting(self) -> None:
+        """Kill the worker processes, unless one is still within its deadline."""
         with self._lock:
-            self._note_new_processes()
-            if self._spared_until and time.monotonic() >= max(self._spared_until.values()):
-                self._why_lost = _HUNG if self._started else _NOT_STARTED
+            self._set_start_deadlines()
+            if self._deadlines and time.monotonic() >= max(self._deadlines.values()):
+                self._why_lost = _HUNG if self._answered else _NOT_STARTED
                 self.kill()
 
 
@@ -139,7 +142,7 @@ def verify_proof(
     if not isinstance(record.path, Path):  # another process can open only a folder
         source = tuple((name, record.bytes_of(name)) for name in (layout.SEAL, layout.MANIFEST, layout.KEYS))
     try:
-        found = _ask(processes, partial(_verify_elsewhere, source, election.id, data))
+        found = _run_in_worker(processes, partial(_verify_in_worker, source, election.id, data))
     except (BrokenExecutor, OSError, RuntimeError):
         raise CouldNotCheck(
             "No process could verify the ballot; cast the same one again, or restart the service."
@@ -153,10 +156,10 @@ def verify_proof(
     return found.square
 
 
-def _ask(processes: Executor, call: Callable[[], _Verdict]) -> _Verdict:
+def _run_in_worker(processes: Executor, call: Callable[[], _Verdict]) -> _Verdict:
     """Submit a call to a worker, replacing a hung one if the pool allows it."""
     if isinstance(processes, ProofProcesses):
-        return processes._answer(call)  # noqa: SLF001 - not for the pool's users
+        return processes._run_with_timeout(call)  # noqa: SLF001 - not for the pool's users
     return processes.submit(call).result()
 
 
@@ -173,8 +176,8 @@ def _election(source: _Source, identifier: bytes) -> PublicElection:
     return found
 
 
-def _verify_elsewhere(source: _Source, identifier: bytes, data: bytes) -> _Verdict:
-    """Verify in a worker process. A failure of the process is never blamed on the ballot."""
+def _verify_in_worker(source: _Source, identifier: bytes, data: bytes) -> _Verdict:
+    """Verify a ballot in a worker process. A failure of the process is never blamed on the ballot."""
     try:
         election = _election(source, identifier)
     except Exception as error:  # noqa: BLE001 - whatever it is, the ballot was not looked at

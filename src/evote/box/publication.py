@@ -73,26 +73,29 @@ def publish_due(context: BoxContext, *, forced: bool = False) -> int:
             detail = f"{len(due)} ballots, before the sealed time (mode TEST)."
             resumed = not count  # an interrupted publication is recorded only once (EVT-2)
             record_operation(context, "published", detail=detail, once=resumed)
-        _forget(context, frozenset(due.values()), done, head)
+        _drop_sealed_copies(context, frozenset(due.values()), done, head)
     context.ask_witnesses()
     return count
 
 
-def _forget(context: BoxContext, published: AbstractSet[bytes], done: int, head: Checkpoint) -> None:
+def _drop_sealed_copies(
+    context: BoxContext, published: AbstractSet[bytes], done: int, head: Checkpoint
+) -> None:
     """Remove the sealed copies of published ballots, then block casts only to replace the slot key.
 
     Spec: BOX-9
     """
-    urn = context.ballots
+    ballots = context.ballots
     if published:
         context.settle()  # the casts of these ballots must be final first
-        urn.forget(published)
-    ready = urn.reseal(published)
+        ballots.forget(published)
+    ready = ballots.reseal(published)
     with context.exclusive_lock():
-        urn.turn(published, done, head, ready)
+        ballots.rotate_key(published, done, head, ready)
 
 
 def _is_due(context: BoxContext, *, forced: bool) -> bool:
+    """Tell whether the vote is open and a publication time has passed that is not yet served."""
     if context.phase not in (Phase.OPEN, Phase.GRACE):
         return False
     slot = last_slot(context.election, context.clock())
@@ -100,7 +103,7 @@ def _is_due(context: BoxContext, *, forced: bool) -> bool:
 
 
 def publish_rest(context: BoxContext) -> None:
-    """Publish every ballot that is left, at closing; the caller holds `sequencing` and `alone`.
+    """Publish every remaining ballot at closing; the caller holds the sequencer and exclusive locks.
 
     Spec: BOX-9
     """
@@ -108,7 +111,7 @@ def publish_rest(context: BoxContext) -> None:
     context.ballots.close_slots(until)
     due = context.ballots.due(until, pausing=False)
     _, head = _append(context, due, pausing=False)
-    context.ballots.turn(frozenset(due.values()), until, head)
+    context.ballots.rotate_key(frozenset(due.values()), until, head)
 
 
 def _append(
@@ -120,17 +123,24 @@ def _append(
 
     Spec: BOX-9
     """
-    urn = context.ballots
+    ballots = context.ballots
     with context.log() as log:
-        known = urn.store.state().log_size  # later entries come from an interrupted publication
-        there = set(logged_ballots(log, known))
-        new = (leaf_hash(Entry(Kind.BALLOT, one).to_bytes()) + one for one in due if one not in there)
-        entries = (Entry(Kind.BALLOT, one[HASH_BYTES:]) for one in urn.in_order(new, pausing=pausing))
+        known = ballots.store.state().log_size  # later entries come from an interrupted publication
+        logged = set(logged_ballots(log, known))
+        # Sorting by leaf hash makes the order in the log independent of the order of arrival.
+        new = (
+            leaf_hash(Entry(Kind.BALLOT, digest).to_bytes()) + digest
+            for digest in due
+            if digest not in logged
+        )
+        entries = (
+            Entry(Kind.BALLOT, pair[HASH_BYTES:]) for pair in ballots.sort_in_batches(new, pausing=pausing)
+        )
         before = log.size
         while chunk := list(islice(entries, TILE_WIDTH - log.size % TILE_WIDTH)):  # to the end of a tile
-            with urn.breathing(pausing=pausing):
-                ballots = urn.open([due[entry.digest] for entry in chunk])
-                log.append([(entry, ballot.body) for entry, ballot in zip(chunk, ballots, strict=True)])
+            with ballots.throttled(pausing=pausing):
+                opened = ballots.open([due[entry.digest] for entry in chunk])
+                log.append([(entry, ballot.body) for entry, ballot in zip(chunk, opened, strict=True)])
         head = log.checkpoint
-    urn.add(due, pausing=pausing)
+    ballots.add(due, pausing=pausing)
     return head.size - before, head

@@ -45,7 +45,7 @@ class RollProof(NamedTuple):
 
 
 def prove_roll_entry(context: BoxContext, contest: str, voter: str) -> RollProof:
-    """Return an authenticated voter's position on the roll, checked against the seal. Show it only to them.
+    """Return the inclusion proof of a voter's entry on the sealed roll. Show it only to that voter.
 
     Raises:
         NotEligible: Not on the roll of this contest (BOX-7).
@@ -62,11 +62,11 @@ def prove_roll_entry(context: BoxContext, contest: str, voter: str) -> RollProof
         place = tree.find(entry)
         return RollProof(place, salt, tree.prove(place, entry))
 
-    return _read(context, _sealed_roll(context, unit).root, unit, read, _other_roll(unit))
+    return _read_tree(context, _sealed_roll(context, unit).root, unit, read, _wrong_roll_error(unit))
 
 
 def slot_with_proof(context: BoxContext, slot: Slot, voter: str) -> Slot:
-    """Add an authenticated voter's `prove_roll_entry` (ATT-3) to their slot if weights are sealed. Show it only to them.
+    """Add the proof of a voter's roll entry (ATT-3) to their slot if weights are sealed. Show it only to them.
 
     Spec: WGT-4
     """
@@ -87,11 +87,17 @@ def prove_mark(context: BoxContext, unit: str, place: int, mark: bytes) -> tuple
 
     Spec: ATT-3, BOX-3
     """
-    return _read(context, _marks(context)[unit], unit, lambda tree: tree.prove(place, mark), _changed(unit))
+    return _read_tree(
+        context,
+        _mark_roots(context)[unit],
+        unit,
+        lambda tree: tree.prove(place, mark),
+        _changed_marks_error(unit),
+    )
 
 
 def cache_missing_trees(context: BoxContext) -> None:
-    """Write the missing trees: the roll's after sealing, the marks' after closing.
+    """Cache the Merkle trees that are missing: the roll's after sealing, the attendance marks' after closing.
 
     One process builds them, without blocking casts.
 
@@ -103,14 +109,14 @@ def cache_missing_trees(context: BoxContext) -> None:
     """
     election, private = context.election, context.private
     with hold_lock(private / _LOCK):
-        marks = _marks(context)  # read under the lock: the vote may just have closed
-        missing = prune_cache(private, {*marks.values(), *(one.root for one in election.manifest.roll)})
+        marks = _mark_roots(context)  # read under the lock: the vote may just have closed
+        missing = prune_cache(private, {*marks.values(), *(roll.root for roll in election.manifest.roll)})
         for unit, trees in build_unit_trees(context).items() if missing else ():
             if trees.roll_root in missing:
                 cache_tree(private, trees.roll_root, trees.entries)
             if marks.get(unit) in missing:
                 if trees.attendance_root(election.id) != marks[unit]:
-                    raise _changed(unit)
+                    raise _changed_marks_error(unit)
                 cache_tree(private, marks[unit], trees.marks(election.id))
 
 
@@ -121,14 +127,14 @@ def build_unit_trees(context: BoxContext) -> dict[str, UnitTrees]:
     """
     register, manifest = context.register, context.manifest
     minutes = {
-        (one.id, found.voter): found.minute
-        for one in manifest.contests
-        for found in register.attendance(one.id)
+        (contest.id, found.voter): found.minute
+        for contest in manifest.contests
+        for found in register.attendance(contest.id)
     }
     trees = unit_trees(manifest, context.roll(manifest).lines(register.roll_salt(), minutes))
     for sealed in manifest.roll:
         if trees[sealed.unit].roll_root != sealed.root:
-            raise _other_roll(sealed.unit)
+            raise _wrong_roll_error(sealed.unit)
     return trees
 
 
@@ -137,10 +143,10 @@ def is_closed(context: BoxContext) -> bool:
     return context.phase in (Phase.CLOSED, Phase.TALLIED)
 
 
-def _read(
+def _read_tree(
     context: BoxContext, root: bytes, unit: str, read: Callable[[CachedTree], Found], refusal: EvoteError
 ) -> Found:
-    """Read from a tree, rebuilding it if it is missing or damaged; raise `refusal` if it lacks the entry."""
+    """Apply `read` to a cached tree, rebuilding a missing or damaged one; raise `refusal` if the entry is absent."""
     size = _sealed_roll(context, unit).voters
     for _ in range(_ATTEMPTS):
         with CachedTree.open(context.private, root, size) as tree:
@@ -148,25 +154,25 @@ def _read(
                 try:
                     return read(tree)
                 except BoardInconsistency:
-                    if tree.is_whole():
+                    if tree.is_intact():
                         raise refusal from None
                     tree.remove()
         cache_missing_trees(context)
     raise CouldNotCheck("The trees in private/{folder} keep changing after being written.", folder=TREES)
 
 
-def _marks(context: BoxContext) -> dict[str, bytes]:
-    """Return the root of each unit's marks; nothing before the closing."""
+def _mark_roots(context: BoxContext) -> dict[str, bytes]:
+    """Return the Merkle root of each unit's attendance marks; empty before the closing."""
     if not is_closed(context):
         return {}
-    return {one.unit: one.root for one in context.record.read(layout.CLOSE, Closing).marks}
+    return {marks.unit: marks.root for marks in context.record.read(layout.CLOSE, Closing).marks}
 
 
 def _sealed_roll(context: BoxContext, unit: str) -> RollCommitment:
-    return next(one for one in context.manifest.roll if one.unit == unit)
+    return next(roll for roll in context.manifest.roll if roll.unit == unit)
 
 
-def _other_roll(unit: str) -> StateError:
+def _wrong_roll_error(unit: str) -> StateError:
     return StateError(
         "The register's roll is not the sealed one: was a backup restored, or the register changed?",
         check="ATT-3",
@@ -174,5 +180,5 @@ def _other_roll(unit: str) -> StateError:
     )
 
 
-def _changed(unit: str) -> VerificationError:
+def _changed_marks_error(unit: str) -> VerificationError:
     return VerificationError("The closing does not confirm this voter's status.", check="ATT-6", subject=unit)

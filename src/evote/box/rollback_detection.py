@@ -20,10 +20,10 @@ from evote.errors import StateError
 from evote.record.log_entry import LogPhase
 from evote.storage.location import Location
 
-_SECONDS: Final = 10.0
+_SECONDS_BETWEEN_COUNTS: Final = 10.0
 _SECONDS_BETWEEN_ALERTS: Final = 60.0
 _SECONDS_TO_WAIT: Final = 0.03
-_COUNTED_MEANWHILE: Final = 10_000  # ballots
+_MAX_BALLOTS_TO_WAIT_FOR: Final = 10_000  # ballots
 
 
 @runtime_checkable
@@ -54,7 +54,7 @@ class RollbackDetector:
                 store.guard(self._verify)
 
     def verify_now(self) -> None:
-        """Raise `StateError` if there are fewer marks or ballots than before (BOX-4)."""
+        """Raise `StateError` if the stores hold fewer marks or ballots than the high-water mark (BOX-4)."""
         try:
             self._verify(self._register.confirmed)
             self._verify(self._box.count)
@@ -66,12 +66,12 @@ class RollbackDetector:
 
     def verify_periodically(self) -> None:
         """Run `verify_now` every ten seconds in the background, so that no cast waits for a long count."""
-        if time.monotonic() - self._counted_at > _SECONDS and not self._are_guarded_files():
+        if time.monotonic() - self._counted_at > _SECONDS_BETWEEN_COUNTS and not self._are_guarded_files():
             self._counted_at = time.monotonic()  # one cast starts the count; the others carry on
             counting = Thread(target=self._count_quietly, daemon=True)
             counting.start()
             self._counting = counting
-            counting.join(_SECONDS_TO_WAIT if self._high_water.read() < _COUNTED_MEANWHILE else 0)
+            counting.join(_SECONDS_TO_WAIT if self._high_water.read() < _MAX_BALLOTS_TO_WAIT_FOR else 0)
         if self._was_short:
             self.verify_now()
 
@@ -82,13 +82,16 @@ class RollbackDetector:
 
     def _are_guarded_files(self) -> bool:
         """Tell whether both stores are files that detect any foreign write; a count would only block their writers."""
-        return all(isinstance(one, GuardedStore) and not one.role() for one in (self._register, self._box))
+        return all(
+            isinstance(store, GuardedStore) and not store.role() for store in (self._register, self._box)
+        )
 
     def _count_quietly(self) -> None:
         with suppress(Exception):  # the next cast reports a shortfall; a silent store is counted later
             self.verify_now()
 
     def _verify(self, count: Callable[[], int]) -> None:
+        """While the vote is open, compare a store's count with the high-water mark; alert at most once a minute."""
         if log_phase(self._private) != LogPhase.VOTING:
             return
         try:

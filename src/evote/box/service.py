@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting service that an integrator embeds: one object over an election folder.
+"""`BallotBox`, the voting service that an integrator embeds.
 
 Spec: BOX
 """
@@ -10,30 +10,27 @@ from collections.abc import Callable
 from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
-from types import TracebackType
-from typing import TYPE_CHECKING, Final, Literal, Self
+from typing import TYPE_CHECKING, Self
 
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
 from evote.board.log_cache import LogCache
 from evote.board.witness.collector import CosignResult
-from evote.box import casting, locks, open_close, publication
+from evote.box import attendance, casting, locks, open_close, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
-from evote.box.attendance import export_attendance, prove_attendance
+from evote.box.attendance import VoterStatus
 from evote.box.consistency import verify_at_start
 from evote.box.context import BoxContext
 from evote.box.integrity import check_integrity
 from evote.box.phase import Phase
-from evote.box.roll_proofs import cache_missing_trees, slot_with_proof
-from evote.box.service_keys import REGISTER_KEY
-from evote.box.stores.interfaces import Attendance, BoxStore, RegisterStore
+from evote.box.roll_proofs import cache_missing_trees
+from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.locations import StoreLocations
 from evote.box.stores.sealed_ballots import short_gil_interval
 from evote.box.turnout import turnout_by_contest, turnout_by_hour
 from evote.clock import Clock, system_clock
-from evote.errors import EvoteError, NotEligible, StateError, verify_type
+from evote.errors import EvoteError, StateError, verify_type
 from evote.record.acts import Closing, Opening
 from evote.record.attendance import AttendanceProof
-from evote.record.attendance_note import AttendanceNote
 from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt, Reference
@@ -41,13 +38,6 @@ from evote.storage.location import LocationLike, as_location
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
-
-VoterStatus = Literal["not voted", "in progress", "voted"]
-_STATUS: Final[dict[Attendance, VoterStatus]] = {
-    Attendance.NONE: "not voted",
-    Attendance.IN_PROGRESS: "in progress",
-    Attendance.VOTED: "voted",
-}
 
 
 class BallotBox:
@@ -116,9 +106,7 @@ class BallotBox:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         self.close()
 
     def close(self) -> None:
@@ -173,12 +161,7 @@ class BallotBox:
 
         Spec: BOX-8, BOX-16, WGT-4
         """
-        right = self._context.entitlement(voter, contest)
-        casting.verify_has_candidates(self._context, contest)
-        casting.verify_not_suspended(self._context, contest)
-        if right.state == Attendance.NONE and self.phase == Phase.OPEN:
-            self._context.register.connect(voter, contest, casting.floor_to_minute(self._context.clock()))
-        return slot_with_proof(self._context, right.slot, voter)
+        return casting.connect_voter(self._context, voter, contest)
 
     def cast(self, voter: str, ballot: bytes) -> Receipt:
         """Record a voter's ballot and attendance together, or neither. A cast ballot is final.
@@ -236,28 +219,14 @@ class BallotBox:
         Raises:
             NotEligible: On no roll (BOX-7).
         """
-        found = self._context.rights(voter)
-        if not found:
-            raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
-        empty = self._empty_contests()
-        return {
-            contest: _STATUS[casting.settled_state(self._context, voter, contest, right)]
-            for contest, right in found.items()
-            if contest not in empty
-        }
+        return attendance.voter_status(self._context, voter)
 
     def without_candidates(self, voter: str) -> tuple[str, ...]:
         """Return the ids of the contests that have this voter on their roll, but no candidates and so no vote.
 
         Spec: BOX-7
         """
-        empty = self._empty_contests()
-        rights = self._context.rights(voter) if empty else {}
-        return tuple(contest for contest in empty if contest in rights)
-
-    def _empty_contests(self) -> list[str]:
-        contests = () if self.phase == Phase.DRAFT else self.public.manifest.contests
-        return [one.id for one in contests if not one.has_candidates]
+        return attendance.contests_without_candidates(self._context, voter)
 
     def attendance_note(self, voter: str, contest: str) -> bytes:
         """Return a note, signed by the register, stating that a voter has voted. It reveals nothing about the ballot.
@@ -269,16 +238,10 @@ class BallotBox:
 
         Spec: ATT-12
         """
-        right = self._context.entitlement(voter, contest)
-        if right.state != Attendance.VOTED or right.in_flight:
-            raise StateError(
-                "This voter has no attendance mark in this contest.", check="BOX-7", subject=contest
-            )
-        note = AttendanceNote.make(contest=contest, voter=voter, minute=right.voted_at)
-        return note.sign(self.public, self._context.signer(REGISTER_KEY))
+        return attendance.sign_attendance_note(self._context, voter, contest)
 
     def attendance_proof(self, voter: str, contest: str) -> bytes:
-        """The earlier name of `attendance_note`; not to be confused with `prove_attendance`."""
+        """The former name of `attendance_note`; not to be confused with `prove_attendance`."""
         return self.attendance_note(voter, contest)
 
     # Looking up ballots
@@ -292,9 +255,11 @@ class BallotBox:
         Spec: REF-4
         """
         verify_type("text", text, str, Reference)
-        here = self._context
-        return here.record.while_still(
-            lambda: check_reference_in(here.record, self.public, str(text), here.clock(), self._known_log)
+        context = self._context
+        return context.record.while_still(
+            lambda: check_reference_in(
+                context.record, self.public, str(text), context.clock(), self._known_log
+            )
         )
 
     def find(self, code: str) -> tuple[FoundBallot, ...]:
@@ -309,7 +274,7 @@ class BallotBox:
         return record.while_still(lambda: find_code_in(record, self.public, code, self._known_log))
 
     def follow_log(self) -> None:
-        """Read newly published entries in advance, so that `check_reference` stays fast."""
+        """Read newly published log entries into a cache, so that `check_reference` stays fast."""
         with suppress(EvoteError), short_gil_interval():  # `check_reference` reports the error
             self._known_log.acts(self._context.record.log(self.public))
 
@@ -364,7 +329,7 @@ class BallotBox:
 
         Spec: ATT-4 to ATT-6, ATT-11
         """
-        return prove_attendance(self._context, voter, contest)
+        return attendance.prove_attendance(self._context, voter, contest)
 
     def export_attendance(self, *, actor: str, reason: str) -> bytes:
         """Return the whole roll as CSV, with who voted and when. It is secret; `actor` and `reason` are published.
@@ -376,7 +341,7 @@ class BallotBox:
 
         Spec: ATT-7, ATT-11
         """
-        return export_attendance(self._context, actor=actor, reason=reason)
+        return attendance.export_attendance(self._context, actor=actor, reason=reason)
 
     def assert_empty(self) -> None:
         """Check that nobody has connected or voted and that the box holds no ballot.

@@ -47,7 +47,7 @@ def _rename_key(path: Location, signer: NoteSigner) -> None:
 
 
 def load_service_keys(private: Location, origin: str) -> ServiceKeys:
-    """Read all three keys with `load_service_key`.
+    """Read the signing keys of the log, the references and the register.
 
     Spec: BOX-5
     """

@@ -23,7 +23,7 @@ class Marks:
 
 
 def marks_by_unit(election: Election, counts: Iterable[MarkCount]) -> dict[str, Marks]:
-    """Return the marks of every counting unit, in the plan's order."""
+    """Return the number and weight of attendance marks in every counting unit, in the plan's order."""
     marks = {unit.id: Marks() for unit in election.counting.units}
     for count in counts:
         have = marks.get(count.unit, Marks())
@@ -63,6 +63,6 @@ def turnout_cells(
     hours = _hours_by_contest(election, counts)
     minimum = election.counting.minimum
     return tuple(
-        ContestTurnout.make(contest=one.id, cells=merge_hours(hours[one.id], span, minimum))
-        for one in election.contests
+        ContestTurnout.make(contest=contest.id, cells=merge_hours(hours[contest.id], span, minimum))
+        for contest in election.contests
     )

@@ -42,7 +42,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
         failed, clock = False, ClockJumpDetector()
         while watch and box.phase in (Phase.SEALED, Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             time.sleep(_POLL_SECONDS)
-            clock.look()
+            clock.check()
             failed = not _publish_again(box, failed=failed)
 
 

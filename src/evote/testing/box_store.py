@@ -57,119 +57,155 @@ class BoxStoreSuite:
     Spec: BOX-4
     """
 
-    def test_an_empty_box_is_empty(self, box: BoxStore) -> None:
+    def test_new_box_is_empty(self, box: BoxStore) -> None:
         """A new box has the default state and no ballots."""
-        require_equal(box.state(), BoxState(), "The state of a box that was never used.")
-        require_equal((box.count(), list(box.digests()), list(box.sealed_heads())), (0, [], []), "Empty.")
-        require_equal(box.sealed([_digest("x")]), [], "No sealed ballot is there.")
-        require(box.published(_digest("x")) is None, "No published ballot is there.")
+        require_equal(box.state(), BoxState(), "A new box must have the default state.")
+        require_equal(
+            (box.count(), list(box.digests()), list(box.sealed_heads())),
+            (0, [], []),
+            "A new box must hold no ballots.",
+        )
+        require_equal(box.sealed([_digest("x")]), [], "sealed must skip an unknown key.")
+        require(box.published(_digest("x")) is None, "published must return None for an unknown digest.")
 
-    def test_the_state_is_replaced_by_compare_and_set(self, box: BoxStore) -> None:
+    def test_state_is_replaced_by_compare_and_set(self, box: BoxStore) -> None:
         """A caller with an outdated state changes nothing."""
-        require(box.set_state(BoxState(), _STATE), "The first state replaces none.")
-        require_equal(box.state(), _STATE, "The state comes back.")
+        require(box.set_state(BoxState(), _STATE), "set_state must replace the default state.")
+        require_equal(box.state(), _STATE, "state must return the state that was set.")
         newer = replace(_STATE, log_size=5, log_root=b"s" * 32)
-        require(not box.set_state(BoxState(), newer), "None is not the old state any more.")
-        require(not box.set_state(replace(_STATE, log_size=1), newer), "Another old state is refused.")
-        require_equal(box.state(), _STATE, "What is refused changes nothing.")
-        require(box.set_state(_STATE, newer), "The right old state is replaced.")
+        require(not box.set_state(BoxState(), newer), "set_state must reject the outdated default state.")
+        require(not box.set_state(replace(_STATE, log_size=1), newer), "set_state must compare every field.")
+        require_equal(box.state(), _STATE, "A rejected set_state must change nothing.")
+        require(box.set_state(_STATE, newer), "The call must succeed if `old` is the current state.")
         tries = [partial(box.set_state, newer, replace(newer, published_until=i)) for i in range(20, 28)]
-        require_equal(sum(run_concurrently(tries)), 1, "Of several at once exactly one replaces the state.")
+        require_equal(sum(run_concurrently(tries)), 1, "Exactly one concurrent set_state must succeed.")
 
-    def test_a_ballot_is_put_once(self, box: BoxStore) -> None:
-        """A duplicate key or square is refused."""
+    def test_duplicate_ballot_is_rejected(self, box: BoxStore) -> None:
+        """`put` rejects a ballot whose key or ciphertext digest (`square`) is already stored."""
         box.set_state(BoxState(), _STATE)
-        require_equal(_put(box, "a"), "stored", "A new ballot is stored.")
-        require_equal(_put(box, "a"), "copy", "The same ballot is a copy.")
+        require_equal(_put(box, "a"), "stored", "put must store a new ballot.")
+        require_equal(_put(box, "a"), "copy", "put must reject the same ballot as a copy.")
         plain = _published("b")
         twin = replace(_sealed("b"), square=_sealed("a").square)
-        require_equal(box.put(twin, plain.digest, plain.square, _KEY), "copy", "The same square is a copy.")
-        require_equal(box.sealed([_sealed("a").key]), [_sealed("a")], "The ballot comes back as it was.")
-        require_equal(box.count(), 1, "One ballot is there.")
+        require_equal(
+            box.put(twin, plain.digest, plain.square, _KEY),
+            "copy",
+            "put must reject a second ballot with the same ciphertext digest (`square`).",
+        )
+        require_equal(
+            box.sealed([_sealed("a").key]), [_sealed("a")], "sealed must return the ballot unchanged."
+        )
+        require_equal(box.count(), 1, "count must not include rejected ballots.")
 
-    def test_a_ballot_under_an_old_slot_key_is_not_put(self, box: BoxStore) -> None:
+    def test_ballot_under_stale_slot_key_is_rejected(self, box: BoxStore) -> None:
         """Only the slot key named in the box's state is accepted."""
-        require_equal(_put(box, "a"), "stale", "A box without a state takes nothing.")
+        require_equal(_put(box, "a"), "stale", "put must reject ballots until a slot key is set.")
         box.set_state(BoxState(), _STATE)
-        require_equal(_put(box, "a", b"old key."), "stale", "Another slot key is stale.")
-        require_equal(box.count(), 0, "Nothing was stored.")
+        require_equal(_put(box, "a", b"old key."), "stale", "put must reject another slot key as stale.")
+        require_equal(box.count(), 0, "A stale ballot must not be stored.")
 
-    def test_of_many_copies_at_once_one_is_put(self, box: BoxStore) -> None:
-        """Threads stand in for concurrent processes."""
+    def test_concurrent_duplicates_store_one_ballot(self, box: BoxStore) -> None:
+        """Of eight threads that put the same ballot, exactly one stores it."""
         box.set_state(BoxState(), _STATE)
         results = run_concurrently([partial(_put, box, "a") for _ in range(8)])
-        require_equal(sorted(results), ["copy"] * 7 + ["stored"], "Exactly one copy is stored.")
+        require_equal(sorted(results), ["copy"] * 7 + ["stored"], "Exactly one concurrent put must succeed.")
 
-    def test_published_ballots_are_added_and_copies_of_them_refused(self, box: BoxStore) -> None:
+    def test_published_ballots_are_stored_and_their_duplicates_rejected(self, box: BoxStore) -> None:
         """Adding is idempotent, and the sealed copies stay until `turn`."""
         _open_with(box, "a", "b", "c")
-        two = sorted((_published("a"), _published("b")), key=lambda one: one.digest)
+        two = sorted((_published("a"), _published("b")), key=lambda ballot: ballot.digest)
         for _ in range(2):
             box.add(two)
-        require_equal(sum(1 for _ in box.sealed_heads()), 3, "The sealed ballots are still there.")
-        require_equal(list(box.digests()), [one.digest for one in two], "Digests in ascending order.")
+        require_equal(sum(1 for _ in box.sealed_heads()), 3, "add must keep the sealed ballots.")
         require_equal(
-            list(box.bodies()), [(one.digest, one.body) for one in two], "Bodies in the same order."
+            list(box.digests()), [ballot.digest for ballot in two], "digests must be in ascending order."
         )
-        require_equal(box.published(two[0].digest), two[0], "A published ballot comes back.")
+        require_equal(
+            list(box.bodies()),
+            [(ballot.digest, ballot.body) for ballot in two],
+            "bodies must be in the order of their digests.",
+        )
+        require_equal(box.published(two[0].digest), two[0], "published must return the ballot unchanged.")
         a = _published("a")
         for digest, square in ((a.digest, _digest("new")), (_digest("new"), a.square)):
-            require_equal(box.put(_sealed("d"), digest, square, _KEY), "copy", "A published one is a copy.")
+            require_equal(
+                box.put(_sealed("d"), digest, square, _KEY),
+                "copy",
+                "put must reject the digest or square of a published ballot.",
+            )
         box.turn(_STATE, replace(_STATE, slot_key=b"next key"), [_sealed("c")])
-        require_equal([head.key for head in box.sealed_heads()], [_sealed("c").key], "One is left.")
-        require_equal(box.count(), 3, "None is lost and none doubled.")
+        require_equal(
+            [head.key for head in box.sealed_heads()],
+            [_sealed("c").key],
+            "Only the unpublished ballot must remain sealed.",
+        )
+        require_equal(box.count(), 3, "count must include each ballot exactly once.")
 
-    def test_the_slot_turns_in_one_step(self, box: BoxStore) -> None:
+    def test_turn_replaces_state_and_sealed_ballots_atomically(self, box: BoxStore) -> None:
         """The state and the sealed ballots change atomically."""
         _open_with(box, "a", "b")
         newer = replace(_STATE, slot_key=b"next key", published_until=20)
-        require(not box.turn(BoxState(), newer, []), "With another old state nothing is done.")
-        require_equal((box.state(), box.count()), (_STATE, 2), "Nothing was done.")
+        require(not box.turn(BoxState(), newer, []), "turn must reject an outdated state.")
+        require_equal((box.state(), box.count()), (_STATE, 2), "A rejected turn must change nothing.")
         rest = [replace(_sealed("a"), key=_digest("key anew"), sealed=b"sealed anew, with another nonce")]
-        require(box.turn(_STATE, newer, rest), "The right old state is replaced.")
-        require_equal(box.state(), newer, "The new state.")
-        require_equal(list(box.sealed_heads()), [rest[0].head], "The rest, and nothing else.")
+        require(box.turn(_STATE, newer, rest), "The call must succeed if `old` is the current state.")
+        require_equal(box.state(), newer, "turn must set the new state.")
+        require_equal(
+            list(box.sealed_heads()), [rest[0].head], "turn must replace all sealed ballots with `rest`."
+        )
 
-    def test_some_sealed_ballots_are_forgotten(self, box: BoxStore) -> None:
-        """Applies only to a box with `forget`; others remove them in `turn`."""
+    def test_forget_removes_only_named_ballots(self, box: BoxStore) -> None:
+        """The optional `forget` removes the named sealed ballots, and ignores unknown keys."""
         if not isinstance(box, ForgettingBox):
             return
         _open_with(box, "a", "b", "c")
         for _ in range(2):
             box.forget([_sealed(name).key for name in "abx"])
-        require_equal([head.key for head in box.sealed_heads()], [_sealed("c").key], "One is left.")
-        require_equal(box.state(), _STATE, "The state stays.")
+        require_equal(
+            [head.key for head in box.sealed_heads()],
+            [_sealed("c").key],
+            "Only the unpublished ballot must remain sealed.",
+        )
+        require_equal(box.state(), _STATE, "The box's state must not change.")
 
-    def test_many_ballots_come_in_key_order(self, box: BoxStore) -> None:
-        """The order of arrival has no effect."""
+    def test_ballots_are_listed_in_key_order(self, box: BoxStore) -> None:
+        """The order in which ballots are listed does not depend on their order of arrival."""
         box.set_state(BoxState(), _STATE)
-        ballots = sorted((_published(str(i)) for i in range(_MANY)), key=lambda one: one.digest)
+        ballots = sorted((_published(str(i)) for i in range(_MANY)), key=lambda ballot: ballot.digest)
         for start in range(0, _MANY, 100):
             box.add(ballots[start : start + 100])
         for i in range(20):
             _put(box, f"late {i}")
-        require_equal(list(box.digests()), [one.digest for one in ballots], "All digests in order.")
-        require_equal(sum(1 for _ in box.bodies()), _MANY, "All bodies.")
+        require_equal(
+            list(box.digests()),
+            [ballot.digest for ballot in ballots],
+            "digests must yield every digest in order.",
+        )
+        require_equal(sum(1 for _ in box.bodies()), _MANY, "bodies must yield every published ballot.")
         keys = [head.key for head in box.sealed_heads()]
-        require_equal(keys, sorted(keys), "Sealed ballots come in key order.")
-        require_equal(box.count(), _MANY + 20, "The count of both.")
+        require_equal(keys, sorted(keys), "sealed_heads must be in key order.")
+        require_equal(box.count(), _MANY + 20, "count must include sealed and published ballots.")
 
-    def test_rebuilding_erases_the_slots_and_nothing_else(self, box: BoxStore) -> None:
-        """Copies are still refused afterwards."""
+    def test_rebuild_erases_only_slots(self, box: BoxStore) -> None:
+        """`rebuild` erases the publication slots, and keeps the ballots and the state."""
         box.set_state(BoxState(), _STATE)
         box.add([_published("a", 7)])
         box.rebuild()
-        require_equal(box.published(_published("a").digest), _published("a", 0), "The slot is erased.")
-        require_equal(box.state(), _STATE, "The state stays.")
-        require_equal(_put(box, "a"), "copy", "A copy is still a copy.")
+        require_equal(
+            box.published(_published("a").digest), _published("a", 0), "rebuild must set the slot to 0."
+        )
+        require_equal(box.state(), _STATE, "The box's state must not change.")
+        require_equal(_put(box, "a"), "copy", "put must still reject a copy after rebuild.")
 
-    def test_a_transaction_that_fails_leaves_nothing(self, box: BoxStore) -> None:
-        """Two ballots with one square cannot be published."""
+    def test_failed_add_stores_nothing(self, box: BoxStore) -> None:
+        """`add` rejects a whole batch in which two ballots have the same ciphertext digest (`square`)."""
         twins = [_published("a"), replace(_published("b"), square=_published("a").square)]
         try:
             box.add(twins)
         except OSError:  # any adapter's StorageError
             pass
         else:
-            raise AssertionError("Two published ballots with one square must be refused.")
-        require_equal(list(box.digests()), [], "Nothing was published.")
+            raise AssertionError(
+                "The store must reject a second published ballot with the same ciphertext digest (`square`)."
+            )
+        require_equal(list(box.digests()), [], "A failed add must store none of its ballots.")

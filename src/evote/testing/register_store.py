@@ -42,54 +42,64 @@ class RegisterStoreSuite:
     Spec: BOX-3
     """
 
-    def test_an_empty_register_knows_nobody(self, register: RegisterStore) -> None:
+    def test_new_register_is_empty(self, register: RegisterStore) -> None:
         """A new register has no salt, voters or marks."""
-        require_equal(register.roll_salt(), b"", "A register without a roll has no salt.")
-        require_equal(list(register.voters()), [], "A register without a roll has no voters.")
-        require_equal(register.rights("ada"), {}, "Nobody has a right before a roll is there.")
-        require(register.untouched(), "An empty register is untouched.")
-        require_equal(register.marks(), [], "An empty register has no marks.")
+        require_equal(register.roll_salt(), b"", "A new register must have no salt.")
+        require_equal(list(register.voters()), [], "A new register must have no voters.")
+        require_equal(register.rights("ada"), {}, "A new register must have no entitlements.")
+        require(register.untouched(), "A new register must be untouched.")
+        require_equal(register.marks(), [], "A new register must have no marks.")
 
-    def test_the_roll_comes_back_in_the_order_of_code_points(self, register: RegisterStore) -> None:
+    def test_roll_is_returned_in_code_point_order(self, register: RegisterStore) -> None:
         """Names, sections, units and weights are preserved."""
         register.import_roll(_ROLL, _SALT)
-        require_equal(register.roll_salt(), _SALT, "The salt comes back.")
+        require_equal(register.roll_salt(), _SALT, "roll_salt must return the imported salt.")
         expected = sorted(_ROLL, key=lambda voter: voter.id)
         found = list(register.voters())
-        require_equal([one.id for one in found], [one.id for one in expected], "Order of voter ids.")
         require_equal(
-            [(one.name, sorted(one.slots, key=lambda slot: slot.contest)) for one in found],
-            [(one.name, sorted(one.slots, key=lambda slot: slot.contest)) for one in expected],
-            "Names and slots come back.",
+            [voter.id for voter in found],
+            [voter.id for voter in expected],
+            "voters must be in code point order of their ids.",
+        )
+        require_equal(
+            [(voter.name, sorted(voter.slots, key=lambda slot: slot.contest)) for voter in found],
+            [(voter.name, sorted(voter.slots, key=lambda slot: slot.contest)) for voter in expected],
+            "voters must return names and slots unchanged.",
         )
 
-    def test_a_roll_replaces_the_one_before(self, register: RegisterStore) -> None:
-        """Nothing of the old one is left."""
+    def test_import_replaces_previous_roll(self, register: RegisterStore) -> None:
+        """`import_roll` removes the previous voters, entitlements and salt."""
         register.import_roll(_ROLL, _SALT)
         register.import_roll(_ROLL[:1], bytes(32))
-        require_equal([one.id for one in register.voters()], ["zoé"], "The old roll is gone.")
-        require_equal(register.rights("ada"), {}, "Who is not on the new roll has no right.")
-        require_equal(register.roll_salt(), bytes(32), "The salt is the new one.")
+        require_equal(
+            [voter.id for voter in register.voters()], ["zoé"], "import_roll must remove the previous voters."
+        )
+        require_equal(register.rights("ada"), {}, "import_roll must remove the previous entitlements.")
+        require_equal(register.roll_salt(), bytes(32), "import_roll must replace the salt.")
 
-    def test_the_roll_is_fixed_once_somebody_connected(self, register: RegisterStore) -> None:
-        """A refusal changes nothing."""
+    def test_import_is_rejected_after_voter_connected(self, register: RegisterStore) -> None:
+        """Once a voter has connected, `import_roll` raises `StateError` and changes nothing."""
         register.import_roll(_ROLL, _SALT)
         register.connect("ada", "board", _MINUTE)
         require_refusal(lambda: register.import_roll(_ROLL[:1], bytes(32)), StateError, "BOX-3")
-        require_equal(register.roll_salt(), _SALT, "A refused roll changes nothing.")
-        require(not register.untouched(), "Somebody is connected.")
+        require_equal(register.roll_salt(), _SALT, "A rejected import must change nothing.")
+        require(not register.untouched(), "untouched must be False after a voter has connected.")
 
     def test_units_are_assigned_by_section(self, register: RegisterStore) -> None:
-        """Other contests are unaffected."""
+        """`assign_units` sets the counting unit of the named sections, and of no other contest."""
         register.import_roll(_ROLL, _SALT)
         register.assign_units(
             [Unit.make(id="new", contest="board", sections=("north", "south"), merge_into="")]
         )
         units = {contest: right.slot.unit for contest, right in register.rights("ada").items()}
-        require_equal(units, {"board": "new", "council": "council-unit"}, "Units after the assignment.")
+        require_equal(
+            units,
+            {"board": "new", "council": "council-unit"},
+            "assign_units must change only the named contest.",
+        )
 
-    def test_who_connects_is_in_progress(self, register: RegisterStore) -> None:
-        """Repeated calls and unknown ids have no effect."""
+    def test_connected_voter_is_in_progress(self, register: RegisterStore) -> None:
+        """`connect` moves a voter to IN_PROGRESS; repeated calls and unknown ids have no effect."""
         register.import_roll(_ROLL, _SALT)
         register.connect("ada", "board", _MINUTE)
         register.connect("ada", "board", 2 * _MINUTE)
@@ -97,22 +107,30 @@ class RegisterStoreSuite:
         register.connect("nobody", "board", _MINUTE)
         states = {contest: right.state for contest, right in register.rights("ada").items()}
         require_equal(
-            states, {"board": Attendance.IN_PROGRESS, "council": Attendance.NONE}, "States of the voter."
+            states,
+            {"board": Attendance.IN_PROGRESS, "council": Attendance.NONE},
+            "connect must change only the named contest.",
         )
-        require_equal(register.connected(), 1, "One right is in progress.")
+        require_equal(register.connected(), 1, "connected must count each entitlement once.")
 
-    def test_a_mark_is_reserved_confirmed_and_final(self, register: RegisterStore) -> None:
+    def test_confirmed_mark_is_final(self, register: RegisterStore) -> None:
         """Only the matching ticket confirms; a mark without a ticket cannot be released."""
         register.import_roll(_ROLL, _SALT)
-        require(register.reserve("Bea", "council", _TICKET, 2 * _MINUTE), "A free mark is reserved.")
         require(
-            not register.reserve("Bea", "council", _OTHER_TICKET, 3 * _MINUTE), "A mark is reserved once."
+            register.reserve("Bea", "council", _TICKET, 2 * _MINUTE),
+            "reserve must mark a voter who has not voted.",
         )
-        require_equal(register.in_flight(), [InFlight("Bea", "council", _TICKET)], "The ticket is there.")
-        require(register.rights("Bea")["council"].in_flight, "The voter's cast is in flight.")
+        require(
+            not register.reserve("Bea", "council", _OTHER_TICKET, 3 * _MINUTE),
+            "reserve must reject a voter who is already marked.",
+        )
+        require_equal(
+            register.in_flight(), [InFlight("Bea", "council", _TICKET)], "in_flight must list the ticket."
+        )
+        require(register.rights("Bea")["council"].in_flight, "rights must report the unfinished cast.")
         register.confirm("Bea", "council", _OTHER_TICKET)
         register.release("Bea", "council", _OTHER_TICKET)
-        require_equal(len(register.in_flight()), 1, "Another ticket changes nothing.")
+        require_equal(len(register.in_flight()), 1, "confirm and release must ignore another ticket.")
         register.confirm("Bea", "council", _TICKET)
         register.confirm("Bea", "council", _TICKET)
         register.release("Bea", "council", _TICKET)
@@ -120,42 +138,53 @@ class RegisterStoreSuite:
         require_equal(
             (right.state, right.in_flight, right.voted_at),
             (Attendance.VOTED, False, 2 * _MINUTE),
-            "A confirmed mark is final.",
+            "release must not undo a confirmed mark.",
         )
-        require(not register.reserve("Bea", "council", _TICKET, 4 * _MINUTE), "A final mark stays.")
-        require_equal(register.in_flight(), [], "The ticket is erased.")
+        require(
+            not register.reserve("Bea", "council", _TICKET, 4 * _MINUTE),
+            "reserve must reject a voter who has voted.",
+        )
+        require_equal(register.in_flight(), [], "confirm must erase the ticket.")
 
-    def test_a_released_voter_is_still_connected(self, register: RegisterStore) -> None:
-        """They can still vote."""
+    def test_released_voter_stays_connected(self, register: RegisterStore) -> None:
+        """After `release`, the voter has no mark and can still vote."""
         register.import_roll(_ROLL, _SALT)
         register.reserve("ada", "board", _TICKET, _MINUTE)
         register.release("ada", "board", _TICKET)
         right = register.rights("ada")["board"]
         require_equal(
-            (right.state, right.in_flight, right.voted_at), (Attendance.IN_PROGRESS, False, 0), "Released."
+            (right.state, right.in_flight, right.voted_at),
+            (Attendance.IN_PROGRESS, False, 0),
+            "release must leave the voter in progress, without a ticket or a time.",
         )
-        require_equal(register.marks(), [], "A released mark does not count.")
-        require(register.reserve("ada", "board", _OTHER_TICKET, _MINUTE), "The voter can vote.")
+        require_equal(register.marks(), [], "marks must not count a released mark.")
+        require(
+            register.reserve("ada", "board", _OTHER_TICKET, _MINUTE), "reserve must accept a released voter."
+        )
 
-    def test_nobody_else_is_marked(self, register: RegisterStore) -> None:
+    def test_reserve_matches_ids_exactly(self, register: RegisterStore) -> None:
         """Ids are matched exactly, whatever they contain."""
         register.import_roll(_ROLL, _SALT)
         hostile = _ROLL[3].id
-        require(register.reserve(hostile, "board", _TICKET, _MINUTE), "An id is a text like any other.")
+        require(
+            register.reserve(hostile, "board", _TICKET, _MINUTE),
+            "reserve must accept an id that contains SQL.",
+        )
         for voter, contest in (("ADA", "board"), ("ada ", "board"), ("ada", "Board"), ("nobody", "board")):
             require(
-                not register.reserve(voter, contest, _TICKET, _MINUTE), f"{voter} in {contest} is nobody."
+                not register.reserve(voter, contest, _TICKET, _MINUTE),
+                f"reserve must reject the unknown {voter!r} in {contest!r}.",
             )
-        require_equal([one.voter for one in register.in_flight()], [hostile], "One voter is marked.")
+        require_equal(
+            [cast.voter for cast in register.in_flight()], [hostile], "Only the named voter must be marked."
+        )
 
-    def test_of_many_reservations_at_once_one_succeeds(self, register: RegisterStore) -> None:
-        """Threads stand in for concurrent processes."""
+    def test_only_one_concurrent_reservation_succeeds(self, register: RegisterStore) -> None:
+        """Of eight threads that reserve the same voter's mark, exactly one succeeds."""
         register.import_roll(_ROLL, _SALT)
         tries = [partial(register.reserve, "ada", "council", bytes([i]) * 32, _MINUTE) for i in range(8)]
-        require_equal(
-            sum(run_concurrently(tries)), 1, "Of several reservations at once exactly one succeeds."
-        )
-        require_equal(len(register.in_flight()), 1, "One ticket is there.")
+        require_equal(sum(run_concurrently(tries)), 1, "Exactly one concurrent reserve must succeed.")
+        require_equal(len(register.in_flight()), 1, "Exactly one ticket must be stored.")
 
     def test_marks_are_counted_by_contest_unit_and_hour(self, register: RegisterStore) -> None:
         """Weights are summed, and marks in flight are included."""
@@ -164,15 +193,15 @@ class RegisterStoreSuite:
             register.reserve(voter, "council", _TICKET, minute)
         register.confirm("ada", "council", _TICKET)
         register.reserve("ada", "board", _TICKET, _HOUR)
-        require_equal(register.confirmed(), 1, "One mark is confirmed; the others carry tickets.")
+        require_equal(register.confirmed(), 1, "confirmed must count only marks without a ticket.")
         require_equal(
-            sorted(register.marks(), key=lambda one: (one.contest, one.unit, one.hour)),
+            sorted(register.marks(), key=lambda count: (count.contest, count.unit, count.hour)),
             [
                 MarkCount("board", "board-unit", _HOUR, 1, 1),
                 MarkCount("council", "council-unit", 0, 2, 4),
                 MarkCount("council", "council-unit", _HOUR, 1, 1),
             ],
-            "Counts by contest, unit and hour.",
+            "marks must count by contest, unit and hour.",
         )
         require_equal(
             register.attendance("council"),
@@ -181,11 +210,11 @@ class RegisterStoreSuite:
                 Attendee("ada", "Ada", _MINUTE),
                 Attendee("zoé", "Zoé", _HOUR),
             ],
-            "The attendance list is in the order of voter ids.",
+            "attendance must be in the order of voter ids.",
         )
 
-    def test_rebuilding_loses_nothing(self, register: RegisterStore) -> None:
-        """Marks still prevent a second vote afterwards."""
+    def test_rebuild_keeps_roll_and_marks(self, register: RegisterStore) -> None:
+        """After `rebuild` the roll is unchanged, and marks still prevent a second vote."""
         register.import_roll(_ROLL, _SALT)
         register.reserve("ada", "council", _TICKET, _MINUTE)
         register.confirm("ada", "council", _TICKET)
@@ -193,12 +222,15 @@ class RegisterStoreSuite:
         before = register.marks(), register.attendance("council"), list(register.voters())
         register.rebuild()
         after = register.marks(), register.attendance("council"), list(register.voters())
-        require_equal(after, before, "Rebuilding keeps roll and marks.")
-        require(not register.reserve("ada", "council", _OTHER_TICKET, _MINUTE), "Marks still bind.")
-        require_equal(register.roll_salt(), _SALT, "The salt stays.")
+        require_equal(after, before, "rebuild must keep the roll and the marks.")
+        require(
+            not register.reserve("ada", "council", _OTHER_TICKET, _MINUTE),
+            "Marks must still prevent a second vote.",
+        )
+        require_equal(register.roll_salt(), _SALT, "rebuild must keep the salt.")
 
-    def test_who_is_alone_is_alone(self, register: RegisterStore) -> None:
-        """The lock can be taken repeatedly."""
+    def test_exclusive_lock_can_be_taken_repeatedly(self, register: RegisterStore) -> None:
+        """The lock that `alone` takes is released at the end of its block."""
         for _ in range(3):
             with register.alone():
-                require(register.untouched(), "The register works inside.")
+                require(register.untouched(), "The register must be usable while `alone` is held.")

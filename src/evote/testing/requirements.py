@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Assertions for the adapter suites that also work under `python -O`."""
+"""Assertions for the conformance suites that also work under `python -O`."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ from evote.errors import EvoteError
 T = TypeVar("T")
 
 
-def require(what: bool, sentence: str) -> None:
-    """Fail with a message unless the condition holds."""
-    if not what:
-        raise AssertionError(sentence)
+def require(condition: bool, message: str) -> None:
+    """Raise `AssertionError` with a message unless the condition holds."""
+    if not condition:
+        raise AssertionError(message)
 
 
-def require_equal(found: object, expected: object, sentence: str) -> None:
-    """Fail with a message and both values unless they are equal."""
+def require_equal(found: object, expected: object, message: str) -> None:
+    """Raise `AssertionError` with a message and both values unless they are equal."""
     if found != expected:
-        raise AssertionError(f"{sentence}\nexpected: {expected!r}\nfound:    {found!r}")
+        raise AssertionError(f"{message}\nexpected: {expected!r}\nfound:    {found!r}")
 
 
 def require_refusal(action: Callable[[], object], error: type[EvoteError], check: str) -> None:
-    """Fail unless an action is refused with this class and check."""
+    """Raise `AssertionError` unless an action raises this error class with this rule as its `check`."""
     try:
         action()
     except error as refusal:

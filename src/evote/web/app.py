@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The application: routes, request limits and error handlers.
+"""Building the web API's FastAPI application: routes, request limits and error handlers.
 
 Spec: WEB
 """
@@ -90,11 +90,11 @@ def create_app(
     app.state.service = Service(box, authenticate, bureau, host, folder, threads)
     for part in (voter_routes, public_routes, file_routes):
         app.include_router(part.router, prefix=_PREFIX)
-    _add_border(app, body_seconds)
+    _add_middleware(app, body_seconds)
     return app
 
 
-def _add_border(app: FastAPI, body_seconds: float) -> None:
+def _add_middleware(app: FastAPI, body_seconds: float) -> None:
     """Add the request limits and uniform error responses."""
     app.add_exception_handler(EvoteError, handle_library_error)
     app.add_exception_handler(HTTPException, handle_http_error)

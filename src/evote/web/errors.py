@@ -156,7 +156,7 @@ def _response(
 
 
 async def handle_library_error(_: Request, error: Exception) -> JSONResponse:
-    """Handle an error of this library."""
+    """Return the JSON response for an `EvoteError` that a route raised."""
     return error_response(error if isinstance(error, EvoteError) else ServiceFailed())
 
 
@@ -174,5 +174,5 @@ async def handle_http_error(_: Request, error: Exception) -> JSONResponse:
 
 
 async def handle_validation_error(_: Request, __: Exception) -> JSONResponse:
-    """Handle a request that failed the framework's validation."""
+    """Return status 400 for a request that failed FastAPI's validation."""
     return error_response(RequestRefused())

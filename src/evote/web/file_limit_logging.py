@@ -17,7 +17,7 @@ from evote.box.stores.operator_log import log_for_operator
 
 @contextmanager
 def logging_file_limit() -> Iterator[None]:
-    """Install the exception handler, unless the loop already has one or is not an asyncio loop."""
+    """Log a lack of file descriptors once a minute, unless the loop has its own handler or is not asyncio's."""
     try:
         loop = asyncio.get_running_loop()
     except RuntimeError:
@@ -33,6 +33,7 @@ def logging_file_limit() -> Iterator[None]:
 
 
 def _handle(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+    """Log a lack of file descriptors for the operator; pass other errors to asyncio's default handler."""
     error = context.get("exception")
     if isinstance(error, OSError) and error.errno in (EMFILE, ENFILE):
         log_for_operator(

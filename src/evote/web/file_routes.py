@@ -25,17 +25,17 @@ from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrowed,
 from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web.errors import NotFound
-from evote.web.schemas import refusals
+from evote.web.schemas import error_responses
 from evote.web.service import CurrentService
 
 router = APIRouter(tags=["files"])
 RecordName = Annotated[str, Path(max_length=200, examples=["checkpoint", "tile/0/000"])]
 _CHUNK: Final = 1 << 16
-_OF_THE_SEALING: Final = frozenset({layout.SEAL, *layout.SET_UP_FILES, layout.CIRCLE, layout.README})
-_KEEP: Final = "public, max-age=31536000, immutable"
-_ASK_AGAIN: Final = "public, no-cache"
+_SEALED_FILES: Final = frozenset({layout.SEAL, *layout.SET_UP_FILES, layout.CIRCLE, layout.README})
+_CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
+_REVALIDATE: Final = "public, no-cache"
 _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
-    **refusals(),
+    **error_responses(),
     200: {
         "description": "The canonical bytes, as in the record; the ETag is their SHA-256.",
         "content": {
@@ -68,11 +68,13 @@ async def keys(service: CurrentService, request: Request) -> Response:
 
 
 def _document(request: Request, document: Document) -> Response:
-    """Return a document's canonical bytes, with their digest as the ETag."""
+    """Respond with a document's canonical bytes and their digest as the ETag, or with 304 if it is unchanged."""
     data = document.to_bytes()
     tag = f'"{encode_base64url(hashlib.sha256(data).digest())}"'
-    headers = {"ETag": tag, "Cache-Control": _ASK_AGAIN}
-    if tag in [one.strip().removeprefix("W/") for one in request.headers.get("if-none-match", "").split(",")]:
+    headers = {"ETag": tag, "Cache-Control": _REVALIDATE}
+    if tag in [
+        known.strip().removeprefix("W/") for known in request.headers.get("if-none-match", "").split(",")
+    ]:
         return Response(status_code=304, headers=headers)
     return Response(data, media_type="application/json", headers=headers)
 
@@ -80,7 +82,7 @@ def _document(request: Request, document: Document) -> Response:
 @router.get(
     "/record/{name:path}",
     responses={
-        **refusals(400, 401, 403, 404),
+        **error_responses(400, 401, 403, 404),
         200: {
             "description": "The file, byte for byte.",
             "content": {
@@ -99,11 +101,11 @@ async def record_file(service: CurrentService, request: Request, name: RecordNam
     election = await service.election()
     if not is_known_file(election, name):
         raise NotFound
-    everybody = name in _OF_THE_SEALING or name.startswith(("professions/", f"{layout.AMENDMENTS}/"))
-    public = everybody or await service.is_public(record=True)
+    always_public = name in _SEALED_FILES or name.startswith(("professions/", f"{layout.AMENDMENTS}/"))
+    public = always_public or await service.is_public(record=True)
     if not public:
         await service.verify_bureau(request)
-    file, size = await service.look_up(_open, service.folder(), name)
+    file, size = await service.read_log(_open, service.folder(), name)
     headers = {"Content-Length": str(size), "Cache-Control": _caching(name) if public else "no-store"}
     kind = "application/json" if name.endswith(".json") else "application/octet-stream"
     if name in (CHECKPOINT, layout.CLOSING_CHECKPOINT):
@@ -112,7 +114,7 @@ async def record_file(service: CurrentService, request: Request, name: RecordNam
 
 
 def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
-    """Open a record file, allowing for a partial tile that has since been replaced."""
+    """Return an open record file and its size, rebuilding a partial tile that has since been replaced."""
     try:
         file = open_plain(record.path / name)
     except WrongFile:
@@ -146,5 +148,5 @@ class _OpenFileResponse(StreamingResponse):
 def _caching(name: str) -> str:
     """Return a public file's Cache-Control value; full tiles and bundles never change."""
     if name.startswith(("tile/", "ballots/")) and ".p/" not in name:
-        return _KEEP
-    return "no-store" if name == CHECKPOINT else _ASK_AGAIN
+        return _CACHE_FOREVER
+    return "no-store" if name == CHECKPOINT else _REVALIDATE

@@ -27,7 +27,7 @@ _HEADERS: Final = {
 
 
 class ResponseGuard:
-    """Adds the headers of WEB-7, and handles unexpected exceptions.
+    """Middleware that adds the security headers of WEB-7, and answers an unexpected exception with status 500.
 
     Only the class of such an exception is logged, because its message could contain a voter's id.
 
@@ -44,7 +44,7 @@ class ResponseGuard:
             return
         started = False
 
-        async def send_on(message: Message) -> None:
+        async def send_with_headers(message: Message) -> None:
             nonlocal started
             if message["type"] == "http.response.start":
                 started = True
@@ -54,15 +54,15 @@ class ResponseGuard:
             await send(message)
 
         try:
-            await self._app(scope, receive, send_on)
+            await self._app(scope, receive, send_with_headers)
         except Exception as error:  # noqa: BLE001 - whatever it is, its text must not get into a log
             log.error("A request failed: %s.", type(error).__name__)  # noqa: TRY400 - no traceback
             if not started:
-                await error_response(ServiceFailed())(scope, receive, send_on)
+                await error_response(ServiceFailed())(scope, receive, send_with_headers)
 
 
 class BodyLimits:
-    """Reads the whole body, within size and time limits, before calling the application.
+    """Middleware that reads a request's whole body, within size and time limits, before calling the application.
 
     Args:
         default: Maximum body size in bytes.

@@ -25,8 +25,8 @@ from evote.web.schemas import (
     ReferenceQuestion,
     TurnoutAnswer,
     ballot_body,
-    question,
-    refusals,
+    error_responses,
+    json_body,
 )
 from evote.web.service import Body, CurrentService
 from evote.web.voter_routes import receipt_answer
@@ -35,7 +35,7 @@ router = APIRouter(tags=["everybody"])
 CodeText = Annotated[str, Path(max_length=40, examples=["DJJK-XMZX-XEQE"])]
 
 
-@router.get("/election", responses=refusals())
+@router.get("/election", responses=error_responses())
 async def election(service: CurrentService) -> ElectionAnswer:
     """Return the election's phase, current timetable and suspended contests."""
     public = await service.election()
@@ -51,22 +51,22 @@ async def election(service: CurrentService) -> ElectionAnswer:
         closes=hours.closes,
         grace_ends=hours.grace_ends,
         amendments=len(public.amendments),
-        suspended=tuple(one.id for one in manifest.contests if public.is_suspended(one.id)),
+        suspended=tuple(contest.id for contest in manifest.contests if public.is_suspended(contest.id)),
     )
 
 
-@router.post("/receipt", responses=refusals(404, 415), openapi_extra=ballot_body())
+@router.post("/receipt", responses=error_responses(404, 415), openapi_extra=ballot_body())
 async def receipt(service: CurrentService, body: Body) -> ReceiptAnswer:
     """Return the receipt of a ballot in the box to whoever holds its bytes, signed in or not, until closing."""
-    found = await service.ask(service.box.receipt, body, absent="BOX-6")
+    found = await service.call(service.box.receipt, body, absent="BOX-6")
     return receipt_answer(found, service.host)
 
 
-@router.post("/reference", responses=refusals(400, 415), openapi_extra=question(ReferenceQuestion))
+@router.post("/reference", responses=error_responses(400, 415), openapi_extra=json_body(ReferenceQuestion))
 async def check_reference(service: CurrentService, body: Body) -> ReferenceAnswer:
     """Check a reference's signature and its ballot's presence. It is sent in the body to stay out of access logs."""
     text = ReferenceQuestion.from_edited_text(body).reference
-    verdict = await service.look_up(service.box.check_reference, text)
+    verdict = await service.read_log(service.box.check_reference, text)
     if not await service.is_public(record=True):
         verdict = replace(verdict, index=-1)
     return ReferenceAnswer.make(
@@ -76,24 +76,26 @@ async def check_reference(service: CurrentService, body: Body) -> ReferenceAnswe
     )
 
 
-@router.get("/code/{code}", responses=refusals(400))
+@router.get("/code/{code}", responses=error_responses(400))
 async def find_code(service: CurrentService, code: CodeText) -> CodeAnswer:
     """Return every published ballot with a short code; a code is a label, never evidence."""
     wanted = parse_code(code)
-    ballots = await service.look_up(service.box.find, wanted)
+    ballots = await service.read_log(service.box.find, wanted)
     if not await service.is_public(record=True):
-        ballots = tuple(replace(one, index=-1) for one in ballots)
-    return CodeAnswer.make(code=wanted, ballots=tuple(FoundAnswer.make(**asdict(one)) for one in ballots))
+        ballots = tuple(replace(ballot, index=-1) for ballot in ballots)
+    return CodeAnswer.make(
+        code=wanted, ballots=tuple(FoundAnswer.make(**asdict(ballot)) for ballot in ballots)
+    )
 
 
-@router.get("/turnout", responses=refusals(401, 403))
+@router.get("/turnout", responses=error_responses(401, 403))
 async def turnout(service: CurrentService, request: Request) -> TurnoutAnswer:
     """Return the turnout: to the bureau, and to everybody once the vote is closed."""
     if not await service.is_public(record=False):
         await service.verify_bureau(request)
     manifest = (await service.election()).manifest
-    voted = await service.ask(service.box.turnout)
-    hours = await service.ask(service.box.turnout_by_hour)
+    voted = await service.call(service.box.turnout)
+    hours = await service.call(service.box.turnout_by_hour)
     return TurnoutAnswer.make(
         contests=tuple(
             ContestTurnout.make(

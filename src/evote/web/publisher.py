@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Publication in the background of a web process.
+"""Publishing due ballots in a background task of a web process.
 
 Spec: WEB-8, BOX-9
 """
@@ -46,23 +46,23 @@ async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[No
 
 async def _publish(box: BallotBox, every: float) -> None:
     """Publish due ballots in a loop, logging an error only when it appears or changes."""
-    said, clock = "", ClockJumpDetector()
+    last_error, clock = "", ClockJumpDetector()
     while True:
-        clock.look()
-        trouble = ""
+        clock.check()
+        failure = ""
         try:
             with log_if_slow(_SLOW_SECONDS, "The box does not answer. Does a database hang, or a disk?"):
                 await run_sync(box.publish)
                 await run_sync(box.follow_log)
         except EvoteError as error:  # logged, and tried again
-            trouble = f"{type(error).__name__} {error.check}".rstrip()
+            failure = f"{type(error).__name__} {error.check}".rstrip()
             if isinstance(error, StorageError):
                 log_for_operator(error)
         except Exception as error:  # noqa: BLE001 - the service goes on; its text may hold anything
-            trouble = type(error).__name__
-        if trouble and trouble != said:
-            log.error("Nothing could be published: %s. It is tried again every %g s.", trouble, every)
-        elif said and not trouble:
+            failure = type(error).__name__
+        if failure and failure != last_error:
+            log.error("Nothing could be published: %s. It is tried again every %g s.", failure, every)
+        elif last_error and not failure:
             log.warning("Publication is working again.")
-        said = trouble
+        last_error = failure
         await anyio.sleep(every)

@@ -11,7 +11,7 @@ from typing import Annotated, Any, Final, Literal
 
 from evote.board.ballot_lookup import Presence
 from evote.box import Phase
-from evote.box.service import VoterStatus
+from evote.box.attendance import VoterStatus
 from evote.encoding import Count, Field, Identifier, Part, Text, Time
 from evote.manifest import Mode
 from evote.record.ballot import Ballot
@@ -34,7 +34,7 @@ _CODE: Final = "DJJK-XMZX-XEQE"
 _ELECTION: Final = "pob9LzovrrVbGPTRxLd0wFAJpwmS5sXFMOk0D4Pw8sY"
 
 
-def _shown(**example: object) -> Any:
+def _with_example(**example: object) -> Any:
     """Return the configuration of a model with an example for the OpenAPI document."""
     return {"json_schema_extra": {"examples": [example]}}
 
@@ -50,7 +50,7 @@ class Refused(Part):
 class ElectionAnswer(Part):
     """A public summary of the election. Times are POSIX seconds."""
 
-    model_config = _shown(
+    model_config = _with_example(
         id=_ELECTION,
         event="Élections de juin",
         title="CSPM",
@@ -84,7 +84,7 @@ class ElectionAnswer(Part):
 class VoterAnswer(Part):
     """The state of a voter in each of their contests."""
 
-    model_config = _shown(contests={"cspm-2": "voted", "csn-ph-medecine": "not voted"})
+    model_config = _with_example(contests={"cspm-2": "voted", "csn-ph-medecine": "not voted"})
 
     contests: dict[str, VoterStatus]
 
@@ -92,7 +92,7 @@ class VoterAnswer(Part):
 class SlotQuestion(Part):
     """The contest for which a slot is requested."""
 
-    model_config = _shown(contest="cspm-2")
+    model_config = _with_example(contest="cspm-2")
 
     contest: Identifier
 
@@ -103,7 +103,7 @@ class SlotAnswer(Part):
     The last four fields prove the voter's entry on the roll (WGT-4); version 1 elections omit them.
     """
 
-    model_config = _shown(
+    model_config = _with_example(
         contest="cspm-2",
         section="france",
         unit="cspm-2",
@@ -127,7 +127,7 @@ class SlotAnswer(Part):
 class ReceiptAnswer(Part):
     """A receipt, which the device must verify before showing it."""
 
-    model_config = _shown(
+    model_config = _with_example(
         reference=_REFERENCE,
         code=_CODE,
         publish_by=1718180400,
@@ -143,7 +143,7 @@ class ReceiptAnswer(Part):
 class ReferenceQuestion(Part):
     """A reference as pasted or scanned."""
 
-    model_config = _shown(reference=_REFERENCE)
+    model_config = _with_example(reference=_REFERENCE)
 
     reference: Annotated[str, Field(min_length=1, max_length=1000)]
 
@@ -151,7 +151,7 @@ class ReferenceQuestion(Part):
 class ReferenceAnswer(Part):
     """Separate verdicts on the signature and the ballot's presence. Unknown values are empty or -1."""
 
-    model_config = _shown(
+    model_config = _with_example(
         signature=True,
         signature_sentence="The signature is valid: this election accepted the ballot, unaltered.",
         presence="found",
@@ -195,7 +195,7 @@ class FoundAnswer(Part):
 class CodeAnswer(Part):
     """The published ballots with a given code. A code is only a label and proves nothing."""
 
-    model_config = _shown(
+    model_config = _with_example(
         code=_CODE,
         ballots=[
             {
@@ -231,7 +231,7 @@ class ContestTurnout(Part):
 class TurnoutAnswer(Part):
     """Turnout of every contest."""
 
-    model_config = _shown(
+    model_config = _with_example(
         contests=[
             {
                 "contest": "cspm-2",
@@ -283,7 +283,7 @@ _REFUSALS: Final[Mapping[int, tuple[str, str, str, str]]] = {
 }
 
 
-def refusals(*statuses: int) -> dict[int | str, dict[str, Any]]:
+def error_responses(*statuses: int) -> dict[int | str, dict[str, Any]]:
     """Return the OpenAPI entries for these error statuses and those that any route can return."""
     found: dict[int | str, dict[str, Any]] = {}
     for status in sorted({*statuses, 408, 413, 500, 503}):
@@ -295,13 +295,13 @@ def refusals(*statuses: int) -> dict[int | str, dict[str, Any]]:
     return found
 
 
-def text_answer(media_type: str, description: str, example: str) -> dict[int | str, dict[str, Any]]:
+def text_response(media_type: str, description: str, example: str) -> dict[int | str, dict[str, Any]]:
     """Return the OpenAPI entry of a text response."""
     content = {media_type: {"schema": {"type": "string"}, "example": example}}
     return {200: {"description": description, "content": content}}
 
 
-def question(kind: type[Part]) -> dict[str, Any]:
+def json_body(kind: type[Part]) -> dict[str, Any]:
     """Return the OpenAPI entry of a JSON request body."""
     return _body(kind.model_json_schema(mode="serialization"))
 

@@ -40,9 +40,9 @@ from evote.web.errors import (
 log = logging.getLogger("evote.web")
 Hook = Callable[[Request], Awaitable[str] | str]
 _Result = TypeVar("_Result")
-_LOOKUPS_AT_ONCE: Final = 2
-_LOOKS: Final = 4
-_SECONDS_BETWEEN_LOOKS: Final = 0.25
+_LOOKUP_THREADS: Final = 2
+_READ_ATTEMPTS: Final = 4
+_RETRY_SECONDS: Final = 0.25
 
 
 @dataclass
@@ -60,31 +60,34 @@ class Service:
 
     def __post_init__(self) -> None:
         self._voters = CapacityLimiter(self.threads)
-        self._lookups = CapacityLimiter(_LOOKUPS_AT_ONCE)
+        self._lookups = CapacityLimiter(_LOOKUP_THREADS)
 
-    async def ask(self, call: Callable[..., _Result], *arguments: object, absent: str = "") -> _Result:
+    async def call(self, function: Callable[..., _Result], *arguments: object, absent: str = "") -> _Result:
         """Call the box in a worker thread; once started, the call completes even if the client disconnects.
 
         `VOTING_ERRORS` pass through. A `StateError` whose check is `absent` becomes `NotFound`. Other library errors
         become `Unavailable`, and only storage errors are logged with their message (WEB-6).
         """
-        return await self._run(partial(call, *arguments), self._voters, absent)
+        return await self._run(partial(function, *arguments), self._voters, absent)
 
-    async def look_up(self, call: Callable[..., _Result], *arguments: object) -> _Result:
-        """Like `ask`, for calls that read the log; they have their own small pool of threads.
+    async def read_log(self, function: Callable[..., _Result], *arguments: object) -> _Result:
+        """Run a call that reads the log, in a small thread pool that is separate from the voters'.
 
         While the log is being written its files may disagree, so a failed call is retried.
         """
-        for _ in range(_LOOKS - 1):
+        for _ in range(_READ_ATTEMPTS - 1):
             try:
-                return await run_sync(partial(call, *arguments), limiter=self._lookups)
+                return await run_sync(partial(function, *arguments), limiter=self._lookups)
             except (EncodingError, StorageError, VerificationError):  # it is tried again
-                await sleep(_SECONDS_BETWEEN_LOOKS)
-        return await self._run(partial(call, *arguments), self._lookups)
+                await sleep(_RETRY_SECONDS)
+        return await self._run(partial(function, *arguments), self._lookups)
 
-    async def _run(self, call: Callable[[], _Result], limiter: CapacityLimiter, absent: str = "") -> _Result:
+    async def _run(
+        self, function: Callable[[], _Result], limiter: CapacityLimiter, absent: str = ""
+    ) -> _Result:
+        """Run a call in a worker thread, and convert its errors as `call` describes."""
         try:
-            return await run_sync(call, limiter=limiter)
+            return await run_sync(function, limiter=limiter)
         except (*VOTING_ERRORS, RequestRefused):
             raise
         except EvoteError as error:
@@ -99,12 +102,12 @@ class Service:
             raise Unavailable from None
 
     async def election(self) -> PublicElection:
-        """Return seal, manifest and keys."""
-        return await self.ask(lambda: self.box.public)
+        """Return the sealed election's seal, manifest and keys."""
+        return await self.call(lambda: self.box.public)
 
     async def phase(self) -> Phase:
         """Return the current phase of the election."""
-        return await self.ask(lambda: self.box.phase)
+        return await self.call(lambda: self.box.phase)
 
     async def is_public(self, *, record: bool) -> bool:
         """Tell whether the record (if `record`) or the turnout is public.
@@ -123,8 +126,8 @@ class Service:
             raise BureauOnly
         await self.identify(self.bureau, request, BureauOnly)
 
-    async def identify(self, hook: Hook, request: Request, nobody: type[RequestRefused]) -> str:
-        """Return the name a hook gives, or raise `nobody` (WEB-4, WEB-5). A plain function runs in a worker thread."""
+    async def identify(self, hook: Hook, request: Request, refusal: type[RequestRefused]) -> str:
+        """Return the id that a sign-in hook gives, or raise `refusal` (WEB-4, WEB-5); a plain hook runs in a thread."""
         found: Any
         if inspect.iscoroutinefunction(hook):
             found = await hook(request)
@@ -135,9 +138,9 @@ class Service:
         if found and not isinstance(found, str):  # no coercion: 401 or True would become a voter
             sentence = f"A sign-in hook returned {type(found).__name__}; return the id as text: str(user.id)."
             log_for_operator(sentence)
-            raise ServiceFailed(sentence) if nobody is NotSignedIn else nobody
+            raise ServiceFailed(sentence) if refusal is NotSignedIn else refusal
         if not isinstance(found, str) or not found:
-            raise nobody
+            raise refusal
         return found
 
     def folder(self) -> RecordFolder:
@@ -178,6 +181,7 @@ async def _voter(
         str | None, Header(description="For whom the page was made: the voter's id, percent-encoded.")
     ] = None,
 ) -> str:
+    """Return the id of the signed-in voter, who must be the one that the request names, if any."""
     voter = await service.identify(service.authenticate, request, NotSignedIn)
     verify_same_voter(voter, evote_voter)
     return voter

@@ -77,6 +77,7 @@ def _change(world: World, statement: str) -> None:
     changed.close()
 
 
+@pytest.mark.on_disk
 def test_proving_attendance_fails_if_mark_was_erased_after_closing(world: World) -> None:
     box, act, context = _close(world)
     _change(world, "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = 'bea'")
@@ -84,6 +85,7 @@ def test_proving_attendance_fails_if_mark_was_erased_after_closing(world: World)
     verify_attendance(box.public, act, prove_attendance(context, "eve", "council"))
 
 
+@pytest.mark.on_disk
 def test_proving_attendance_fails_if_roll_entry_changed_after_closing(world: World) -> None:
     box, act, context = _close(world)
     _change(world, "UPDATE entitlements SET weight = 4 WHERE voter = 'bea'")
@@ -154,6 +156,7 @@ def test_attendance_export_is_rejected_before_sealing_and_during_vote(
         assert _exports(context) == []
 
 
+@pytest.mark.on_disk
 def test_attendance_export_is_rejected_without_reason_or_with_damaged_journal(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:

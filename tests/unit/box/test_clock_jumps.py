@@ -43,15 +43,15 @@ def test_server_clock_jumps_lose_no_ballot_and_voting_resumes(world_of, opened) 
 
 @pytest.mark.parametrize("leap", [3600.0, -3600.0])
 def test_server_clock_jump_is_logged_once(monkeypatch, caplog, leap: float) -> None:
-    monkeypatch.setattr(operator_log, "_told", {})
+    monkeypatch.setattr(operator_log, "_logged_at", {})
     now = [1_800_000_000.0]
     monkeypatch.setattr(operator_log.time, "time", lambda: now[0])
     watch = ClockJumpDetector()
     with caplog.at_level(logging.ERROR):
-        watch.look()
+        watch.check()
         assert caplog.text == ""
         now[0] += leap
-        watch.look()
-        watch.look()
+        watch.check()
+        watch.check()
     assert len(caplog.records) == 1
     assert "clock" in caplog.text

@@ -18,7 +18,7 @@ from evote.board.witness.server import Witness
 from evote.box import BallotBox
 from evote.box.alerts import Alert, AlertKind
 from evote.box.context import BoxContext
-from evote.box.integrity import _look_at_machine, check_integrity
+from evote.box.integrity import _check_machine, check_integrity
 from evote.box.stores.interfaces import PublishedBallot
 from evote.box.stores.slot_key import mark_spare
 from evote.cli import main
@@ -303,7 +303,7 @@ def test_database_role_shared_by_register_and_ballot_box_raises_alert(
     monkeypatch.setattr(type(context.register), "role", lambda _: "clerk")
     for role, expected in (("teller", []), ("clerk", [AlertKind.STORES_SHARE_A_ROLE])):
         monkeypatch.setattr(type(context.ballots.store), "role", lambda _, role=role: role)
-        assert [alert.kind for alert in _look_at_machine(context)] == expected
+        assert [alert.kind for alert in _check_machine(context)] == expected
 
 
 def test_unreachable_witness_raises_alert(tmp_path: Path, local_web: LocalWeb) -> None:

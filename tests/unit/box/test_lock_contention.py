@@ -80,7 +80,7 @@ def test_worker_startup_reads_no_ballot_under_exclusive_lock(
 def test_worker_starts_and_accepts_ballot_while_sequencer_lock_is_held(
     world: World, full: BallotBox, monkeypatch
 ) -> None:
-    monkeypatch.setattr(locks, "_SOON", 0.0, raising=False)
+    monkeypatch.setattr(locks, "_TRY_SECONDS", 0.0, raising=False)
     ballot = encrypt(full, "eve", "council").to_bytes()
     with ThreadPoolExecutor(1) as worker, locks.sequencer_lock(world.directory / "private"):
         receipt = worker.submit(lambda: world.enter().cast("eve", ballot)).result(DEADLINE)
@@ -90,7 +90,7 @@ def test_worker_starts_and_accepts_ballot_while_sequencer_lock_is_held(
 def test_worker_startup_detects_lost_ballots_while_sequencer_lock_is_held(
     world: World, full: BallotBox, monkeypatch
 ) -> None:
-    monkeypatch.setattr(locks, "_SOON", 0.0)
+    monkeypatch.setattr(locks, "_TRY_SECONDS", 0.0)
     world.context().high_water.add()
     with (
         locks.sequencer_lock(world.directory / "private"),
@@ -105,14 +105,14 @@ def test_attendance_mark_totals_do_not_depend_on_batch_size(
 ) -> None:
     register = world.context().register
     at_once = register.marks()
-    monkeypatch.setattr(sql_register, "_STRETCH", stretch)
+    monkeypatch.setattr(sql_register, "_RANGE_ROWS", stretch)
     assert register.marks() == at_once
     assert full.turnout() == {"council": 2, "board": 2}
 
 
 def test_chunked_sort_of_digests_matches_plain_sort(world: World) -> None:
     items = [random.Random(seed).randbytes(32) for seed in range(10_000)]
-    assert list(world.context().ballots.in_order(iter(items))) == sorted(items)
+    assert list(world.context().ballots.sort_in_batches(iter(items))) == sorted(items)
 
 
 def test_integrity_check_reads_no_ballot_under_exclusive_lock(full: BallotBox, monkeypatch) -> None:
@@ -126,7 +126,7 @@ def test_publication_reads_no_ballot_under_exclusive_lock(
     world: World, full: BallotBox, monkeypatch, *, forced: bool
 ) -> None:
     """Also those that stay, and without searching each of them among all that are published."""
-    watch, add, turn = Watch(monkeypatch), SqlBox.add, SealedBallots.turn
+    watch, add, turn = Watch(monkeypatch), SqlBox.add, SealedBallots.rotate_key
     left = [encrypt(full, "eve", "council").to_bytes()]
     world.clock.now = world.clock.now if forced else FIRST + 1
 
@@ -140,7 +140,7 @@ def test_publication_reads_no_ballot_under_exclusive_lock(
         turn(urn, published, *arguments)
 
     monkeypatch.setattr(SqlBox, "add", cast_first)
-    monkeypatch.setattr(SealedBallots, "turn", check_first)
+    monkeypatch.setattr(SealedBallots, "rotate_key", check_first)
     assert full.publish(forced=forced) == 2
     assert watch.read == 0
     assert full.status("eve") == {"council": "voted"}

@@ -14,7 +14,7 @@ def test_operator_log_repeats_each_message_at_most_once_a_minute(
     caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """BOX-20"""
-    monkeypatch.setattr(operator_log, "_told", {})
+    monkeypatch.setattr(operator_log, "_logged_at", {})
     told = []
     for now, cause in (
         (0, "disk"),

@@ -161,7 +161,7 @@ def test_cached_merkle_tree_gives_same_inclusion_proofs_as_reference(tmp_path: P
     cache_tree(tmp_path, root, entries)
     with CachedTree.open(tmp_path, root, size) as tree:
         assert tree is not None
-        assert tree.is_whole()
+        assert tree.is_intact()
         for place, entry in enumerate(entries):
             assert tree.find(entry) == place
             assert list(tree.prove(place, entry)) == inclusion_proof(leaves, place)

@@ -226,8 +226,8 @@ def test_log_is_not_writable_unless_consistent_with_database_checkpoint(world) -
 def test_ballot_high_water_counter_never_decreases(tmp_path) -> None:
     counter = HighWaterMark(tmp_path)
     assert counter.read() == 0
-    counter.note(5)
-    counter.note(3)
+    counter.raise_to(5)
+    counter.raise_to(3)
     counter.add()
     assert counter.read() == 6
     counter.verify(lambda: 6)
@@ -245,7 +245,7 @@ def test_rollback_watch_fails_until_counts_recover_and_rate_limits_alerts(
 ) -> None:
     private, alerts, clock = world.directory / "private", [], Clock(0)
     monkeypatch.setattr("evote.box.rollback_detection.time", SimpleNamespace(monotonic=clock))
-    HighWaterMark(private).note(2)
+    HighWaterMark(private).raise_to(2)
     register, box = SimpleNamespace(confirmed=lambda: marks), SimpleNamespace(count=lambda: ballots)
     watch = RollbackDetector(private, register, box, alerts.append)
     with suppress(StateError):  # the count runs in the background, and may or may not be over

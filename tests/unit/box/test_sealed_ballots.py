@@ -24,7 +24,7 @@ BODIES = [b"ballot %d" % number for number in range(5)]
 def urn(tmp_path: Path) -> Iterator[SealedBallots]:
     store = SqlBox(connect(sqlite_url(tmp_path / "box.db")))
     found = SealedBallots(store, SlotKeyFiles(tmp_path), pause=lambda _: None)
-    found.turn(frozenset(), -1, HEAD)
+    found.rotate_key(frozenset(), -1, HEAD)
     yield found
     store.close()
 
@@ -39,7 +39,7 @@ def _names(urn: SealedBallots) -> list[bytes]:
 
 def _publish(urn: SealedBallots, names: list[bytes]) -> None:
     urn.store.add(urn.open(names))
-    urn.turn(set(names), 10, HEAD)
+    urn.rotate_key(set(names), 10, HEAD)
 
 
 def test_stored_ballot_is_found_by_digest_before_and_after_publication(urn: SealedBallots) -> None:
@@ -79,7 +79,7 @@ def test_slot_key_rotation_reencrypts_unpublished_ballots_and_invalidates_old_ke
         _put(urn, body)
     old = urn.keys.current()
     before = {head.key for head in urn.store.sealed_heads()}
-    urn.turn(frozenset(), 10, HEAD)
+    urn.rotate_key(frozenset(), 10, HEAD)
     rows = urn.store.sealed([head.key for head in urn.store.sealed_heads()])
     assert urn.keys.current() != old
     assert len(rows) == 5
@@ -119,7 +119,7 @@ def test_writer_with_stale_state_cannot_update_ballot_database(urn: SealedBallot
     _publish(urn, _names(urn))
     state = urn.store.state()
     for action in (
-        lambda: behind.turn(frozenset(), 20, HEAD),
+        lambda: behind.rotate_key(frozenset(), 20, HEAD),
         lambda: behind.close_slots(30),
         lambda: behind.finish(HEAD),
     ):

@@ -88,6 +88,7 @@ def _database_of(where: object) -> tuple[object, ...] | None:
 
 
 def _engine(where: str | Engine) -> Engine:
+    """Return an engine for a URL, or check the integrator's engine and drop its connections."""
     if not isinstance(where, Engine):
         return connect(read_url(where))
     if where.echo:

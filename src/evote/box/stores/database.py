@@ -42,7 +42,7 @@ from evote.storage.files import hold_lock, is_file, make_folder
 
 _POSTGRESQL: Final = "postgresql"
 _LOCK: Final = 0x65766F7465  # "evote"
-_KNOWN: Final = "evote_known"
+_VERIFIED: Final = "evote_known"
 _KIND: Final = Table(
     "evote_store",
     MetaData(),
@@ -92,10 +92,10 @@ class Database:
             postgresql.configure_failover(engine)
         elif self._path is not None:
             sqlite_file.reconnect_on_replacement(engine, self._path)
-            self._mark = sqlite_file.FileFingerprint(self._path, self._lock)
+            self._fingerprint = sqlite_file.FileFingerprint(self._path, self._lock)
         event.listen(engine, "connect", self._configure)
         try:
-            with self._trouble():
+            with self._converting_errors():
                 self._prepare(create=create)
         except BaseException:
             self.close()
@@ -117,6 +117,7 @@ class Database:
             raise
 
     def _prepare(self, *, create: bool) -> None:
+        """Check that the database is this election's store of this kind, or create the tables in an empty one."""
         if self._path is not None:
             self._make_file(self._path, create=create)
         with self.transaction() as connection:
@@ -125,14 +126,14 @@ class Database:
             if inspect(connection).has_table(_KIND.name):
                 found = [tuple(row) for row in connection.execute(select(_KIND)).all()]
                 if [kind for kind, _ in found] != [self._kind]:
-                    raise self._refuse("{name}: is not the store expected here.")
+                    raise self._wrong_database("{name}: is not the store expected here.")
                 if found != [(self._kind, self._owner)]:
-                    raise self._refuse(
+                    raise self._wrong_database(
                         "{name}: belongs to another election's folder; give each election its own databases."
                     )
                 return
             if not create:
-                raise self._refuse(
+                raise self._wrong_database(
                     "{name}: is empty, but the election is sealed and needs its store: restore it."
                 )
             _KIND.create(connection)
@@ -141,24 +142,28 @@ class Database:
 
     def _make_file(self, path: Path, *, create: bool) -> None:
         if not create and not is_file(path):
-            raise self._refuse("{name}: is missing, but the election is sealed and needs it: restore it.")
+            raise self._wrong_database(
+                "{name}: is missing, but the election is sealed and needs it: restore it."
+            )
         try:
             make_folder(path.parent, mode=0o700)
             sqlite_file.create_private_file(path)
         except OSError as error:
-            raise self._of_system(error) from None
+            raise self._system_error(error) from None
 
-    def _refuse(self, sentence: LiteralString, /, **values: object) -> StorageError:
+    def _wrong_database(self, sentence: LiteralString, /, **values: object) -> StorageError:
+        """Return the error for a database that is not the expected one."""
         return WrongFile(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
 
-    def _unanswered(self, sentence: LiteralString, /, **values: object) -> StorageError:
+    def _unavailable(self, sentence: LiteralString, /, **values: object) -> StorageError:
+        """Return the error for a database that failed or timed out."""
         return CouldNotCheck(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
 
-    def _of_system(self, error: OSError) -> StorageError:
+    def _system_error(self, error: OSError) -> StorageError:
         return storage_error(error, "{name}: {reason}.", name=self.name, check="BOX-2", subject=self.name)
 
     @contextmanager
-    def _trouble(self) -> Iterator[None]:
+    def _converting_errors(self) -> Iterator[None]:
         """Convert database errors into this library's, leaving out any statement they quote."""
         try:
             yield
@@ -167,33 +172,34 @@ class Database:
         except StorageError:
             raise
         except OSError as error:
-            raise self._of_system(error) from None
+            raise self._system_error(error) from None
 
     def _failed(self, error: SQLAlchemyError) -> StorageError:
+        """Translate an SQLAlchemy error into a `StorageError` that quotes no data."""
         cause = getattr(error, "orig", None)
         if isinstance(cause, sqlite3.Error):
-            return self._unanswered("{name}: {reason}.", reason=str(cause))
+            return self._unavailable("{name}: {reason}.", reason=str(cause))
         if isinstance(error, PoolTimeout):
-            return self._unanswered(
+            return self._unavailable(
                 "{name}: all connections of this process are busy. A commit waiting for its standby ties up "
                 "one; {setting} sets their number.",
                 setting=postgresql.POOL_SIZE_VARIABLE,
             )
         if cause is not None and getattr(error, "statement", None) is None:  # while connecting
             if postgresql.is_connection_limit(str(cause)):
-                return self._unanswered(
+                return self._unavailable(
                     "{name}: the server accepts no more connections. Lower {setting}, which applies per "
                     "process and database, or raise the server's max_connections.",
                     setting=postgresql.POOL_SIZE_VARIABLE,
                 )
-            return self._unanswered(
+            return self._unavailable(
                 "{name}: {reason}.", reason=str(cause).strip().partition("\n")[0].rstrip(".")
             )
         state = getattr(cause, "sqlstate", None) or type(cause or error).__name__
-        return self._unanswered("{name}: the database failed ({state}); try again.", state=state)
+        return self._unavailable("{name}: the database failed ({state}); try again.", state=state)
 
     def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
-        """Call `verify` before the next change whenever others may have written to the database."""
+        """Register a rollback check, to run before the next change whenever others may have written to the database."""
         if not self._in_memory:  # no backup can be restored there, and `verify` would keep the storage alive
             self._guard = verify
 
@@ -209,34 +215,36 @@ class Database:
 
         Raises `StorageError` on failure or after a minute's wait for a lock. A failed commit may have taken effect.
         """
-        with self._trouble(), self._write_lock(), self.engine.connect() as connection:
+        with self._converting_errors(), self._write_lock(), self.engine.connect() as connection:
             if not self._is_postgresql:
                 connection.exec_driver_sql("BEGIN IMMEDIATE")
-            is_known = self._verify_kept(connection)
+            is_verified = self._verify_no_rollback(connection)
             yield connection
             self._commit(connection)
-            if is_known and self._path is not None:
-                self._mark.renew()
+            if is_verified and self._path is not None:
+                self._fingerprint.renew()
 
-    def _verify_kept(self, connection: Connection) -> bool:
-        """Run the guard if others may have written to the database; return whether its contents are trusted.
+    def _verify_no_rollback(self, connection: Connection) -> bool:
+        """Run the rollback check if others may have written to the database; return whether it is trusted.
 
         A new connection may reach a different server, or one restarted from a backup.
         """
-        is_known = self._mark.is_right() if self._path is not None else _KNOWN in connection.info
-        if not is_known and self._guard is not None:
+        is_verified = (
+            self._fingerprint.is_current() if self._path is not None else _VERIFIED in connection.info
+        )
+        if not is_verified and self._guard is not None:
             where = postgresql.server_identity(connection) if self._is_postgresql else ""
             if not where or where != self._counted_in:
                 self._guard(lambda: int(connection.execute(self._counted).scalar_one()))
                 self._counted_in = where
-            connection.info[_KNOWN] = is_known = True
-        return is_known
+            connection.info[_VERIFIED] = is_verified = True
+        return is_verified
 
     def _commit(self, connection: Connection) -> None:
         if not self._is_postgresql:
             connection.commit()
         elif not postgresql.commit(connection, self.name):
-            raise self._unanswered(
+            raise self._unavailable(
                 "{name}: the wait for the standby was cancelled, so it may not have the data; try again."
             )
 
@@ -250,7 +258,7 @@ class Database:
 
     def count(self) -> int:
         """Return the number of marks or ballots."""
-        with self._trouble(), self._readers.connect() as connection:
+        with self._converting_errors(), self._readers.connect() as connection:
             return int(connection.execute(self._counted).scalar_one())
 
     @contextmanager
@@ -260,10 +268,10 @@ class Database:
             number = self.count()
             yield lambda: number
             return
-        with self._trouble(), self.engine.connect() as connection:
+        with self._converting_errors(), self.engine.connect() as connection:
             connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
             connection.execute(select(1))  # the first query takes the snapshot
-            yield self._trouble()(lambda: int(connection.execute(self._counted).scalar_one()))
+            yield self._converting_errors()(lambda: int(connection.execute(self._counted).scalar_one()))
 
     def write(self, statement: Executable) -> int:
         """Run a statement in its own transaction; return the number of rows it changed."""
@@ -272,12 +280,12 @@ class Database:
 
     def rows(self, statement: Executable) -> Sequence[Row[Any]]:
         """Return all rows of a query."""
-        with self._trouble(), self._readers.connect() as connection:
+        with self._converting_errors(), self._readers.connect() as connection:
             return connection.execute(statement).all()
 
-    def one(self, statement: Executable) -> Row[Any] | None:
+    def first_row(self, statement: Executable) -> Row[Any] | None:
         """Return the first row of a query, or None."""
-        with self._trouble(), self._readers.connect() as connection:
+        with self._converting_errors(), self._readers.connect() as connection:
             return connection.execute(statement).first()
 
     @contextmanager
@@ -286,10 +294,10 @@ class Database:
         if not self._is_postgresql:
             yield
             return
-        with self._trouble():
+        with self._converting_errors():
             connection = self._readers.connect()
         try:
-            with self._trouble():
+            with self._converting_errors():
                 connection.execute(text(f"SELECT pg_advisory_lock({_LOCK})"))
             yield
         finally:
@@ -307,19 +315,19 @@ class Database:
         if self._is_postgresql:
             with self.transaction() as connection:
                 if not postgresql.wait_for_writers(connection, self._tables.tables):
-                    raise self._unanswered(
+                    raise self._unavailable(
                         "{name}: another transaction has been under way for a minute; try again."
                     )
                 postgresql.write_wal_marker(connection)
 
     def wait_for_copy(self) -> None:
-        """Wait, without blocking others, until any standby has everything visible here."""
+        """Wait, without blocking other writers, until any standby has every row that is visible here."""
         if self._is_postgresql:
             with self.transaction() as connection:
                 postgresql.write_wal_marker(connection)
 
     def _rewrite(self, *, on_disk: bool = False) -> None:
-        """Rewrite everything in key order to erase the order of arrival.
+        """Rewrite all tables in key order to erase the order of arrival.
 
         `on_disk` lets SQLite use a temporary file; set it only for large, public data.
 
@@ -330,7 +338,7 @@ class Database:
                 for table in self._tables.sorted_tables:
                     postgresql.rewrite(connection, table)
             return
-        with self._trouble(), self._write_lock(), self.engine.connect() as connection:
+        with self._converting_errors(), self._write_lock(), self.engine.connect() as connection:
             connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk and self._path else 'MEMORY'}")
             connection.exec_driver_sql("VACUUM")
 

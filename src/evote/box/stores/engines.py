@@ -66,7 +66,7 @@ def sqlite_url(path: Path) -> URL:
 
 
 def connect(url: URL) -> Engine:
-    """Create an engine; fails if `EVOTE_CONNECTIONS` is invalid or the driver is not installed (BOX-2)."""
+    """Create an SQLAlchemy engine; fails if `EVOTE_CONNECTIONS` is invalid or the driver is missing (BOX-2)."""
     is_file = url.get_backend_name() == _SQLITE
     try:
         return create_engine(

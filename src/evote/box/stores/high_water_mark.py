@@ -23,7 +23,7 @@ _DIGITS: Final = 20
 
 
 class HighWaterMark:
-    """The greatest number of ballots that the box was seen to hold."""
+    """A counter in a file: the greatest number of ballots that the box was seen to hold."""
 
     def __init__(self, private: Location) -> None:
         self._path = private / _FILE
@@ -39,7 +39,7 @@ class HighWaterMark:
         """Count a ballot that has just been stored."""
         self._change(lambda most: most + 1)
 
-    def note(self, ballots: int) -> None:
+    def raise_to(self, ballots: int) -> None:
         """Raise the count to `ballots` if it is lower."""
         if ballots > self.read():
             self._change(lambda most: max(most, ballots))
@@ -54,6 +54,7 @@ class HighWaterMark:
 
     def _change(self, change: Callable[[int], int]) -> None:
         # The counter is its own lock file, so that a full disk needs no room for another.
+        """Replace the counter's value by `change(value)`, under its lock."""
         with hold_lock(self._path):
             overwrite(self._path, f"{change(self._number()):0{_DIGITS}}".encode(), sync=False)
 

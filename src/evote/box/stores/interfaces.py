@@ -23,7 +23,7 @@ NONCE_BYTES: Final = 12
 
 
 class Attendance(IntEnum):
-    """A voter's state in a contest."""
+    """A voter's attendance in a contest: none, connected but not yet voted, or voted."""
 
     NONE = 0
     IN_PROGRESS = 1
@@ -47,7 +47,7 @@ class Entitlement:
 
 @dataclass(frozen=True, slots=True)
 class InFlight:
-    """A mark whose ballot may or may not be in the box."""
+    """An unfinished cast: an attendance mark whose ballot may or may not be in the box."""
 
     voter: str
     contest: str
@@ -67,7 +67,7 @@ class MarkCount:
 
 @dataclass(frozen=True, slots=True)
 class Attendee:
-    """A voter who has voted, for the bureau's eyes only. `minute` is in POSIX seconds."""
+    """A voter on the attendance list, which only the bureau may see. `minute` is in POSIX seconds."""
 
     voter: str = field(repr=False)
     name: str = field(repr=False)
@@ -108,10 +108,10 @@ class RegisterStore(Protocol):
         """Move a voter to VOTED with a ticket; False if already VOTED. Exactly one concurrent call succeeds."""
 
     def confirm(self, voter: str, contest: str, ticket: bytes) -> None:
-        """Erase the ticket and keep the mark. Does nothing if the ticket does not match."""
+        """Finish a cast: erase the ticket and keep the mark. Does nothing if the ticket does not match."""
 
     def release(self, voter: str, contest: str, ticket: bytes) -> None:
-        """Move a voter back to IN_PROGRESS and erase the ticket. Does nothing if the ticket does not match."""
+        """Undo a cast: move the voter back to IN_PROGRESS and erase the ticket. Does nothing if it does not match."""
 
     def in_flight(self) -> list[InFlight]:
         """Return the marks that carry a ticket."""
@@ -165,7 +165,7 @@ class SealedBallot:
 
     @property
     def head(self) -> SealedHead:
-        """The ballot's entry in `sealed_heads`."""
+        """The name, slot and nonce of this sealed ballot, as `sealed_heads` yields them."""
         return SealedHead(self.key, self.slot, self.sealed[:NONCE_BYTES])
 
 
@@ -197,7 +197,7 @@ class PublishedBallot:
 
 @dataclass(frozen=True, slots=True)
 class BoxState:
-    """The persistent state of a box; `BoxState()` for one that was never used.
+    """The box's slot key, publication progress and last log checkpoint; `BoxState()` if it was never used.
 
     Attributes:
         slot_key: Mark of the slot key that seals the ballots.
@@ -282,7 +282,7 @@ class BoxStore(Protocol):
 
 @runtime_checkable
 class ForgettingBox(Protocol):
-    """Optional for a box. Without it, casts wait while `turn` removes all the published ballots.
+    """Optional for a `BoxStore`: removing sealed ballots in batches, so that casts need not wait for `turn`.
 
     Spec: BOX-9
     """
@@ -301,7 +301,7 @@ class CopiedStore(Protocol):
 
 @runtime_checkable
 class SnapshotStore(Protocol):
-    """Optional for a store. Without it, casts wait while marks or ballots are counted."""
+    """Optional for a store: counting marks or ballots as of one moment, so that casts need not wait for the count."""
 
     def snapshot(self) -> AbstractContextManager[Callable[[], int]]:
         """Yield a function that returns `confirmed` or `count` as of now, whatever is written afterwards."""

@@ -26,7 +26,7 @@ if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
     from sqlalchemy import Engine
 
 STORES_FILE: Final = "stores.json"
-_PLACE_FILE: Final = "place"
+_OWNER_FILE: Final = "place"
 _MAX_URL: Final = 2000
 
 
@@ -42,11 +42,11 @@ class StoresFile(Document):
 
 @dataclass(frozen=True, slots=True)
 class StoreLocations:
-    """The locations of the two stores; secret if a URL contains a password.
+    """The locations of the register and the ballot store; secret if a URL contains a password.
 
     Attributes:
         register: Database URL, an engine for this database alone, or an adapter; "" for the configured one.
-        box: Likewise.
+        box: The same for the ballots.
         spare: A folder on another disk for a second copy of the slot key; "" for none.
     """
 
@@ -81,11 +81,11 @@ def private_folder(directory: Location) -> Location:
 
 def database_owner_id(private: Location, *, create: bool) -> str:
     """Return the identifier that ties the databases to this election; it is created with them."""
-    path = private / _PLACE_FILE
+    path = private / _OWNER_FILE
     if not exists(path):
         if not create:
             raise StateError(
-                "private/{file} is missing; restore it.", file=_PLACE_FILE, check="BOX-2", subject=_PLACE_FILE
+                "private/{file} is missing; restore it.", file=_OWNER_FILE, check="BOX-2", subject=_OWNER_FILE
             )
         write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
     if not re.fullmatch(rb"[0-9a-f]{32}", mark := read_bounded(path, 64)):

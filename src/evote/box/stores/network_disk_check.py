@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An election folder belongs on a local disk: over a network neither locks nor SQLite can be relied on.
+"""Warning of an election folder on a network file system, where neither locks nor SQLite can be relied on.
 
 Spec: BOX-12
 """

@@ -17,21 +17,21 @@ from typing import Final
 
 log = logging.getLogger("evote.box")
 _SECONDS: Final = 60.0
-_LOOK: Final = 0.25
+_POLL_SECONDS: Final = 0.25
 _LOCK: Final = threading.Lock()
-_LEAP: Final = 30.0  # seconds: more than a normal clock synchronisation step
-_told: dict[str, float] = {}
+_MAX_CLOCK_STEP: Final = 30.0  # seconds: more than a normal clock synchronisation step
+_logged_at: dict[str, float] = {}
 
 
-def log_for_operator(trouble: object) -> None:
-    """Log a problem, unless it was already logged in the last minute."""
-    sentence, now = str(trouble), time.monotonic()
+def log_for_operator(problem: object) -> None:
+    """Log a problem as an error, unless the same text was logged in the last minute."""
+    sentence, now = str(problem), time.monotonic()
     with _LOCK:
-        if now - _told.get(sentence, float("-inf")) < _SECONDS:
+        if now - _logged_at.get(sentence, float("-inf")) < _SECONDS:
             return
-        for old in [one for one, moment in _told.items() if now - moment >= _SECONDS]:
-            del _told[old]
-        _told[sentence] = now
+        for old in [line for line, moment in _logged_at.items() if now - moment >= _SECONDS]:
+            del _logged_at[old]
+        _logged_at[sentence] = now
     log.error("%s", sentence)
 
 
@@ -42,18 +42,18 @@ class _Deadlines:
         self.waiting: dict[object, tuple[float, object]] = {}
         self._thread: threading.Thread | None = None
 
-    def add(self, block: object, seconds: float, trouble: object) -> None:
+    def add(self, block: object, seconds: float, problem: object) -> None:
         with _LOCK, suppress(RuntimeError):  # out of threads: run the block unwatched
-            self.waiting[block] = time.monotonic() + seconds, trouble
+            self.waiting[block] = time.monotonic() + seconds, problem
             if self._thread is None or not self._thread.is_alive():
                 self._thread = threading.Thread(target=self._watch, daemon=True)
                 self._thread.start()
 
     def _watch(self) -> None:
-        while not threading.Event().wait(_LOOK):
-            for block, (end, trouble) in self.waiting.copy().items():
+        while not threading.Event().wait(_POLL_SECONDS):
+            for block, (end, problem) in self.waiting.copy().items():
                 if end < time.monotonic() and self.waiting.pop(block, None) is not None:
-                    log_for_operator(trouble)
+                    log_for_operator(problem)
             with _LOCK:
                 if not self.waiting:
                     self._thread = None
@@ -64,9 +64,9 @@ _deadlines: Final = _Deadlines()
 
 
 @contextmanager
-def log_if_slow(seconds: float, trouble: object) -> Iterator[None]:
-    """Log `trouble` if the block takes longer than `seconds`."""
-    _deadlines.add(block := object(), seconds, trouble)
+def log_if_slow(seconds: float, problem: object) -> Iterator[None]:
+    """Log `problem` for the operator if the block takes longer than `seconds`."""
+    _deadlines.add(block := object(), seconds, problem)
     try:
         yield
     finally:
@@ -83,10 +83,10 @@ class ClockJumpDetector:
     def _now() -> float:
         return time.time() - time.monotonic()
 
-    def look(self) -> None:
+    def check(self) -> None:
         """Log any clock jump since the last call."""
         offset = self._now()
-        if abs(leap := offset - self._offset) > _LEAP:
+        if abs(leap := offset - self._offset) > _MAX_CLOCK_STEP:
             log_for_operator(
                 f"The machine's clock has leapt by {leap:+.0f} s. Hours of voting go by it: is it right?"
             )

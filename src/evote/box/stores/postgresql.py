@@ -23,13 +23,13 @@ POOL_SIZE_VARIABLE: Final = "EVOTE_CONNECTIONS"
 _CONNECTIONS: Final = 4
 _FEWEST: Final = 2  # the exclusive lock occupies one
 _SLOW_SECONDS: Final = 10
-_PATIENCE: Final = 60  # seconds
-_LOOK: Final = 0.005
+_TIMEOUT: Final = 60  # seconds
+_POLL_SECONDS: Final = 0.005
 _ROWS_AT_ONCE: Final = 512
 SESSION: Final = (
     """SELECT set_config('synchronous_commit', 'on', false)
         WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')""",
-    f"SET lock_timeout = '{_PATIENCE}s'",
+    f"SET lock_timeout = '{_TIMEOUT}s'",
     "SET max_parallel_workers_per_gather = 0",  # a count leaves the other cores to the casts
     "SET plan_cache_mode = force_custom_plan",  # a plan made for an empty table would read all of a full one
     "SET jit = off",
@@ -46,7 +46,7 @@ TIMEOUT_OPTIONS: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
     "tcp_user_timeout": 6000,
 }
 """libpq options that detect an unreachable server within seconds."""
-_NONE_LEFT: Final = re.compile(
+_CONNECTION_LIMIT: Final = re.compile(
     "too many (clients|connections)|connection slots|trop de (clients|connexions)|emplacements de connexion"
 )
 _WARNINGS: Final = "evote_warnings"
@@ -69,7 +69,7 @@ def pool_size() -> int:
 
 def is_connection_limit(reason: str) -> bool:
     """Tell whether a server's error, in English or French, means that it has too many connections."""
-    return bool(_NONE_LEFT.search(reason))
+    return bool(_CONNECTION_LIMIT.search(reason))
 
 
 def configure_failover(engine: Engine) -> None:
@@ -86,7 +86,7 @@ def configure_failover(engine: Engine) -> None:
             options.setdefault(name, value)
         hosts, ports = (str(options.get(name, "")).split(",") for name in ("host", "port"))
         if len(hosts) == len(ports) > 1:  # try the last host that answered first: the others may be down
-            order = sorted(zip(hosts, ports, strict=True), key=lambda one: -_answered.get(one, 0.0))
+            order = sorted(zip(hosts, ports, strict=True), key=lambda address: -_answered.get(address, 0.0))
             options["host"], options["port"] = (",".join(part) for part in zip(*order, strict=True))
 
     @event.listens_for(engine, "connect")
@@ -97,7 +97,7 @@ def configure_failover(engine: Engine) -> None:
 
 
 def commit(connection: Connection, name: str) -> bool:
-    """Commit; return False on a warning, which means that the wait for the standby was cancelled.
+    """Commit a transaction; return False if the server warns that the wait for its standby was cancelled.
 
     The server still reports success in that case, although a failover could lose the data.
     """
@@ -123,8 +123,8 @@ def release_advisory_lock(connection: Connection, lock: int) -> None:
 
 def server_identity(connection: Connection) -> str:
     """Return a value that changes with the server, with each restart, and when the database is recreated."""
-    asked = "SELECT pg_postmaster_start_time()::text || ' ' || oid FROM pg_database WHERE datname = current_database()"
-    return str(connection.execute(text(asked)).scalar_one())
+    query = "SELECT pg_postmaster_start_time()::text || ' ' || oid FROM pg_database WHERE datname = current_database()"
+    return str(connection.execute(text(query)).scalar_one())
 
 
 def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
@@ -138,11 +138,11 @@ def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
         "AND mode IN ('RowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock') AND granted AND database = "
         "(SELECT oid FROM pg_database WHERE datname = current_database())"
     )
-    end = time.monotonic() + _PATIENCE
+    end = time.monotonic() + _TIMEOUT
     while connection.execute(writers).scalar_one():
         if time.monotonic() > end:
             return False
-        time.sleep(_LOOK)
+        time.sleep(_POLL_SECONDS)
     return True
 
 
@@ -161,8 +161,8 @@ def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[st
     arrays = ", ".join(f"%b::{column.type.compile(connection.dialect)}[]" for column in table.columns)
     statement = f"INSERT INTO {table.name} ({', '.join(names)}) SELECT * FROM unnest({arrays})"  # noqa: S608 - names of our own
     for first in range(0, len(rows), _ROWS_AT_ONCE):
-        some = rows[first : first + _ROWS_AT_ONCE]
-        connection.exec_driver_sql(statement, [tuple([row[name] for row in some] for name in names)])
+        batch = rows[first : first + _ROWS_AT_ONCE]
+        connection.exec_driver_sql(statement, [tuple([row[name] for row in batch] for name in names)])
 
 
 def rewrite(connection: Connection, table: Table) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Access to the sealed and published ballots in the box.
+"""The ballots in the box: encrypted under the slot key until they are published, and stored by digest afterwards.
 
 Spec: BOX-4, BOX-9
 """
@@ -30,9 +30,9 @@ from evote.box.stores.slot_key import SlotKey, SlotKeyFiles, altered_ballot
 from evote.errors import StateError
 from evote.record.checkpoint import Checkpoint
 
-_AT_ONCE: Final = 64  # ballots read or written at once
-_RUN: Final = 512  # sorted at once
-_TURN: Final = 0.0005  # seconds
+_BATCH_SIZE: Final = 64  # ballots read or written at once
+_SORT_RUN: Final = 512  # sorted at once
+_GIL_INTERVAL: Final = 0.0005  # seconds
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ class Resealed:
 
 @dataclass(eq=False)
 class SealedBallots:
-    """The box's store and its slot key. Reading an altered sealed ballot raises `StateError` (BOX-4).
+    """The ballot store together with its slot key. Reading an altered sealed ballot raises `StateError` (BOX-4).
 
     `pause` sleeps for the given seconds between batches to let casts run.
     """
@@ -109,20 +109,21 @@ class SealedBallots:
     def _opened(
         self, names: Sequence[bytes], *, pausing: bool = False
     ) -> Iterator[tuple[bytes, PublishedBallot]]:
-        for some in self._batches(names, pausing=pausing):
-            yield from zip(some, self.open(some), strict=True)
+        """Yield the name and decrypted contents of these sealed ballots, a batch at a time."""
+        for batch in self._batches(names, pausing=pausing):
+            yield from zip(batch, self.open(batch), strict=True)
 
     def find(self, digests: Collection[bytes]) -> Iterator[bytes]:
-        """Yield those digests whose ballots are sealed in the box."""
+        """Yield those of the digests that belong to a sealed ballot in the box."""
         key = self.keys.current()
         names = {key.name(digest): digest for digest in digests}
-        for some in self._batches(list(names)):
-            yield from (names[one.key] for one in self.store.sealed(some))
+        for batch in self._batches(list(names)):
+            yield from (names[ballot.key] for ballot in self.store.sealed(batch))
 
     def open(self, names: Sequence[bytes]) -> list[PublishedBallot]:
         """Decrypt sealed ballots in the order given; raise `StateError` if one is altered or missing (BOX-4)."""
         key = self.keys.current()
-        found = {one.key: one for one in self.store.sealed(names)}
+        found = {ballot.key: ballot for ballot in self.store.sealed(names)}
         opened = []
         for name in names:
             square, body = key.open(found[name]) if name in found else (b"", b"")
@@ -133,7 +134,7 @@ class SealedBallots:
         return opened
 
     def close_slots(self, until: int) -> None:
-        """Close the slots up to `until` to new ballots. No cast may be running.
+        """Stop assigning new ballots to publication times up to `until`. No cast may be running.
 
         Raises `StateError` if another machine has written to the box (BOX-4).
 
@@ -146,7 +147,7 @@ class SealedBallots:
     def due(self, until: int, *, pausing: bool = True) -> dict[bytes, bytes]:
         """Return digest -> name for the sealed ballots due by `until`; `pausing` leaves time for casts."""
         keys = (head.key for head in self.store.sealed_heads() if head.slot <= until)
-        names = [name for some in self._batches(keys, _RUN, pausing=pausing) for name in some]
+        names = [name for batch in self._batches(keys, _SORT_RUN, pausing=pausing) for name in batch]
         return {ballot.digest: name for name, ballot in self._opened(names, pausing=pausing)}
 
     def add(self, due: Mapping[bytes, bytes], *, pausing: bool = True) -> None:
@@ -154,8 +155,8 @@ class SealedBallots:
 
         Spec: BOX-9
         """
-        for some in self._batches(self.in_order(due, pausing=pausing), pausing=pausing):
-            self.store.add(self.open([due[digest] for digest in some]))
+        for batch in self._batches(self.sort_in_batches(due, pausing=pausing), pausing=pausing):
+            self.store.add(self.open([due[digest] for digest in batch]))
 
     def forget(self, names: Collection[bytes]) -> None:
         """Remove the sealed copies of published ballots, in batches sorted by name, while voting continues.
@@ -165,22 +166,22 @@ class SealedBallots:
         Spec: BOX-9
         """
         if not isinstance(self.store, ForgettingBox):
-            return  # `turn` does it
-        for some in self._batches(self.in_order(names), pausing=True):
-            self.store.forget(some)
+            return  # `rotate_key` removes them
+        for batch in self._batches(self.sort_in_batches(names), pausing=True):
+            self.store.forget(batch)
 
     def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
-        """Seal the ballots not named in `published` under the next key while voting continues, to shorten `turn`.
+        """Encrypt the unpublished ballots under the next key while voting continues, to shorten `rotate_key`.
 
         Continues from `done` if it is given, and otherwise generates the key.
         """
         done = done or Resealed(SlotKey.generate(), {})
         names = [head.key for head in self.store.sealed_heads() if head.key not in published]
         fresh = self._opened([name for name in names if name not in done.ballots], pausing=True)
-        sealed = {name: done.key.seal(one.body, one.square, one.slot) for name, one in fresh}
+        sealed = {name: done.key.seal(ballot.body, ballot.square, ballot.slot) for name, ballot in fresh}
         return Resealed(done.key, done.ballots | sealed)
 
-    def turn(
+    def rotate_key(
         self, published: AbstractSet[bytes], until: int, head: Checkpoint, ready: Resealed | None = None
     ) -> None:
         """Drop the sealed copies of published ballots, reseal the rest under a new key, and erase the old key.
@@ -198,14 +199,16 @@ class SealedBallots:
         Spec: BOX-9
         """
         old, rest = self.store.state(), self.reseal(published, ready)
-        self.keys.prepare(rest.key)
+        self.keys.prepare(
+            rest.key
+        )  # durable before the store names it; the old key is erased only afterwards
         done = max(until, old.published_until)
         new = BoxState(rest.key.mark, max(done, old.closed_until), done, head.size, head.root)
         if not self.store.turn(old, new, list(rest.ballots.values())):
             raise _written_by_another()
         self.keys.settle(rest.key.mark)
 
-    def begin_anew(self) -> None:
+    def reset_state(self) -> None:
         """Reset an empty box for a resealed election, since an interrupted opening may have set its state.
 
         Raises `StateError` if another machine has written to the box (BOX-4).
@@ -229,22 +232,22 @@ class SealedBallots:
         self.store.rebuild()
         self.keys.destroy()
 
-    def in_order(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
+    def sort_in_batches(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
         """Sort in short runs that are merged lazily; one long `sorted` would hold the GIL and block casts."""
-        return heapq.merge(*map(sorted, self._batches(items, _RUN, pausing=pausing)))
+        return heapq.merge(*map(sorted, self._batches(items, _SORT_RUN, pausing=pausing)))
 
     def _batches(
-        self, items: Iterable[bytes], size: int = _AT_ONCE, *, pausing: bool = False
+        self, items: Iterable[bytes], size: int = _BATCH_SIZE, *, pausing: bool = False
     ) -> Iterator[Sequence[bytes]]:
         """Yield items in batches, optionally pausing for casts after each."""
         rest = iter(items)
         for first in rest:
-            with self.breathing(pausing=pausing):
+            with self.throttled(pausing=pausing):
                 yield [first, *islice(rest, size - 1)]
 
     @contextmanager
-    def breathing(self, *, pausing: bool = True) -> Iterator[None]:
-        """Pause after a batch of work, leaving the database, disk and processor to casts."""
+    def throttled(self, *, pausing: bool = True) -> Iterator[None]:
+        """After the block, pause for half as long as it took, leaving the database, disk and processor to casts."""
         began = time.monotonic()
         yield
         if pausing:
@@ -253,13 +256,13 @@ class SealedBallots:
 
 @contextmanager
 def short_gil_interval() -> Iterator[None]:
-    """Release the GIL ten times as often: a cast in another thread needs it at each of its many steps."""
+    """Switch threads ten times as often in the block: a concurrent cast needs the GIL at each of its many steps."""
     usual = sys.getswitchinterval()
-    sys.setswitchinterval(min(usual, _TURN))
+    sys.setswitchinterval(min(usual, _GIL_INTERVAL))
     try:
         yield
     finally:
-        if usual > _TURN:  # otherwise another thread lowered it and will restore it
+        if usual > _GIL_INTERVAL:  # otherwise another thread lowered it and will restore it
             sys.setswitchinterval(usual)
 
 

@@ -44,7 +44,7 @@ _DIGEST_BYTES: Final = 32
 
 @dataclass(frozen=True, slots=True)
 class SlotKey:
-    """A secret key of 32 random bytes."""
+    """A secret 32-byte key that encrypts and names the ballots until their publication."""
 
     key: bytes = field(repr=False)
 
@@ -54,6 +54,7 @@ class SlotKey:
         return cls(secrets.token_bytes(_KEY_BYTES))
 
     def _derive(self, purpose: bytes, data: bytes = b"") -> bytes:
+        """Return an HMAC under this key, domain-separated by `purpose`."""
         return hmac.digest(self.key, purpose + b"\x00" + data, hashlib.sha256)
 
     @property
@@ -62,11 +63,11 @@ class SlotKey:
         return hashlib.sha256(b"evote/v1/slot-key" + self.key).digest()[:_MARK_BYTES]
 
     def name(self, digest: bytes) -> bytes:
-        """Return the name of a sealed ballot, from the SHA-256 of its bytes."""
+        """Return the keyed hash under which a sealed ballot is stored, given the SHA-256 of its bytes."""
         return self._derive(b"ballot", digest)
 
     def ticket(self, head: SealedHead) -> bytes:
-        """Return the ticket of one cast; casting the same bytes again gives a new nonce and so a new ticket."""
+        """Return the token that links one cast's attendance mark to its sealed ballot; each cast has a new one."""
         return self._derive(b"ticket", head.key + head.nonce)
 
     def seal(self, body: bytes, square: bytes, slot: int) -> SealedBallot:
@@ -91,7 +92,7 @@ class SlotKey:
 
 
 class SlotKeyFiles:
-    """The slot key on disk: `slot.key`, plus `slot.key.next` during replacement, in each folder.
+    """The slot key's files: `slot.key`, plus `slot.key.next` during replacement, in the private and spare folders.
 
     The box's state identifies the valid key, and `settle` recovers it after a crash. The spare folder, on another disk,
     is never created here; it is skipped while the marker written by `mark_spare` is not visible.
@@ -133,7 +134,7 @@ class SlotKeyFiles:
         return key
 
     def settle(self, mark: bytes) -> None:
-        """Keep the key with this mark and erase all others.
+        """Make the key with this identifier the current one, and erase all others.
 
         Raises `StateError` if it is missing, since the sealed ballots cannot be read without it (BOX-15).
         """
@@ -144,6 +145,7 @@ class SlotKeyFiles:
             raise _missing()
         _erase_unfinished(folders)
         if [found[path] for path in _paths(folders, FILE)] != [key] * len(folders):
+            # A copy of the valid key exists at every step, so a crash cannot lose it.
             for path, other in found.items():
                 if other != key:
                     _erase(path)
@@ -153,7 +155,7 @@ class SlotKeyFiles:
             _remove(path)
 
     def destroy(self) -> None:
-        """Erase every key for good."""
+        """Erase every copy of the slot key."""
         _erase_unfinished(self._folders)
         for path in _paths(self._folders, FILE, _NEXT):
             _remove(path)
@@ -171,7 +173,7 @@ def _erase_unfinished(folders: Sequence[Location]) -> None:
 
 
 def _remove(path: Location) -> None:
-    """Erase a key and remove its file."""
+    """Overwrite a key file with zeros, then remove it."""
     _erase(path)
     remove_file(path)
 
@@ -203,6 +205,7 @@ def _write(path: Location, key: SlotKey) -> None:
 
 
 def _read(path: Location) -> SlotKey | None:
+    """Read a key file; return None if it is missing, truncated or erased."""
     if not is_file(path):
         return None
     data = read_bounded(path, _KEY_BYTES)
@@ -210,6 +213,6 @@ def _read(path: Location) -> SlotKey | None:
 
 
 def _erase(path: Location) -> None:
-    """Overwrite a key in place, as far as the file system allows."""
+    """Overwrite a key file with zeros, in place as far as the storage allows."""
     if exists(path):
         overwrite(path, bytes(_KEY_BYTES), sync=True)

@@ -7,7 +7,7 @@ arrival is the publication slot, which is erased at closing.
 Spec: BOX-4, BAL-4
 """
 
-# ruff: noqa: D102 - the methods are documented in ports.py
+# ruff: noqa: D102 - the methods are documented in interfaces.py
 
 from __future__ import annotations
 
@@ -107,7 +107,7 @@ class SqlBox(Database):
     # The state
 
     def state(self) -> BoxState:
-        row = self.one(select(_STATE))
+        row = self.first_row(select(_STATE))
         if row is None:
             return BoxState()
         return BoxState(
@@ -119,6 +119,7 @@ class SqlBox(Database):
             return self._replace(connection, old, new)
 
     def _replace(self, connection: Connection, old: BoxState, new: BoxState) -> bool:
+        """Compare and set the box's state in the caller's transaction; return whether it was `old`."""
         if old == BoxState():
             first = self._insert(_STATE).values(id=1, **asdict(old)).on_conflict_do_nothing()
             connection.execute(first)
@@ -155,12 +156,14 @@ class SqlBox(Database):
 
     def add(self, ballots: Sequence[PublishedBallot]) -> None:
         rows = [
-            {"digest": one.digest, "square": one.square, "slot": one.slot, "body": one.body}
-            for one in ballots
+            {"digest": ballot.digest, "square": ballot.square, "slot": ballot.slot, "body": ballot.body}
+            for ballot in ballots
         ]
-        there = [_PUBLISHED.c.digest]  # any other conflict must raise
+        key_columns = [_PUBLISHED.c.digest]  # any other conflict must raise
         with self.transaction() as connection:
-            connection.execute(self._insert(_PUBLISHED).on_conflict_do_nothing(index_elements=there), rows)
+            connection.execute(
+                self._insert(_PUBLISHED).on_conflict_do_nothing(index_elements=key_columns), rows
+            )
 
     def turn(self, old: BoxState, new: BoxState, rest: Sequence[SealedBallot]) -> bool:
         with self.transaction() as connection:
@@ -178,7 +181,7 @@ class SqlBox(Database):
     # Published ballots
 
     def published(self, digest: bytes) -> PublishedBallot | None:
-        row = self.one(select(_PUBLISHED).where(_PUBLISHED.c.digest == digest))
+        row = self.first_row(select(_PUBLISHED).where(_PUBLISHED.c.digest == digest))
         return (
             PublishedBallot(bytes(row.digest), bytes(row.square), row.slot, bytes(row.body)) if row else None
         )

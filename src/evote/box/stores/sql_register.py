@@ -7,7 +7,7 @@ erases it. It is an HMAC under the slot key, which is kept outside both stores a
 Spec: BOX-3, BOX-6
 """
 
-# ruff: noqa: D102 - the methods are documented in ports.py
+# ruff: noqa: D102 - the methods are documented in interfaces.py
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
 
 _HOUR: Final = 3600
-_STRETCH: Final = 8192  # rows that can be counted in a few milliseconds
+_RANGE_ROWS: Final = 8192  # rows that can be counted in a few milliseconds
 _TABLES: Final = MetaData()
 _VOTERS: Final = Table(
     "voters",
@@ -117,12 +117,12 @@ class SqlRegister(Database):
                 connection.execute(delete(table))
             names = [{"voter": voter.id, "name": voter.name} for voter in everybody]
             connection.execute(insert(_VOTERS), names)
-            rights = [_untouched_right(voter, slot) for voter in everybody for slot in voter.slots]
+            rights = [_new_entitlement_row(voter, slot) for voter in everybody for slot in voter.slots]
             connection.execute(insert(_RIGHTS), rights)
             connection.execute(insert(_SALTS).values(name=_ROLL_SALT, salt=salt))
 
     def roll_salt(self) -> bytes:
-        row = self.one(select(_SALTS.c.salt).where(_SALTS.c.name == _ROLL_SALT))
+        row = self.first_row(select(_SALTS.c.salt).where(_SALTS.c.name == _ROLL_SALT))
         return bytes(row.salt) if row else b""
 
     def voters(self) -> Iterator[RegisteredVoter]:
@@ -177,26 +177,26 @@ class SqlRegister(Database):
         columns = (_RIGHTS.c.contest, _RIGHTS.c.unit, hour)
         counted = select(*columns, func.count().label("voters"), func.sum(_RIGHTS.c.weight).label("weight"))
         voters, weight = Counter[tuple[str, str, int]](), Counter[tuple[str, str, int]]()
-        for stretch in self._stretches():
-            for row in self.rows(counted.where(_VOTED, stretch).group_by(*columns)):
+        for key_range in self._key_ranges():
+            for row in self.rows(counted.where(_VOTED, key_range).group_by(*columns)):
                 key = row.contest, row.unit, int(row.hour)
                 voters[key] += int(row.voters)
                 weight[key] += int(row.weight)
         return [MarkCount(*key, voters[key], weight[key]) for key in sorted(voters)]
 
-    def _stretches(self) -> Iterator[ColumnElement[bool]]:
+    def _key_ranges(self) -> Iterator[ColumnElement[bool]]:
         """Yield conditions that split the table into short ranges, because reading an SQLite file blocks writers."""
         key = _RIGHTS.primary_key.columns
-        following = select(*key).order_by(*key).offset(_STRETCH).limit(1)
+        following = select(*key).order_by(*key).offset(_RANGE_ROWS).limit(1)
         rest: ColumnElement[bool] = true()
-        while self.engine.name == "sqlite" and (end := self.one(following.where(rest))):
+        while self.engine.name == "sqlite" and (end := self.first_row(following.where(rest))):
             yield and_(rest, tuple_(*key) < tuple(end))
             rest = tuple_(*key) >= tuple(end)
         yield rest
 
     def confirmed(self) -> int:
         counted = _COUNT.where(~_IS_IN_FLIGHT)  # marks set during the count may or may not be included
-        return sum(self.rows(counted.where(stretch))[0][0] for stretch in self._stretches())
+        return sum(self.rows(counted.where(key_range))[0][0] for key_range in self._key_ranges())
 
     def attendance(self, contest: str) -> list[Attendee]:
         joined = select(_VOTERS, _RIGHTS.c.voted_at).select_from(_NAMED_RIGHTS)
@@ -205,18 +205,19 @@ class SqlRegister(Database):
 
     def connected(self) -> int:
         in_progress = _RIGHTS.c.state == Attendance.IN_PROGRESS.value
-        row = self.one(select(func.count().label("number")).select_from(_RIGHTS).where(in_progress))
+        row = self.first_row(select(func.count().label("number")).select_from(_RIGHTS).where(in_progress))
         return int(row.number) if row else 0
 
     def untouched(self) -> bool:
-        return self.one(_ANY_TOUCHED) is None
+        return self.first_row(_ANY_TOUCHED) is None
 
     def rebuild(self) -> None:
         self.write(update(_RIGHTS).values(connected_at=0))
         self._rewrite()
 
 
-def _untouched_right(voter: RegisteredVoter, slot: Slot) -> dict[str, object]:
+def _new_entitlement_row(voter: RegisteredVoter, slot: Slot) -> dict[str, object]:
+    """Return the row of an entitlement whose voter has neither connected nor voted."""
     return {
         "contest": slot.contest,
         "voter": voter.id,

@@ -34,40 +34,40 @@ def reconnect_on_replacement(engine: Engine, path: Path) -> None:
     """Reconnect when the database file is replaced; SQLite would keep writing to the unlinked one."""
 
     @event.listens_for(engine, "do_connect")
-    def note(_: object, record: Any, __: object, ___: object) -> None:
-        record.info[_FILE] = _identity(path)
+    def remember(_: object, record: Any, __: object, ___: object) -> None:
+        record.info[_FILE] = _inode(path)
 
     @event.listens_for(engine, "checkout")
     def compare(_: object, record: Any, __: object) -> None:
-        now = _identity(path)
+        now = _inode(path)
         if record.info.setdefault(_FILE, now) != now:  # unset if the engine has a `creator`
             raise DisconnectionError
 
 
-def _identity(path: Path) -> tuple[int, int]:
+def _inode(path: Path) -> tuple[int, int]:
     found = path.stat()
     return found.st_dev, found.st_ino
 
 
 class FileFingerprint:
-    """A file's metadata after the service last wrote to it. Kept in its lock file, and used under that lock."""
+    """A database file's inode, size and time after the service's last write; kept and used under its lock file."""
 
     def __init__(self, path: Path, lock: Path) -> None:
         self._path = path
         self._lock = lock
 
-    def _now(self) -> bytes:
+    def _read_metadata(self) -> bytes:
         found = self._path.stat()
         return f"{found.st_dev} {found.st_ino} {found.st_size} {found.st_mtime_ns}\n".encode()
 
-    def is_right(self) -> bool:
+    def is_current(self) -> bool:
         """Tell whether the file is unchanged since the service last wrote to it."""
-        return self._lock.read_bytes() == self._now()
+        return self._lock.read_bytes() == self._read_metadata()
 
     def renew(self) -> None:
         """Save the current metadata. If the disk is full, the file counts as written by others."""
         with suppress(OSError):  # the next writer will recount
-            self._lock.write_bytes(self._now())
+            self._lock.write_bytes(self._read_metadata())
 
 
 def create_private_file(path: Path) -> None:

@@ -170,7 +170,7 @@ def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> Publ
     _write_setup(record, prepared)
     context.register.assign_units(prepared.manifest.counting.units)
     if resealing is not None:
-        context.ballots.begin_anew()
+        context.ballots.reset_state()
     _start_log(context, signers, record.write(layout.SEAL, seal), actor)
     remove_file(private / RESEALING_FILE)
     folder.clear(SEAL)
