@@ -133,19 +133,16 @@ def test_ctrl_c_at_random_moments_prints_one_message(tmp_path) -> None:
 
 
 def test_sources_check_file_existence_only_through_one_module() -> None:
-    """`verify/rule_lookup.py` reads the package's own pages; an entry of a listing knows its kind."""
+    """`pathlib` answers False when the machine fails. `verify/rule_lookup.py` reads only the package's own pages."""
     found = [
         f"{path.name}:{node.lineno}"
         for path in SOURCES.rglob("*.py")
-        if path not in (SOURCES / "disk.py", SOURCES / "verify" / "rules.py")
+        if path not in (SOURCES / "storage" / "folder.py", SOURCES / "verify" / "rule_lookup.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call)
         and (
             getattr(node.func, "attr", "") in EXISTENCE_CHECKS
-            or "ignore_errors" in [one.arg for one in node.keywords]
-        )
-        and not re.fullmatch(
-            r"(entry|found|one|trustee)\.is_(file|dir)\(follow_symlinks=False\)", ast.unparse(node)
+            or "ignore_errors" in [keyword.arg for keyword in node.keywords]
         )
     ]
     assert found == []

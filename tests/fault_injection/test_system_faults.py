@@ -310,15 +310,15 @@ def test_verify_gives_no_verdict_when_temporary_folder_is_full(before, monkeypat
 
 
 def test_reference_check_finds_ballot_during_concurrent_publication(before, monkeypatch) -> None:
-    step, real = before("publish"), ballot_lookup._place_of
+    step, real = before("publish"), ballot_lookup._index_of
     Path("e/record/tile/0/001").write_bytes(b"unfinished")
     assert Step("check @reference --record e/record").run().status == 3
 
     def overtaken(*given):
-        monkeypatch.setattr(ballot_lookup, "_place_of", real)
+        monkeypatch.setattr(ballot_lookup, "_index_of", real)
         step.run()
         return real(*given)
 
-    monkeypatch.setattr(ballot_lookup, "_place_of", overtaken)
+    monkeypatch.setattr(ballot_lookup, "_index_of", overtaken)
     with BallotBox.open("e") as box:
         assert box.check_reference(Path("reference").read_text()).presence == "found"

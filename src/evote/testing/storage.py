@@ -29,7 +29,7 @@ def _read(storage: Storage, name: str) -> bytes:
 def _require_errno(method: Callable[[str], object], name: str, *expected: int) -> None:
     try:
         method(name)
-    except OSError as error:
+    except OSError as error:  # the suite checks the raw error
         require(error.errno in expected, f"The errno for {name!r} must be in {expected}, not {error.errno}.")
     else:
         raise AssertionError(f"The call must raise an OSError for {name!r}.")

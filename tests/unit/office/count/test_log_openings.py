@@ -10,12 +10,13 @@ from evote import Office
 from evote.board.log_writer import LogWriter, open_log
 from evote.cli import main
 from evote.office.count import pipeline
+from evote.storage import MemoryStorage, StoragePath
 from support.simulator import World, small_world
 
 
 @pytest.fixture(scope="module")
-def decrypted(tmp_path_factory) -> World:
-    made = small_world(tmp_path_factory.mktemp("openings") / "w", votes={"one-all": ["a", "b", "a"]})
+def decrypted() -> World:
+    made = small_world(StoragePath(MemoryStorage()), votes={"one-all": ["a", "b", "a"]})
     made.close()
     made.decrypt()
     return made

@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 
 from evote.board import Kind
@@ -17,10 +15,16 @@ from evote.office.lots.files import called_tie
 from evote.record import layout
 from evote.record.minutes import Minutes
 from evote.record.tally import SeatsRecord
+from evote.storage import MemoryStorage, StoragePath, copy_files
+from evote.storage.files import exists, is_file, read_bounded, remove_file, remove_tree, write_durably
 from evote.verify import audit_record, verify_closing
 from support.simulator import LAWFUL, World, contest, small_world
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c"], "two-y": ["b"]}
+
+
+def memory() -> StoragePath:
+    return StoragePath(MemoryStorage())
 
 
 def silent(*_: object) -> None:
@@ -28,16 +32,16 @@ def silent(*_: object) -> None:
 
 
 @pytest.fixture(scope="module")
-def base(tmp_path_factory) -> World:
-    made = small_world(tmp_path_factory.mktemp("t") / "w", votes=VOTES)
+def base() -> World:
+    made = small_world(memory(), votes=VOTES)
     made.close()
     made.decrypt()
     return made
 
 
 @pytest.fixture
-def world(base, tmp_path) -> World:
-    return base.copy(tmp_path / "w")
+def world(base) -> World:
+    return base.copy(memory())
 
 
 def kinds(world: World) -> list[Kind]:
@@ -81,7 +85,7 @@ def test_tally_overwrites_unlogged_share_file_but_rejects_stray_files(world) -> 
         finish_tally(world.folder, silent)  # a stranger's file: the record does not verify
     assert caught.value.check == "REC-1"
     for name in ("results/two-z.json", "sums/stale.json"):
-        (world.record.path / name).unlink()
+        remove_file(world.record.path / name)
     finish_tally(world.folder, silent)
     assert audit_record(world.record.path).verified
 
@@ -89,12 +93,12 @@ def test_tally_overwrites_unlogged_share_file_but_rejects_stray_files(world) -> 
 def test_posted_trustees_lists_only_trustees_with_all_decryption_shares(world) -> None:
     closing = verify_closing(world.record.path)
     assert posted_trustees(world.folder, closing) == ["garnier", "moreau", "roux"]
-    (world.folder / "inbox" / "moreau" / "two-y.json").unlink()
+    remove_file(world.folder / "inbox" / "moreau" / "two-y.json")
     assert posted_trustees(world.folder, closing) == ["garnier", "roux"]
 
 
-def test_tally_without_ballots_needs_no_trustee(tmp_path) -> None:
-    world = small_world(tmp_path / "w", votes={})
+def test_tally_without_ballots_needs_no_trustee() -> None:
+    world = small_world(memory(), votes={})
     world.close()
     outcome = finish_tally(world.folder, silent)
     assert {result.counts for result in outcome.results.values()} == {(0, 0, 0, 0)}
@@ -103,40 +107,40 @@ def test_tally_without_ballots_needs_no_trustee(tmp_path) -> None:
 
 
 def test_tally_without_log_key_writes_results_outside_record(world) -> None:
-    shutil.rmtree(world.private)
+    remove_tree(world.private)
     before = sorted(world.record.files())
     outcome = finish_tally(world.folder, silent)
     assert not outcome.ended
     assert sorted(world.record.files()) == before
-    assert (outcome.folder / "results" / "one-all.json").is_file()
+    assert is_file(outcome.folder / "results" / "one-all.json")
 
 
 def lose_state(world: World) -> None:
-    (world.private / "log.json").unlink()
+    remove_file(world.private / "log.json")
 
 
 def damage_state(world: World) -> None:
-    (world.private / "log.json").write_bytes(b"{")
+    write_durably(world.private / "log.json", b"{")
 
 
 def restore_state(world: World) -> None:
-    state = (world.private / "log.json").read_bytes()
+    state = read_bounded(world.private / "log.json", 4096)
     start_tally(world.folder, silent)
-    (world.private / "log.json").write_bytes(state)
+    write_durably(world.private / "log.json", state)
 
 
 def damage_journal(world: World) -> None:
     start_tally(world.folder, silent)
-    (world.private / "events" / "1.json").write_bytes(b"")
+    write_durably(world.private / "events" / "1.json", b"")
 
 
 @pytest.mark.parametrize(
     ("lose", "check"),
     [(lose_state, "BRD-18"), (damage_state, "ENC-5"), (restore_state, "BRD-18"), (damage_journal, "EVT-1")],
 )
-def test_tally_yields_results_even_if_log_is_unwritable(world, tmp_path, lose, check) -> None:
+def test_tally_yields_results_even_if_log_is_unwritable(world, lose, check) -> None:
     """RES-5"""
-    copy = world.copy(tmp_path / "whole")
+    copy = world.copy(memory())
     lose(world)
     with pytest.raises(StateError) as caught:
         start_tally(world.folder, silent)
@@ -146,25 +150,25 @@ def test_tally_yields_results_even_if_log_is_unwritable(world, tmp_path, lose, c
     assert (outcome.ended, outcome.unlogged.check) == (False, check)
     assert sorted(world.record.files()) == before
     assert outcome.results == finish_tally(copy.folder, silent).results
-    shutil.rmtree(world.private)
-    shutil.copytree(copy.private, world.private)
-    shutil.rmtree(world.record.path)
-    shutil.copytree(copy.record.path, world.record.path)
+    remove_tree(world.private)
+    copy_files(copy.private, world.private)
+    remove_tree(world.record.path)
+    copy_files(copy.record.path, world.record.path)
     assert finish_tally(world.folder, silent).ended
 
 
 def test_ended_tally_is_readable_without_private_folder(world) -> None:
     done = finish_tally(world.folder, silent)
-    shutil.rmtree(world.private)
+    remove_tree(world.private)
     again = finish_tally(world.folder, silent)
     assert (again.ended, again.results, again.seats) == (True, done.results, done.seats)
-    assert not (world.folder / "opened").exists()
+    assert not exists(world.folder / "opened")
 
 
-def test_tally_after_interrupted_closing_raises_state_error(tmp_path) -> None:
-    world = small_world(tmp_path / "w", votes=VOTES)
+def test_tally_after_interrupted_closing_raises_state_error() -> None:
+    world = small_world(memory(), votes=VOTES)
     world.close()
-    (world.record.path / layout.CLOSING_CHECKPOINT).unlink()
+    remove_file(world.record.path / layout.CLOSING_CHECKPOINT)
     for step in (start_tally, lambda *given: finish_tally(given[0], given[1])):
         with pytest.raises(StateError) as caught:
             step(world.folder, silent)
@@ -175,9 +179,9 @@ def test_tally_after_interrupted_closing_raises_state_error(tmp_path) -> None:
 
 
 @pytest.fixture
-def tied(tmp_path) -> World:
+def tied() -> World:
     by_lot = contest("one", lists=2, seats=1).replace(tie_rule=("most-votes", "lot"))
-    made = small_world(tmp_path / "w", votes={"one-all": ["a", "b", "blank"]}, contests=(by_lot,))
+    made = small_world(memory(), votes={"one-all": ["a", "b", "blank"]}, contests=(by_lot,))
     made.close()
     made.decrypt()
     return made
@@ -212,10 +216,10 @@ def test_minutes_list_trustees_who_decrypted(world) -> None:
     ]
 
 
-def test_ended_tally_keeps_seats_after_drawing_files_are_deleted(tmp_path) -> None:
+def test_ended_tally_keeps_seats_after_drawing_files_are_deleted() -> None:
     """The seats of a tie by lot are those of the recorded drawing; a later call with another changes nothing."""
     by_lot = contest("one", lists=2, seats=1).replace(tie_rule=("most-votes", "lot"))
-    world = small_world(tmp_path / "world", votes={"one-all": ["a", "b"]}, contests=(by_lot,))
+    world = small_world(memory(), votes={"one-all": ["a", "b"]}, contests=(by_lot,))
     world.close()
     start_tally(world.folder, lambda *_: None)
     world.decrypt()
@@ -226,7 +230,7 @@ def test_ended_tally_keeps_seats_after_drawing_files_are_deleted(tmp_path) -> No
     first = finish_tally(world.folder, lambda *_: None)
     assert [one.seats for one in first.seats["one"].lists] == [0, 1]
     assert audit_record(world.record.path).verified
-    shutil.rmtree(world.folder / "draws")
+    remove_tree(world.folder / "draws")
     again = finish_tally(world.folder, lambda *_: None)
     assert again.seats == first.seats
     assert again.results == first.results
