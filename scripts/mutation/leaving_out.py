@@ -21,7 +21,7 @@ from typing import Any
 
 HASHES = {"challenge", "framed_digest", "DecryptionContext", "sha256"}
 LISTS = ast.Tuple | ast.List | ast.Set
-CHECKS = re.compile(r"_*(verify|check|require|audit|fail|raise)(_\w+)?")
+CHECKS = re.compile(r"(?!verify_type$)_*(verify|check|require|audit|fail|raise)(_\w+)?")
 CALLERS = {"AssertionError", "NotEligible", "ParameterError", "StateError", "StorageError", "ValueError"}
 """Errors that say nothing of evidence."""
 RULE = re.compile(r"'[A-Z]{3}-\d+'|check=check|_malformed\(")

@@ -49,6 +49,7 @@ UNTOUCHED = (
     "board.operations_journal",
     "board.pending_acts",
     "board.trustee_inbox",
+    "protocol.sealing",
     "verify.claims.proposed_acts",
     "verify.claims.share_availability",
     "verify.equation_examples",
@@ -57,7 +58,7 @@ UNTOUCHED = (
     "verify.parallel.engine",
     "verify.parallel.work_units",
 )
-"""Modules that are not mutated: they move files, explain, cache or distribute work, and give no verdict."""
+"""Modules that are not mutated: they build or move files, explain, cache or distribute work."""
 TESTS = (
     "tests/vectors/test_vectors.py",
     "tests/records/test_selftest_archive.py",

@@ -52,11 +52,11 @@ class RespawningPool(Executor):
         self._count = min(count, 61) if os.name == "nt" else count  # Windows cannot wait for more processes
         self._lost = lost
         self._lock = threading.RLock()
-        self._started = time.monotonic()
+        self._pool_started_at = time.monotonic()
         self._pool = first or self._start()
 
     def _start(self) -> ProcessPoolExecutor:
-        self._started = time.monotonic()
+        self._pool_started_at = time.monotonic()
         return ProcessPoolExecutor(self._count, mp_context=get_context("spawn"), initializer=_init_worker)
 
     def submit(
@@ -108,7 +108,7 @@ class RespawningPool(Executor):
     def kill(self, older: float = 0.0) -> None:
         """Kill all workers, unless the pool is less than `older` seconds old; their calls are retried."""
         with self._lock:
-            if time.monotonic() - self._started < older:
+            if time.monotonic() - self._pool_started_at < older:
                 return
             for process in self._running().values():
                 process.kill()
