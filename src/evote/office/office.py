@@ -176,7 +176,7 @@ class Office(Generic[LocationT_co]):
     @property
     def record(self) -> LocationT_co:
         """The folder of public files, which anybody can verify and which is to be published."""
-        return cast("LocationT_co", ElectionFolder(self.folder).record.path)
+        return ElectionFolder(self.folder).record.path
 
     def agenda(self) -> Agenda:
         """Return the election's status: the steps completed, the next step, and who must take it (BOX-18)."""
@@ -318,7 +318,7 @@ class Office(Generic[LocationT_co]):
         return paths
 
     def unclaimed_shares(self) -> list[str]:
-        """Return the names of the trustees whose share files are still in the common folder they were dealt into."""
+        """Return the names of the trustees whose share files are still in the disk folder they were dealt into."""
         return [file.header.name for file in unclaimed_share_files(self.folder).values()]
 
     def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
@@ -450,7 +450,7 @@ class Office(Generic[LocationT_co]):
             return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
 
     def pack_record(self, out: Path) -> None:
-        """Write the record of a closed vote as one tar file for download, replacing any earlier one (ARC-4)."""
+        """Write the record of a closed vote as a tar file on a disk, replacing any earlier one (ARC-4)."""
         from evote.office.archive.writer import pack_record
 
         pack_record(self.folder, out)

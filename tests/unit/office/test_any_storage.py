@@ -123,6 +123,8 @@ class SignedElection:
         assert office.declare_no_candidates("board", removing=bool) == ("Three",)
         assert office.add_profession("council", "x", self.files / "x.TXT").file.endswith(".txt")
         office.attach_text("meeting.budget", self.files / "budget.txt")
+        assert sorted(office.attachments().values()) == [b"The budget.", b"Vote for us."]
+        assert [voter.id for voter in office.voters()] == ["ada", "bea", "cyd"]
         drawing = office.drawing("council")
         for name in ("Ada", "Bea"):
             drawing.commit(name, "words")
@@ -142,6 +144,8 @@ class SignedElection:
         ]
         assert [trustee.person.id for trustee in self.trustees] == list(CODES)
         assert office.check_list()
+        assert len(office.derive_secret("tests")) == 32
+        assert office.unclaimed_shares() == []  # only folders on a disk are remembered
         self.signed(office.seal)
 
     def seal_again(self) -> None:
@@ -186,6 +190,7 @@ class SignedElection:
             assert (box.status("ada"), box.without_candidates("ada")) == ({"council": "voted"}, ("board",))
             assert box.attendance_proof("ada", "council") == box.attendance_note("ada", "council")
             assert (box.turnout()["council"], box.publish(forced=True)) == (2, 2)
+            assert self.office.connected_voters() == 0
             box.turnout_by_hour()
             box.follow_log()
             assert box.check_reference(receipt.reference)
@@ -208,6 +213,7 @@ class SignedElection:
         with pytest.raises(StateError) as caught:
             office.count()
         assert caught.value.check == "SEA-6"
+        assert [tie.subject.contest for tie in office.open_ties()] == ["council"]
         office.draw_by_hand("council", ["y", "x"], witnesses=["Chair"])
         assert office.count(remarks="No complaint.").unsigned
         self.sign()
@@ -237,7 +243,7 @@ class SignedElection:
 
 
 def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_io(
-    uncalled, monkeypatch
+    uncalled, monkeypatch, tmp_path
 ) -> None:
     with closing(asyncio.new_event_loop()) as loop, without_io():  # a new loop opens a pair of sockets
         election = SignedElection(MemoryStorage)
@@ -254,6 +260,7 @@ def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_i
             ["board"],
             "deal_keys",
         )
+    election.office.pack_record(tmp_path / "record.tar")  # its output needs a disk
     assert uncalled == set()
 
 

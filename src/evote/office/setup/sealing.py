@@ -21,7 +21,7 @@ from evote.box.context import BoxContext
 from evote.box.operations_log import election_detail, publish_operations
 from evote.box.phase import log_phase
 from evote.box.roll_proofs import cache_missing_trees
-from evote.box.service_keys import ServiceKeys, create_service_keys
+from evote.box.service_keys import create_service_keys
 from evote.box.stores.locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.encoding import Document
@@ -46,7 +46,7 @@ from evote.office.setup.validation import (
 )
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
-from evote.protocol.sealing import make_seal
+from evote.protocol.sealing import ServiceKeys, make_seal
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
