@@ -17,7 +17,7 @@ import pytest
 from evote.languages import translations
 from evote.office.ceremony import dealing
 from evote.phrases import Phrase
-from evote.storage.leftovers import is_leftover
+from evote.storage.files import is_leftover
 from evote.verify.audit import audit_record
 from fault_injection.scenario import STEPS, Step, command, step_index
 from fault_injection.sweep import memoising

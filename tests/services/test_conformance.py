@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy.engine import make_url
 
-from evote.box.stores.engines import connect, read_url
+from evote.box.stores.connect import connect, read_url
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StateError, StorageError

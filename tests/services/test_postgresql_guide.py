@@ -117,7 +117,7 @@ def test_postgresql_guide_failover_keeps_committed_rows(server, servers) -> None
 
 
 ADAPTERS = """
-from evote.box.stores.engines import connect, sqlite_url
+from evote.box.stores.connect import connect, sqlite_url
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
 

@@ -1,20 +1,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Inclusion proofs for a voter's entry on the sealed roll and their mark in the closing.
 
-The cached trees need no backup: missing or damaged ones are rebuilt from the register.
+The Merkle trees are cached in files named after their roots, and everything read is checked against the root. The
+cache needs no backup: missing or damaged trees are rebuilt from the register.
 
 Spec: BOX-3, ATT-2, ATT-3
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from bisect import bisect_left
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
-from typing import Final, NamedTuple, TypeVar
+from itertools import accumulate
+from typing import BinaryIO, Final, NamedTuple, Self, TypeVar
 
 from evote.box.context import BoxContext
-from evote.box.merkle_cache import TREES, CachedTree, cache_tree, prune_cache
 from evote.box.phase import Phase
+from evote.crypto.merkle import (
+    HASH_BYTES,
+    fold_level,
+    leaf_hash,
+    tree_inclusion,
+    tree_root,
+    verify_inclusion,
+)
 from evote.encoding import encode_base64url
 from evote.errors import (
     BoardInconsistency,
@@ -22,18 +33,30 @@ from evote.errors import (
     EvoteError,
     StateError,
     VerificationError,
+    WrongFile,
 )
 from evote.manifest import RollCommitment
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.attendance import UnitTrees, roll_entry, unit_trees
 from evote.record.ballot import Slot
+from evote.record.log_tiles import split_hashes
 from evote.record.roll import voter_salt
-from evote.storage.files import hold_lock
+from evote.storage.files import (
+    entries_of,
+    hold_lock,
+    make_folder,
+    open_plain,
+    remove_file,
+    storing,
+    write_durably,
+)
+from evote.storage.location import Location
 
 Found = TypeVar("Found")
 _LOCK: Final = "trees.lock"
 _ATTEMPTS: Final = 2
+TREES: Final = "trees"
 
 
 class RollProof(NamedTuple):
@@ -182,3 +205,100 @@ def _wrong_roll_error(unit: str) -> StateError:
 
 def _changed_marks_error(unit: str) -> VerificationError:
     return VerificationError("The closing does not confirm this voter's status.", check="ATT-6", subject=unit)
+
+
+class CachedTree:
+    """A Merkle tree in an open cache file: its 32-byte entries, then every level of complete subtrees above them."""
+
+    def __init__(self, path: Location, file: BinaryIO, root: bytes, size: int) -> None:
+        self._path, self._file = path, file
+        self._root, self._size = root, size
+        self._starts = list(accumulate((size >> height for height in range(size.bit_length())), initial=0))
+
+    @classmethod
+    @contextmanager
+    def open(cls, private: Location, root: bytes, size: int) -> Iterator[Self | None]:
+        """Open the tree whose root and size the seal or closing gives; yield None if it is not cached."""
+        path = _path(private, root)
+        try:
+            file = open_plain(path)
+        except WrongFile:
+            yield None
+            return
+        with file:
+            yield cls(path, file, root, size)
+
+    def find(self, entry: bytes) -> int:
+        """Bisect a sorted tree for an entry; raise `BoardInconsistency` if the file is truncated (BRD-2)."""
+        return bisect_left(range(self._size), entry, key=self._entry)
+
+    def prove(self, place: int, entry: bytes) -> tuple[bytes, ...]:
+        """Return a verified inclusion proof; raise `BoardInconsistency` for a wrong entry or damaged file (BRD-2)."""
+        if not 0 <= place < self._size:
+            raise _missing()
+        proof = tree_inclusion(place, self._size, self._node)
+        verify_inclusion(place, self._size, leaf_hash(entry), proof, self._root)
+        return tuple(proof)
+
+    def is_intact(self) -> bool:
+        """Read the whole cache file and tell whether it matches the tree's root."""
+        data = self._read(2 * self._size + 1, 0)
+        entries = split_hashes(data)[: self._size]
+        return (
+            len(entries) == self._size
+            and data == _pack(entries)
+            and tree_root(self._size, self._node) == self._root
+        )
+
+    def remove(self) -> None:
+        """Remove the cache file so that the tree is rebuilt."""
+        remove_file(self._path)
+
+    def _node(self, height: int, index: int) -> bytes:
+        """Return the hash of a complete subtree; at height 0, of a leaf."""
+        return self._entry(self._starts[height] + index) if height else leaf_hash(self._entry(index))
+
+    def _entry(self, index: int) -> bytes:
+        data = self._read(1, index)
+        if len(data) != HASH_BYTES:
+            raise _missing()
+        return data
+
+    def _read(self, count: int, index: int) -> bytes:
+        with storing(self._path):
+            self._file.seek(index * HASH_BYTES)
+            return self._file.read(count * HASH_BYTES)
+
+
+def cache_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None:
+    """Write the cache file of a Merkle tree of 32-byte entries, readable only by its owner."""
+    path = _path(private, root)
+    with storing(path):
+        make_folder(path.parent, mode=0o700)
+    write_durably(path, _pack(entries), mode=0o600)
+
+
+def prune_cache(private: Location, roots: Collection[bytes]) -> set[bytes]:
+    """Remove all cached files except the trees of these roots; return the roots that have no tree yet."""
+    folder = private / TREES
+    names = {entry.name for entry in entries_of(folder, leftovers=True) if entry.kind == "file"}
+    for name in names - {root.hex() for root in roots}:
+        remove_file(folder / name)
+    return {root for root in roots if root.hex() not in names}
+
+
+def _path(private: Location, root: bytes) -> Location:
+    return private / TREES / root.hex()
+
+
+def _pack(entries: Sequence[bytes]) -> bytes:
+    """Return the contents of a cache file: the entries, then each level of hashes."""
+    parts, level = list(entries), fold_level([leaf_hash(entry) for entry in entries])
+    while level:
+        parts += level
+        level = fold_level(level)
+    return b"".join(parts)
+
+
+def _missing() -> BoardInconsistency:
+    return BoardInconsistency("This entry is not in the tree.", check="BRD-2")

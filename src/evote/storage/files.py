@@ -22,13 +22,20 @@ from evote.errors import EncodingError, StorageError, WrongFile, concerning, is_
 from evote.notices import leave_alone
 from evote.phrases import printable
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
-from evote.storage.leftovers import is_leftover
 from evote.storage.location import Location, LocationLike, as_location, locate
 
 _TEMPORARY: Final = re.compile(r"\.(?!_).*\.tmp")
 _SMALL_FILE: Final = 8192  # bytes
 AnyDocument = TypeVar("AnyDocument", bound=Document)
 AnyLocation = TypeVar("AnyLocation", bound=Location)
+_LEFTOVER: Final = re.compile(
+    r"""\.(DS_Store|AppleDouble|Spotlight-V100|fseventsd|TemporaryItems|localized|directory|stfolder)
+    | \.(_|Trash|nfs|~lock\.|dropbox).* | \..*\.(swp|tmp|icloud)
+    | __MACOSX | Icon\r | (eh)?Thumbs\.db | desktop\.ini | \$RECYCLE\.BIN | System\ Volume\ Information
+    | lost\+found | @eaDir | .*(~|:Zone\.Identifier) | ~\$.* | \#.*\# | .*\.sync-conflict-\d{8}-.*
+    | .+(\([^()]+\)|\ (\d+|copy|copie))(\.\w+)*""",
+    re.VERBOSE | re.IGNORECASE | re.ASCII,
+)
 
 
 class FolderEntry(NamedTuple, Generic[AnyLocation]):
@@ -334,3 +341,8 @@ def checkpoint_lock(private: Location) -> Iterator[None]:
         return
     with hold_lock(private / "checkpoint.lock"):
         yield
+
+
+def is_leftover(name: str) -> bool:
+    """Tell whether any part of a relative path is a leftover of an operating system or editor."""
+    return any(map(_LEFTOVER.fullmatch, name.split("/")))

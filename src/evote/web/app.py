@@ -18,7 +18,7 @@ from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.record.ballot import Ballot
 from evote.storage.location import LocationLike, as_location
-from evote.web import file_routes, public_routes, voter_routes
+from evote.web import api_routes, file_routes
 from evote.web.errors import handle_http_error, handle_library_error, handle_validation_error
 from evote.web.middleware import BodyLimits, ResponseGuard
 from evote.web.publisher import publishing
@@ -88,8 +88,8 @@ def create_app(
     )
     folder = None if record is None else as_location(record)
     app.state.service = Service(box, authenticate, bureau, host, folder, threads)
-    for part in (voter_routes, public_routes, file_routes):
-        app.include_router(part.router, prefix=_PREFIX)
+    for router in (api_routes.voter_router, api_routes.public_router, file_routes.router):
+        app.include_router(router, prefix=_PREFIX)
     _add_middleware(app, body_seconds)
     return app
 

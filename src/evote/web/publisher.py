@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Publishing due ballots in a background task of a web process.
 
-Spec: WEB-8, BOX-9
+Spec: WEB-8, BOX-9, BOX-20
 """
 
 from __future__ import annotations
 
+import asyncio
 import logging
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from typing import Final
+from collections.abc import AsyncIterator, Iterator
+from contextlib import asynccontextmanager, contextmanager
+from errno import EMFILE, ENFILE
+from typing import Any, Final
 
 import anyio
 from anyio.to_thread import run_sync
@@ -17,7 +19,6 @@ from anyio.to_thread import run_sync
 from evote.box import BallotBox
 from evote.box.stores.operator_log import ClockJumpDetector, log_for_operator, log_if_slow
 from evote.errors import EvoteError, StorageError
-from evote.web.file_limit_logging import logging_file_limit
 
 log = logging.getLogger("evote.web")
 _SLOW_SECONDS: Final = 120.0
@@ -66,3 +67,32 @@ async def _publish(box: BallotBox, every: float) -> None:
             log.warning("Publication is working again.")
         last_error = failure
         await anyio.sleep(every)
+
+
+@contextmanager
+def logging_file_limit() -> Iterator[None]:
+    """Log a lack of file descriptors once a minute, unless the loop has its own handler or is not asyncio's."""
+    try:
+        loop = asyncio.get_running_loop()
+    except RuntimeError:
+        loop = None
+    if loop is None or loop.get_exception_handler() is not None:
+        yield
+        return
+    loop.set_exception_handler(_handle)
+    try:
+        yield
+    finally:
+        loop.set_exception_handler(None)
+
+
+def _handle(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+    """Log a lack of file descriptors for the operator; pass other errors to asyncio's default handler."""
+    error = context.get("exception")
+    if isinstance(error, OSError) and error.errno in (EMFILE, ENFILE):
+        log_for_operator(
+            "No file descriptor is left, so voters wait. Raise the limit of the service (systemd: LimitNOFILE), "
+            "and limit connections in the proxy."
+        )
+    else:
+        loop.default_exception_handler(context)

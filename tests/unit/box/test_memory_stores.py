@@ -18,7 +18,7 @@ from sqlalchemy import NullPool, create_engine
 
 from evote.box import BallotBox
 from evote.box.stores import Places, StoreLocations
-from evote.box.stores.memory_database import memory_database
+from evote.box.stores.connect import memory_database
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StorageError

@@ -15,8 +15,7 @@ import pytest
 
 from evote.box import BallotBox
 from evote.box.context import BoxContext
-from evote.box.merkle_cache import CachedTree, cache_tree
-from evote.box.roll_proofs import cache_missing_trees, prove_roll_entry
+from evote.box.roll_proofs import CachedTree, cache_missing_trees, cache_tree, prove_roll_entry
 from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of, verify_inclusion
 from evote.errors import BoardInconsistency, NotEligible, StateError, StorageError
 from evote.office.setup import folder
@@ -118,7 +117,7 @@ def test_unreadable_cached_roll_tree_raises_storage_error_without_rebuild(
     context = world.context()
     before = {path: path.stat().st_ino for path in _trees(world)}
     assert context.manifest
-    monkeypatch.setattr("evote.box.merkle_cache.open_plain", lambda _: MagicMock(read=refuse))
+    monkeypatch.setattr("evote.box.roll_proofs.open_plain", lambda _: MagicMock(read=refuse))
     with pytest.raises(StorageError):
         prove_roll_entry(context, "council", "bea")
     assert {path: path.stat().st_ino for path in _trees(world)} == before

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.stores.engines import connect, sqlite_url
+from evote.box.stores.connect import connect, sqlite_url
 from evote.box.stores.interfaces import BoxState, SealedBallot
 from evote.box.stores.sealed_ballots import SealedBallots
 from evote.box.stores.slot_key import SlotKeyFiles

@@ -16,8 +16,14 @@ import pytest
 from sqlalchemy import create_engine
 
 from evote.box import BallotBox
-from evote.box.stores.connect import open_stores, resolve_locations, save_locations
-from evote.box.stores.engines import connect, read_url, sqlite_url
+from evote.box.stores.connect import (
+    connect,
+    open_stores,
+    read_url,
+    resolve_locations,
+    save_locations,
+    sqlite_url,
+)
 from evote.box.stores.locations import StoreLocations
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister

@@ -1,33 +1,46 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opening the two stores of an election.
+"""Opening an election's register and ballot store: database URLs, engines, and databases in memory.
 
-Spec: BOX-2
+Spec: BOX-2, STO-3
 """
 
 from __future__ import annotations
 
+import sqlite3
+import threading
 from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
-from typing import TypeVar
+from typing import Final, TypeVar, cast
+from weakref import WeakKeyDictionary, finalize
 
-from sqlalchemy import Engine
+from sqlalchemy import Engine, QueuePool, create_engine, make_url
+from sqlalchemy.engine import URL
+from sqlalchemy.exc import SQLAlchemyError
 
+from evote.box.stores import postgresql
 from evote.box.stores.database import Database
-from evote.box.stores.engines import connect, read_url, sqlite_url, verify_durable
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
-from evote.box.stores.memory_database import memory_database
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
-from evote.errors import ParameterError
+from evote.errors import CouldNotCheck, ParameterError
 from evote.phrases import printable
 from evote.storage.files import is_file, read_document, write_durably
+from evote.storage.interface import Storage
 from evote.storage.location import Location, locate
 from evote.storage.memory import MemoryStorage
 
 _Sql = TypeVar("_Sql", bound=Database)
 _Adapter = TypeVar("_Adapter")
+_SQLITE: Final = "sqlite"
+_POSTGRESQL: Final = "postgresql"
+_DRIVERS: Final = {_SQLITE: "pysqlite", _POSTGRESQL: "psycopg"}
+_WAIT_SECONDS: Final = 60
+_FILE_CONNECTIONS: Final = 40  # an SQLite file has no limit of its own
+_LOCK: Final = threading.Lock()
+# A database must never refer to its storage, or neither would be freed.
+_DATABASES: Final[WeakKeyDictionary[Storage, dict[tuple[type, str], Database]]] = WeakKeyDictionary()
 
 
 def save_locations(private: Location, register: str, box: str, spare: str) -> None:
@@ -116,3 +129,91 @@ def open_stores(
         box: BoxStore = open_store(SqlBox, locations.box)
         opened.pop_all()
     return register, box
+
+
+def read_url(url: str) -> URL:
+    """Parse a database URL.
+
+    Args:
+        url: `sqlite:///relative.db` (to the working folder), `sqlite:////absolute.db` or
+            `postgresql+psycopg://role@host/database`; secret if it holds a password.
+
+    Raises:
+        ParameterError: Another kind of database, or no database is named (BOX-2).
+    """
+    try:
+        found = make_url(
+            url.replace("postgres://", "postgresql://", 1) if url.startswith("postgres://") else url
+        )
+        backend, name = found.get_backend_name(), found.drivername
+    except (SQLAlchemyError, ValueError):
+        found, backend, name = URL.create("none"), "", ""
+    driver = f"{backend}+{_DRIVERS.get(backend, '')}"
+    if backend not in _DRIVERS or name not in (backend, driver) or not found.database:
+        raise _unsupported()
+    return verify_durable(found.set(drivername=driver))
+
+
+def verify_durable(url: URL) -> URL:
+    """Return the URL, unless it names an SQLite database in memory, which would lose ballots at a restart (BOX-2)."""
+    in_memory = ":memory:" in (url.database or ":memory:") or {"memory", "memdb"} & set(url.query.values())
+    if url.get_backend_name() == _SQLITE and in_memory:
+        raise _unsupported()
+    return url
+
+
+def _unsupported() -> ParameterError:
+    return ParameterError(
+        "Specify a database as sqlite:///path or postgresql+psycopg://role@host/database.", check="BOX-2"
+    )
+
+
+def sqlite_url(path: Path) -> URL:
+    """Return the URL of an SQLite file."""
+    return URL.create(f"{_SQLITE}+{_DRIVERS[_SQLITE]}", database=str(path))
+
+
+def connect(url: URL) -> Engine:
+    """Create an SQLAlchemy engine; fails if `EVOTE_CONNECTIONS` is invalid or the driver is missing (BOX-2)."""
+    is_file = url.get_backend_name() == _SQLITE
+    try:
+        return create_engine(
+            url,
+            hide_parameters=True,
+            pool_size=_FILE_CONNECTIONS if is_file else postgresql.pool_size(),
+            max_overflow=0,
+            pool_timeout=_WAIT_SECONDS,
+            pool_use_lifo=is_file,  # the last connection used has a warm cache
+            pool_pre_ping=not is_file,  # the server may have been replaced by its standby
+        )
+    except ImportError:
+        raise CouldNotCheck(
+            "PostgreSQL needs psycopg; to install it: pip install 'psycopg[binary,pool]'", check="BOX-2"
+        ) from None
+
+
+class _LastingConnection(sqlite3.Connection):
+    """A connection that stays open when its pool discards it, since closing it would erase the database."""
+
+    def close(self) -> None:
+        self.rollback()
+
+
+def memory_database(storage: Storage, kind: type[_Sql], owner: str, *, create: bool) -> _Sql:
+    """Return the register or box of the election folder `owner`; it lasts as long as the storage object."""
+    with _LOCK:
+        databases = _DATABASES.setdefault(storage, {})
+        if (kind, owner) not in databases:
+            connection = sqlite3.connect(":memory:", check_same_thread=False, factory=_LastingConnection)
+            finalize(storage, sqlite3.Connection.close, connection).atexit = False
+            # The pool lends its only connection to one thread at a time, which isolates transactions.
+            engine = create_engine(
+                "sqlite://",
+                creator=lambda: connection,
+                poolclass=QueuePool,
+                pool_size=1,
+                max_overflow=0,
+                hide_parameters=True,
+            )
+            databases[kind, owner] = kind(engine, owner, create=create, in_memory=True)
+        return cast("_Sql", databases[kind, owner])

@@ -1,22 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The locations of an election's two stores.
+"""The locations of an election's two stores, and checks of the private folder that holds them by default.
 
-Spec: BOX-2
+Spec: BOX-2, BOX-12
 """
 
 from __future__ import annotations
 
+import os
 import re
 import secrets
+from contextlib import suppress
 from dataclasses import dataclass
+from functools import lru_cache
+from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from evote.board.damage_check import damaged_file_error
 from evote.board.record_folder import ElectionFolder
 from evote.box.stores.interfaces import BoxStore, RegisterStore
-from evote.box.stores.network_disk_check import warn_if_remote
 from evote.encoding import Document, Field
 from evote.errors import StateError
+from evote.notices import notice
 from evote.phrases import printable
 from evote.storage.files import exists, is_file, is_folder, read_bounded, write_durably
 from evote.storage.location import Location
@@ -28,6 +32,10 @@ if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
 STORES_FILE: Final = "stores.json"
 _OWNER_FILE: Final = "place"
 _MAX_URL: Final = 2000
+MOUNTS: Final = Path("/proc/self/mounts")
+_REMOTE: Final = re.compile(
+    r"nfs4?|cifs|smb3|smbfs|9p|afs|ceph|lustre|davfs|vboxsf|fuse\.(sshfs|rclone|glusterfs|s3fs|gcsfuse|gvfsd-fuse)"
+)
 
 
 class StoresFile(Document):
@@ -91,3 +99,30 @@ def database_owner_id(private: Location, *, create: bool) -> str:
     if not re.fullmatch(rb"[0-9a-f]{32}", mark := read_bounded(path, 64)):
         raise damaged_file_error(path)
     return mark.decode()
+
+
+def warn_if_remote(folder: Location) -> None:
+    """Warn once if a folder is on a network file system (Linux only), where locks and SQLite are unreliable."""
+    if isinstance(folder, Path):  # only a file system has mounts
+        _warn_once(folder)
+
+
+@lru_cache(64)
+def _warn_once(folder: Path) -> None:
+    kind = ""
+    with suppress(OSError):  # no mount table on this system
+        place, depth = folder.resolve(), 0
+        for line in MOUNTS.read_bytes().splitlines():
+            _, point, system = line.split(b" ")[:3]
+            mounted = Path(
+                os.fsdecode(re.sub(rb"\\([0-7]{3})", lambda found: bytes([int(found[1], 8)]), point))
+            )
+            if len(mounted.parts) >= depth and place.is_relative_to(mounted):
+                kind, depth = os.fsdecode(system), len(mounted.parts)
+    if _REMOTE.fullmatch(kind):
+        notice(
+            "{folder} is on a network file system ({kind}), where ballots can be lost; move the election "
+            "to a local disk.",
+            folder=printable(folder),
+            kind=kind,
+        )

@@ -22,8 +22,7 @@ from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
 from evote.record.attendance_list import MAX_LIST_BYTES
-from evote.storage.files import is_folder, open_plain, unreadable, walk_files
-from evote.storage.leftovers import is_leftover
+from evote.storage.files import is_folder, is_leftover, open_plain, unreadable, walk_files
 from evote.storage.location import Location, name_below
 
 PURGE_FILE: Final = "purge.json"

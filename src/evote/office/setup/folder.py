@@ -20,8 +20,7 @@ from evote.box.context import BoxContext
 from evote.box.operations_log import record_operation
 from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.service_keys import create_service_keys
-from evote.box.stores.locations import StoreLocations, has_stores_file
-from evote.box.stores.network_disk_check import warn_if_remote
+from evote.box.stores.locations import StoreLocations, has_stores_file, warn_if_remote
 from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError
 from evote.manifest import Draft, RollCommitment
