@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Languages, message catalogues and the time zone used for display.
+"""Translating the library's messages, and choosing the time zone in which it shows times.
 
 Spec: LNG
 """
@@ -28,6 +28,7 @@ __all__ = [
 
 Language = Literal["fr", "en"]
 LANGUAGES: Final[tuple[Language, ...]] = ("fr", "en")
+"""The languages into which messages and documents are translated."""
 DOMAIN: Final = "evote"
 CATALOGUES: Final = Path(__file__).parent / "locale"
 DEFAULT_ZONE: Final = "Europe/Paris"
@@ -77,7 +78,7 @@ def translations(language: Language) -> NullTranslations:
 
 
 def say_in(language: Language, text: Phrase | Exception | str) -> str:
-    """Translate a phrase, an error of this library or a template without values.
+    """Return a `Phrase`, an error of this library or a plain message as text in a language.
 
     Spec: LNG-1
     """
@@ -119,7 +120,7 @@ def own_zone() -> ZoneInfo:
 
 @contextmanager
 def in_zone(name: str) -> Iterator[None]:
-    """Tell hours in a zone in this block, for a program that handles several elections; "" is the usual one."""
+    """Show times in the IANA time zone `name` during the block, in this thread; "" restores the default."""
     token = _zone.set(name)
     try:
         yield

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Types that one part of the library hands to another.
+"""Types that one part of the library passes to another.
 
 Their names are public, for annotations. Pass the objects on unchanged: their members may change in any release.
 """
@@ -11,41 +11,22 @@ from evote.box.context import BoxContext
 from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.cosignatures import WitnessKey
 from evote.crypto.signed_notes import NoteSigner
+from evote.crypto.signing import SigningKey
 from evote.manifest.ballot_plan import BallotPlan
+from evote.manifest.key_policy import KeyPlan
 from evote.manifest.lots import DrawingSecret
 from evote.office.lots.files import Announcement, AttemptStatus, Commitment, Revelation
 from evote.proofs.decryption import Position
 from evote.proofs.selection import SelectionProof, SelectionStatement
 from evote.record.ballot import BallotProof
-from evote.record.key_share import KeyShare, KeyShareSecret
+from evote.record.key_share import KeyShare, KeyShareSecret, SealedSecret
 from evote.record.keys import CertificateRecord, DrillContribution, DrillShares
 from evote.verify.parallel.cache import Certificate, PartJournal, VerifiedPart, VerifiedRoot
 
 __all__ = [
-    "Announcement",
-    "AttemptStatus",
-    "BallotPlan",
-    "BallotProof",
-    "BoxContext",
-    "Bundle",
-    "Certificate",
-    "CertificateRecord",
-    "Commitment",
-    "DrawingSecret",
-    "DrillContribution",
-    "DrillShares",
-    "KeyShare",
-    "KeyShareSecret",
-    "LogPrefix",
-    "ModulusCertificate",
-    "NoteSigner",
-    "PartJournal",
-    "Position",
-    "PublicKey",
-    "Revelation",
-    "SelectionProof",
-    "SelectionStatement",
-    "VerifiedPart",
-    "VerifiedRoot",
-    "WitnessKey",
-]
+    "Announcement", "AttemptStatus", "BallotPlan", "BallotProof", "BoxContext", "Bundle", "Certificate",
+    "CertificateRecord", "Commitment", "DrawingSecret", "DrillContribution", "DrillShares", "KeyPlan", "KeyShare",
+    "KeyShareSecret", "LogPrefix", "ModulusCertificate", "NoteSigner", "PartJournal", "Position", "PublicKey",
+    "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement", "SigningKey", "VerifiedPart",
+    "VerifiedRoot", "WitnessKey",
+]  # fmt: skip

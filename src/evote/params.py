@@ -94,6 +94,7 @@ _SETS: Final = {
 }
 PARAMETER_NAMES: Final = tuple(_SETS)
 DEFAULT_PARAMETERS: Final = "evote-3072"
+"""The name of the parameter set for real elections."""
 LEGACY_PARAMETERS: Final = frozenset({"evote-2048"})  # allowed until 2030, with a warning in every report
 
 MOD_ROOTS: Final = 8  # n-th roots in a modulus certificate
@@ -101,6 +102,7 @@ MOD_SQUARES: Final = 128  # square roots in a modulus certificate
 MOD_TRIAL_BOUND: Final = 1 << 20  # lower bound on the prime factors of a modulus
 DRILL_VALUES: Final = 48  # uniform units that the bureau opens before sealing
 MAX_GROUP_SIZE: Final = 20  # trustees in one group of the key policy
+"""The most trustees in one group of a key policy."""
 MAX_OPTIONS: Final = 256  # lists and blank in one contest
 
 

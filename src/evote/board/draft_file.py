@@ -19,6 +19,7 @@ from evote.storage.files import is_file, read_bounded, write_durably
 from evote.storage.location import Location, LocationLike, as_location
 
 DRAFT_FILE: Final = "manifest.json"
+"""The name of the draft's file in an election folder."""
 _ROLL_COMMITMENT_BYTES: Final = 256  # added per counting unit at sealing
 _TIMETABLE_FIELDS: Final = ("opens", "closes", "grace_ends")
 

@@ -51,7 +51,9 @@ class SealingCost:
 
 
 STANDARD_COST: Final = SealingCost(256 << 10, 3, 1)
+"""The Argon2id cost for real secrets."""
 TOY_COST: Final = SealingCost(8 << 10, 1, 1)  # the lowest allowed; protects a chosen code little
+"""The lowest Argon2id cost, for tests and demonstrations."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,6 +13,7 @@ from evote.encoding import Count, Digest, Field, Identifier, Part, Text
 
 Positive = Annotated[Count, Field(ge=1)]
 MAX_PARTS = 1_000_000
+"""The largest number of parts that one union can have in a joint list."""
 FileName = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9._-]{0,99}$")]
 
 

@@ -28,13 +28,14 @@ if TYPE_CHECKING:
     from evote.record.attendance_note import FIRST_LINE as ATTENDANCE_NOTE_HEADER
     from evote.record.attendance_note import AttendanceNote
     from evote.record.effective_terms import InForce, ReferenceKey
-    from evote.record.key_share import KeyShareFile
+    from evote.record.key_share import KeyShareFile, KeyShareHeader
     from evote.record.keys import Absence, CircleRecord, Drill, KeyGroup, TrusteeRecord, Voucher
-    from evote.record.minutes import AnyMinutes
+    from evote.record.minutes import AnyMinutes, Minutes, QuestionMinutes
     from evote.record.signatures import SignedAct, TrusteeSignature
     from evote.record.tally import (
         AnyOutcome,
         Claim,
+        DecryptionShare,
         ListOutcome,
         QuestionOutcome,
         QuestionsRecord,
@@ -50,10 +51,10 @@ if TYPE_CHECKING:
 __all__ = [
     "ATTENDANCE_NOTE_HEADER", "MAX_VOTER_ID_LENGTH", "Absence", "Amendment", "AnyMinutes", "AnyOutcome", "Archive",
     "ArchivedFile", "AttendanceLine", "AttendanceNote", "AttendanceProof", "BallotsHead", "Cause", "CircleRecord",
-    "Claim", "Closing", "ContestMinutes", "ContestTurnout", "Drill", "HoursChange", "InForce", "KeyGroup",
-    "KeyShareFile", "ListOutcome", "MinutesAct", "Opening", "QuestionOutcome", "QuestionsRecord", "ReferenceKey",
-    "ReferenceKeyChange", "Result", "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange",
-    "Sum", "SuspendChange", "TrusteeRecord", "TrusteeSignature", "TurnoutCell", "UnionVotes", "UnitMarks", "Voucher",
-    "layout",
+    "Claim", "Closing", "ContestMinutes", "ContestTurnout", "DecryptionShare", "Drill", "HoursChange", "InForce",
+    "KeyGroup", "KeyShareFile", "KeyShareHeader", "ListOutcome", "Minutes", "MinutesAct", "Opening",
+    "QuestionMinutes", "QuestionOutcome", "QuestionsRecord", "ReferenceKey", "ReferenceKeyChange", "Result",
+    "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange", "Sum", "SuspendChange",
+    "TrusteeRecord", "TrusteeSignature", "TurnoutCell", "UnionVotes", "UnitMarks", "Voucher", "layout",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

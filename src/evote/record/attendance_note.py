@@ -16,6 +16,7 @@ from evote.record.attendance import MAX_VOTER
 from evote.record.election import PublicElection
 
 FIRST_LINE: Final = "evote/attendance/v1"
+"""The first line of every attendance note, by which one can be found in pasted text."""
 
 
 class AttendanceNote(Part):

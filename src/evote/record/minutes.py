@@ -100,6 +100,7 @@ class QuestionMinutes(_Minutes):
 
 
 AnyMinutes = Minutes | QuestionMinutes
+"""The minutes of a contest of lists, or of a contest of questions."""
 
 
 def minutes_kind(contest: AnyContest) -> type[AnyMinutes]:

@@ -35,6 +35,7 @@ class Column:
 
 
 FIRST_NAME: Final = Column("first_name", ("prénom", "prénoms"), optional=True)
+"""An optional column for first names."""
 
 
 def _normalise(heading: str) -> str:

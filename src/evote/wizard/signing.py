@@ -86,7 +86,7 @@ def collect_signatures(
 class _SignatureRound:
     """Collects trustees' signatures on an act, and stops if it differs from the one that was shown."""
 
-    folder: ActsFolder
+    folder: ActsFolder[Path]
     proposal: Proposal
     keys: KeyRecord
     share_prompt: SharePrompt

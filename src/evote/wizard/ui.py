@@ -130,7 +130,8 @@ class WizardUI(ABC):
     def ask_new_code(self, name: str, verify: Callable[[str], None]) -> str:
         """Ask the trustee `name` for a new activation code, hidden and twice (KEY-13).
 
-        `verify` raises an `EvoteError` for a weak code: show it and ask again. You may offer `evote.keys.random_code()`.
+        `verify` raises an `EvoteError` for a weak code: show it and ask again.
+        You may offer `evote.keys.random_code()`.
         """
 
     @abstractmethod

@@ -23,6 +23,7 @@ from evote.storage.files import read_bounded, write_durably
 from evote.storage.location import Location, LocationLike, as_location, suffix_of
 
 MAX_PROFESSION_BYTES: Final = 64 << 20
+"""The size limit of a profession de foi or an attached text."""
 _SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
 
 

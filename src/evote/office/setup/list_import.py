@@ -47,6 +47,7 @@ from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_
 from evote.tables.dates import contains_date, parse_birth_date
 
 MAX_LISTS_BYTES: Final = 16 << 20
+"""The size limit of a table of candidates."""
 COLUMNS: Final = (
     Column("contest", ("scrutin",), filled=True),
     Column("list", ("liste",), filled=True),
@@ -61,6 +62,7 @@ COLUMNS: Final = (
         "born", ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"), optional=True
     ),
 )
+"""The columns of a table of candidates, for `evote.tables.read_rows`."""
 _LIST_COLUMNS: Final = ("list", "name", "affiliation", "unions")
 _MAX_NAMESAKES_SHOWN: Final = 10
 Removing = Callable[[Phrase], bool]

@@ -46,6 +46,7 @@ COLUMNS: Final = (
     Column("section", optional=True),
     Column("weight", ("poids",), optional=True, filled=True),
 )
+"""The columns of an electoral roll, except `contests`, for `evote.tables.read_rows`."""
 
 
 def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Roll:
