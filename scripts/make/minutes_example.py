@@ -29,11 +29,11 @@ def main() -> None:
     from evote.documents.layout_data import compose
     from evote.documents.minutes import minutes_printout
     from evote.documents.pdf import render_png
-    from evote.languages import DEFAULT_ZONE, zone_of
+    from evote.languages import DEFAULT_ZONE, zone_by_name
     from support import sample_results
 
     document = compose(
-        minutes_printout(sample_results.reading()), LocaleFormatter("fr", zone_of(DEFAULT_ZONE))
+        minutes_printout(sample_results.reading()), LocaleFormatter("fr", zone_by_name(DEFAULT_ZONE))
     )
     (ROOT / "docs" / "examples" / "proces-verbal.html").write_bytes(render_html(document))
     pages = render_png(document, PIXELS_PER_INCH)

@@ -20,7 +20,7 @@ from evote.documents import (
     describe_winning_rule,
     join_sentences,
 )
-from evote.languages import say_in
+from evote.languages import translate
 from evote.manifest import AnyContest, CountsRule, Option, Question, SeatsRule
 from voting_site.time_formatting import language
 
@@ -87,7 +87,7 @@ class QuestionText:
     @property
     def rules(self) -> str:
         """The sentences that explain how the winners follow from the votes."""
-        return say_in(language(), join_sentences(describe_winning_rule(self.question)))
+        return translate(language(), join_sentences(describe_winning_rule(self.question)))
 
     def _count_with_noun(self, number: int) -> str:
         if self.kind == "names":
@@ -110,20 +110,20 @@ def at_stake(contest: AnyContest) -> str:
     """Say how many seats or pairs a contest fills, or else how many questions it asks."""
     number = len(contest.questions)
     if number == 1 and contest.questions[0].seats:
-        return say_in(language(), describe_seats(contest.questions[0]))
+        return translate(language(), describe_seats(contest.questions[0]))
     return ngettext("%(number)s question", "%(number)s questions", number) % {"number": number}
 
 
 @register.filter
 def backed_by(option: Option) -> str:
     """Say an option's affiliation, and how the votes for a joint list are divided."""
-    return say_in(language(), join_sentences(describe_affiliation(option)))
+    return translate(language(), join_sentences(describe_affiliation(option)))
 
 
 @register.filter
 def without_candidates(contest: AnyContest) -> str:
     """Return the sentence that a contest has no candidates, or an empty string if it has some."""
-    return "" if contest.has_candidates else say_in(language(), describe_no_candidates())
+    return "" if contest.has_candidates else translate(language(), describe_no_candidates())
 
 
 @register.filter

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 from evote.errors import ParameterError
-from evote.languages import zone_of
+from evote.languages import zone_by_name
 from voting_site import colours
 from voting_site.configuration import Configuration, SettingError
 from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
@@ -194,7 +194,7 @@ LANGUAGE_CODE = "fr"
 LANGUAGES = [("fr", "Français"), ("en", "English")]
 LOCALE_PATHS = [HERE / "locale"]
 try:
-    TIME_ZONE = zone_of(online.get("zone") or config.text("TIME_ZONE", "Europe/Paris")).key
+    TIME_ZONE = zone_by_name(online.get("zone") or config.text("TIME_ZONE", "Europe/Paris")).key
 except ParameterError as error:
     raise SettingError(f"The setting TIME_ZONE: {error}") from None
 USE_TZ = True

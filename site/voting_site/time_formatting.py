@@ -18,7 +18,7 @@ from django.utils.timezone import localtime
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 
-from evote.languages import Language, say_in, zone_in_words, zone_of
+from evote.languages import Language, translate, zone_by_name, zone_in_words
 
 register = template.Library()
 
@@ -41,7 +41,7 @@ def from_timestamp(seconds: float) -> datetime:
 
 def zone_words() -> str:
     """Return the name of the site's time zone in words, such as «Paris time»."""
-    return say_in(language(), zone_in_words(zone_of(settings.TIME_ZONE)))
+    return translate(language(), zone_in_words(zone_by_name(settings.TIME_ZONE)))
 
 
 @register.simple_tag

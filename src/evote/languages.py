@@ -22,8 +22,8 @@ from evote.errors import EvoteError, ParameterError, is_about_the_file, reason_o
 from evote.phrases import ENGLISH, Phrase
 
 __all__ = [
-    "LANGUAGES", "Language", "describe_error", "in_zone", "language_of_locale", "own_zone", "say_in", "zone_in_words",
-    "zone_of",
+    "LANGUAGES", "Language", "describe_error", "display_zone", "language_of_locale", "translate", "using_zone",
+    "zone_by_name", "zone_in_words",
 ]  # fmt: skip
 
 Language = Literal["fr", "en"]
@@ -77,7 +77,7 @@ def translations(language: Language) -> NullTranslations:
     return translation(DOMAIN, CATALOGUES, [language], fallback=True)
 
 
-def say_in(language: Language, text: Phrase | Exception | str) -> str:
+def translate(language: Language, text: Phrase | Exception | str) -> str:
     """Return a `Phrase`, an error of this library or a plain message as text in a language.
 
     Spec: LNG-1
@@ -96,7 +96,7 @@ def describe_error(error: EvoteError | OSError) -> Phrase:
     return Phrase("{where}{text}{check}", where=where, text=error, check=error.check and f" [{error.check}]")
 
 
-def zone_of(name: str) -> ZoneInfo:
+def zone_by_name(name: str) -> ZoneInfo:
     """Return a time zone by IANA name, or raise `ParameterError` (DOC-2)."""
     try:
         return ZoneInfo(name)
@@ -110,16 +110,16 @@ def zone_of(name: str) -> ZoneInfo:
         ) from None
 
 
-def own_zone() -> ZoneInfo:
-    """Return the time zone for the terminal and documents: that of `in_zone`, or `EVOTE_ZONE`, or Paris.
+def display_zone() -> ZoneInfo:
+    """Return the time zone for the terminal and documents: that of `using_zone`, or `EVOTE_ZONE`, or Paris.
 
     Spec: DOC-2
     """
-    return zone_of(_zone.get() or os.environ.get("EVOTE_ZONE", DEFAULT_ZONE))
+    return zone_by_name(_zone.get() or os.environ.get("EVOTE_ZONE", DEFAULT_ZONE))
 
 
 @contextmanager
-def in_zone(name: str) -> Iterator[None]:
+def using_zone(name: str) -> Iterator[None]:
     """Show times in the IANA time zone `name` during the block, in this thread; "" restores the default."""
     token = _zone.set(name)
     try:
@@ -142,7 +142,7 @@ def zone_in_words(zone: ZoneInfo) -> Phrase:
 
 def hour_in_words(seconds: int) -> Phrase:
     """Format POSIX seconds as «18 June 2024 17:00 CEST», or as a bare number if out of range."""
-    zone = own_zone()
+    zone = display_zone()
     try:
         time = datetime.fromtimestamp(seconds, zone)
     except (ValueError, OverflowError, OSError):  # outside the range of dates
@@ -160,14 +160,14 @@ def hour_in_words(seconds: int) -> Phrase:
 
 def odd_offset(written: datetime) -> Phrase | None:
     """Return a warning if a time's UTC offset differs from the local one on that day."""
-    local = written.astimezone(own_zone())
+    local = written.astimezone(display_zone())
     if local.utcoffset() == written.utcoffset():
         return None
     return Phrase(
         "{written} is {local} {zone}, not {hour}: on that day the offset here is {offset}",
         written=written.isoformat(),
         local=f"{local:%H:%M}",
-        zone=zone_in_words(own_zone()),
+        zone=zone_in_words(display_zone()),
         hour=f"{written:%H:%M}",
         offset=local.isoformat()[-6:],
     )

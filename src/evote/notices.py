@@ -15,7 +15,7 @@ from typing import Final, LiteralString
 
 from evote.phrases import Phrase
 
-__all__ = ["Notices", "gathered", "notice"]
+__all__ = ["Notices", "collect_notices", "notice"]
 
 
 @dataclass(slots=True)
@@ -30,7 +30,7 @@ _gathering: Final = ContextVar[tuple[Notices, ...]]("notices", default=())
 
 
 @contextmanager
-def gathered(*, alone: bool = False) -> Iterator[Notices]:
+def collect_notices(*, alone: bool = False) -> Iterator[Notices]:
     """Collect this thread's notices during the block; `alone` hides them from enclosing collectors."""
     found = Notices()
     token = _gathering.set((found,) if alone else (*_gathering.get(), found))

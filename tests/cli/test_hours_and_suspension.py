@@ -13,7 +13,7 @@ import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.documents.act_text import local_and_utc_time
-from evote.languages import own_zone
+from evote.languages import display_zone
 from evote.record.election import PublicElection
 from support.kills import SLOW, deaths
 from support.simulator import LAWFUL
@@ -39,7 +39,7 @@ def election(folder: Path) -> PublicElection:
 
 def local(seconds: int) -> str:
     """Write a time with its offset, without which it is ambiguous in the night when the clocks go back."""
-    return datetime.fromtimestamp(seconds, own_zone()).isoformat(" ")
+    return datetime.fromtimestamp(seconds, display_zone()).isoformat(" ")
 
 
 def state(folder: Path) -> dict[str, object]:

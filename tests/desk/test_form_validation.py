@@ -9,7 +9,7 @@ from io import BytesIO
 import pytest
 import time_machine
 
-from evote.languages import in_zone
+from evote.languages import using_zone
 from evote.manifest.templates import small
 from evote.params import MAX_GROUP_SIZE
 from evote.tables import BadLine
@@ -85,13 +85,13 @@ def test_timetable_form_accepts_times_only_within_limits(
             timetable.with_hours(small(NOW), form)
         assert wrong.value.field_id == refusal[0]
     else:
-        with in_zone("UTC"):
+        with using_zone("UTC"):
             assert timetable.to_fields(timetable.with_hours(small(NOW), form)) == form
 
 
 def test_timetable_form_keeps_seconds_of_unchanged_time() -> None:
     draft = small(NOW + 7)
-    with in_zone("Asia/Tokyo"):
+    with using_zone("Asia/Tokyo"):
         form = timetable.to_fields(draft)
     assert form == hours("2099-01-01 18:00", "2099-01-02 02:00", "Asia/Tokyo")
     changed = timetable.with_hours(draft, form | {"closes_hour": "01:00"}).timetable

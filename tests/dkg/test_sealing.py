@@ -16,7 +16,7 @@ from evote.crypto.password_encryption import TOY_COST
 from evote.errors import EvoteError, StateError, VerificationError
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.share_encryption import seal_key_share
-from evote.notices import gathered
+from evote.notices import collect_notices
 from evote.office.ceremony.dealing import save_deal
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Proposal
@@ -113,7 +113,7 @@ def test_seal_proposal_with_missing_altered_or_unsigned_dkg_record_is_rejected(p
 
 
 def test_seal_check_without_dkg_record_warns_that_it_was_not_checked(proposed) -> None:
-    with gathered() as notices:
+    with collect_notices() as notices:
         verify_proposed_seal(*proposed.proposed_election())
     assert ["could not be checked" in one for one in notices.sentences] == [True]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from evote.notices import gathered
+from evote.notices import collect_notices
 from evote.tables import BadLine
 from voting_site.accounts.contacts import phone_number
 from voting_site.accounts.identifiers import plain_number
@@ -60,7 +60,7 @@ def test_out_of_range_account_cells_are_rejected() -> None:
 
 def test_phone_number_possibly_missing_plus_sign_gives_warning() -> None:
     for cell, noted in {"3360000001": True, "0600000001": False, "+3360000001": False}.items():
-        with gathered() as noticed:
+        with collect_notices() as noticed:
             assert phone_number(cell) == cell
         assert bool(noticed.sentences) == noted
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from evote.languages import say_in
+from evote.languages import translate
 from support.desk_data import ABSENT, DOWNLOADER, FORGETFUL, HOLDERS, OBSERVATION, WRONG_CODE
 from support.form_client import text_of
 
@@ -29,7 +29,7 @@ class Room:
 
     def says(self, template: str) -> str:
         """Return the beginning of one of the library's texts."""
-        return " ".join(say_in(self.at.language, template).partition("{")[0].split()).rstrip(" :")
+        return " ".join(translate(self.at.language, template).partition("{")[0].split()).rstrip(" :")
 
     def sit(self, button: str) -> None:
         """Hold a whole session."""

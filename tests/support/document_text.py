@@ -11,12 +11,12 @@ from evote.documents.formatting import LocaleFormatter
 from evote.documents.html import render_html
 from evote.documents.layout_data import compose
 from evote.documents.minutes import minutes_printout
-from evote.languages import zone_of
+from evote.languages import zone_by_name
 
 
 def words(paper, language: str = "en") -> str:
     """Return the text of a document, with line breaks only where it has them within a text."""
-    html = render_html(compose(paper, LocaleFormatter(language, zone_of("Europe/Paris")))).decode()
+    html = render_html(compose(paper, LocaleFormatter(language, zone_by_name("Europe/Paris")))).decode()
     text = re.sub(r"(?:\s*<[^>]+>\s*)+", " ", html.partition("<main>")[2])
     return re.sub("[\u00a0\u202f]", " ", unescape(text))
 

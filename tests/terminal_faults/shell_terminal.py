@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pexpect
 
-from evote.languages import say_in
+from evote.languages import translate
 from support.waiting import DEADLINE
 
 SHELL = "shell"
@@ -28,7 +28,7 @@ _EVOTE = (  # the installed program, on a clock that is some seconds ahead
 @cache
 def pattern(language: str, template: str) -> str:
     """Return what a message looks like on the screen; its values are groups."""
-    return re.sub(r"\\\{\w+\\\}", "(.{1,400}?)", re.escape(flat(say_in(language, template))))
+    return re.sub(r"\\\{\w+\\\}", "(.{1,400}?)", re.escape(flat(translate(language, template))))
 
 
 def flat(text: str) -> str:

@@ -18,7 +18,7 @@ import time_machine
 from click.testing import CliRunner
 
 from evote.cli import main
-from evote.languages import Language, say_in
+from evote.languages import Language, translate
 from evote.manifest import Draft, Member, Publication, Timetable
 from evote.manifest.templates import cspm_2024
 from evote.office.setup.folder import create_election_folder
@@ -117,7 +117,7 @@ class Tutorial:
 
     def say(self, template: str, **values: object) -> str:
         """Return a text in the bureau's language, up to the first value that is not given."""
-        said = say_in(self.language, Phrase(template))
+        said = translate(self.language, Phrase(template))
         for name, value in values.items():
             said = said.replace("{" + name + "}", str(value))
         before, _, after = said.partition("{")
@@ -125,7 +125,7 @@ class Tutorial:
 
     def pattern(self, template: str, **values: object) -> re.Pattern[str]:
         """Return what a line that a template made looks like."""
-        said = re.escape(" ".join(say_in(self.language, Phrase(template)).split()))
+        said = re.escape(" ".join(translate(self.language, Phrase(template)).split()))
         for name, value in values.items():
             said = said.replace(rf"\{{{name}\}}", re.escape(str(value)) + ".*")
         return re.compile(re.sub(r"\\\{\w+\\\}", ".*", said))

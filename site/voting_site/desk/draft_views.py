@@ -18,7 +18,7 @@ from evote.board import DRAFT_FILE, ElectionFolder
 from evote.documents import describe_quorum, role_name
 from evote.encoding import decode_text_file as decoded
 from evote.encoding import is_visible
-from evote.languages import in_zone
+from evote.languages import using_zone
 from evote.manifest import Draft, verify_election
 from evote.office import MAX_PROFESSION_BYTES
 from evote.storage import read_bounded
@@ -127,7 +127,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
         changed = timetable.with_hours(draft, request.POST)
         if changed != draft:
             verify_current(request, desk_election, "hours")
-        with in_zone(request.POST["zone"]):
+        with using_zone(request.POST["zone"]):
             desk_election.office.revise(changed)
         desk_election.update_notes(zone=request.POST["zone"])
     return bool(request.POST)

@@ -11,7 +11,7 @@ from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
 from evote.encoding import is_visible, strip_invisible_marks
-from evote.languages import say_in
+from evote.languages import translate
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults
 from voting_site.time_formatting import language
@@ -57,7 +57,7 @@ def collect_errors(*parsers: Callable[[], Any]) -> list[Any]:
 
 def translated(text: object) -> str:
     """Return a library phrase, an exception or a site text as a string in the reader's language."""
-    return say_in(language(), text) if isinstance(text, Phrase | Exception) else str(text)
+    return translate(language(), text) if isinstance(text, Phrase | Exception) else str(text)
 
 
 def as_sentence(text: object) -> str:

@@ -24,7 +24,7 @@ from django.core.mail.backends.base import BaseEmailBackend
 from django.utils.translation import gettext as _
 
 from evote.errors import CouldNotCheck
-from evote.languages import own_zone
+from evote.languages import display_zone
 from evote.storage import make_folder, remove_tree
 from voting_site.configuration import FOLDER, NAMES
 from voting_site.desk import voter_import
@@ -113,7 +113,7 @@ def _environment(desk_election: DeskElection, host: str, folder: Path) -> dict[s
         "PROOFS_AT_ONCE": "1",
         "ORGANISER": desk_election.notes.organiser,
         "NUMBER_NAME": voter_import.number_name(desk_election),
-        "TIME_ZONE": own_zone().key,
+        "TIME_ZONE": display_zone().key,
         "SEND_TEXT": f"{__name__}.to_desk",
         "EMAIL_BACKEND": f"{__name__}.MailToDesk",
     }

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
-from evote.notices import gathered
+from evote.notices import collect_notices
 from voting_site.desk.elections import STEPS, DeskElection
 from voting_site.desk.form_errors import FormError
 from voting_site.desk.optimistic_locking import StaleFormError, revision
@@ -52,7 +52,7 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
         if not status.may_change:
             return redirect(desk_election.url)
         verify_no_session(desk_election)
-        with gathered() as noticed:
+        with collect_notices() as noticed:
             try:
                 if view(request, status, context):
                     desk_election.mark_step(name, done=True)

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from evote.box import Phase
 from evote.errors import EvoteError
-from evote.languages import describe_error, in_zone, own_zone, zone_in_words
+from evote.languages import describe_error, display_zone, using_zone, zone_in_words
 from evote.manifest import Election, Timetable
 from evote.office import Agenda
 from voting_site.desk.elections import DeskElection, DeskNotes, online
@@ -161,7 +161,7 @@ class ElectionStatus:
     def hours(self) -> dict[str, str]:
         """The election's current timetable as formatted strings, in its own time zone."""
         hours = self._timetable
-        with in_zone(self.notes.zone), override(own_zone()):
+        with using_zone(self.notes.zone), override(display_zone()):
             found = {
                 name: day_and_time(from_timestamp(getattr(hours, name)))
                 for name in ("opens", "closes", "grace_ends")
@@ -170,7 +170,7 @@ class ElectionStatus:
             if day(opens) == day(closes):
                 found |= {"day": day(opens), "first": time_of_day(opens), "last": time_of_day(closes)}
             count = time_of_day(from_timestamp(hours.grace_ends + 59))  # never a minute that is too early
-            return found | {"count": count, "zone": translated(zone_in_words(own_zone()))}
+            return found | {"count": count, "zone": translated(zone_in_words(display_zone()))}
 
     @property
     def is_due(self) -> bool:

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo, available_timezones
 
 from django.utils.translation import gettext as _
 
-from evote.languages import own_zone, zone_of
+from evote.languages import display_zone, zone_by_name
 from evote.manifest import Draft, daily_publication_times
 from voting_site.desk.form_errors import FormError, collect_errors
 from voting_site.time_formatting import time_of_day
@@ -34,9 +34,9 @@ def zones() -> list[tuple[str, str]]:
 
 def to_fields(draft: Draft) -> dict[str, str]:
     """Return the values of the timetable form for a draft."""
-    found = {"zone": own_zone().key}
+    found = {"zone": display_zone().key}
     for name in ("opens", "closes"):
-        moment = datetime.fromtimestamp(getattr(draft.timetable, name), own_zone())
+        moment = datetime.fromtimestamp(getattr(draft.timetable, name), display_zone())
         found |= {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
     return found
 
@@ -44,7 +44,7 @@ def to_fields(draft: Draft) -> dict[str, str]:
 def minutes_after(typed: str, minutes: int) -> str:
     """Format the time of day some minutes after a typed one; return an empty string if that is not a time."""
     try:
-        hour = datetime.strptime(f"2001-01-01 {typed[:5]}", "%Y-%m-%d %H:%M").replace(tzinfo=own_zone())
+        hour = datetime.strptime(f"2001-01-01 {typed[:5]}", "%Y-%m-%d %H:%M").replace(tzinfo=display_zone())
     except ValueError:
         return ""
     return time_of_day(hour + timedelta(minutes=minutes))
@@ -52,7 +52,7 @@ def minutes_after(typed: str, minutes: int) -> str:
 
 def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with other hours. The grace period keeps its length, and ballots are published daily."""
-    zone, old = zone_of(form.get("zone", "")), draft.timetable
+    zone, old = zone_by_name(form.get("zone", "")), draft.timetable
     opens, closes = collect_errors(
         *(partial(_parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
     )

@@ -20,7 +20,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
 from evote.errors import EvoteError
-from evote.languages import describe_error, in_zone, own_zone
+from evote.languages import describe_error, display_zone, using_zone
 from voting_site.desk.display_names import with_names
 from voting_site.desk.elections import DeskElection, find_election
 from voting_site.desk.form_errors import FormError, translated
@@ -101,7 +101,7 @@ def election_view(view: View) -> View:
             )
             if desk_election is None:
                 complete_if_needed(desk_election := find_election(name))
-            with in_zone(desk_election.notes.zone), override(own_zone()):
+            with using_zone(desk_election.notes.zone), override(display_zone()):
                 return view(request, ElectionStatus(desk_election), **more)
         except Http404:
             return render_page(

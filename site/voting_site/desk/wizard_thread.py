@@ -18,7 +18,7 @@ from django.utils import translation
 from django.utils.translation import gettext_lazy as _
 
 from evote.errors import EvoteError
-from evote.languages import Language, describe_error, in_zone
+from evote.languages import Language, describe_error, using_zone
 from evote.manifest import Election
 from evote.verify import Progress
 from evote.wizard import QuitSession
@@ -109,7 +109,7 @@ class WizardThread:
 
     def _run(self, session: Callable[[], object]) -> None:
         try:
-            with translation.override(self.language), in_zone(self.desk_election.notes.zone):
+            with translation.override(self.language), using_zone(self.desk_election.notes.zone):
                 self._attempt(session)
             if self.lines and not self._leaving:
                 self.who = ""

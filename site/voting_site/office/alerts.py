@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.documents import translate_event_detail
-from evote.languages import say_in
+from evote.languages import translate
 from voting_site.accounts.messaging import mail_now
 from voting_site.models import IntegrityReport
 from voting_site.office.integrity_worker import NOTICE, REFUSED, UNCHECKED, Finding
@@ -116,4 +116,4 @@ def _describe_kind(kind: str) -> str:
         NOTICE: _("a file was repaired, or part of the check could not be made"),
         REFUSED: _("the election’s files or settings were refused"),
     }
-    return ours.get(kind) or say_in(language(), translate_event_detail(kind, str))
+    return ours.get(kind) or translate(language(), translate_event_detail(kind, str))

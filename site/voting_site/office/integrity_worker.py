@@ -9,8 +9,8 @@ import sys
 from evote import BallotBox
 from evote.box import Alert
 from evote.errors import REFUSALS, EvoteError
-from evote.languages import say_in
-from evote.notices import gathered
+from evote.languages import translate
+from evote.notices import collect_notices
 from evote.phrases import Phrase
 
 UNCHECKED = "unchecked"
@@ -25,7 +25,7 @@ Finding = dict[str, str]
 def make_finding(kind: str, text: Phrase | Exception, subject: str = "") -> Finding:
     """Return a finding: its kind, and its text in French and English."""
     about = f" ({subject})" if subject else ""
-    return {"kind": kind, "fr": say_in("fr", text) + about, "en": say_in("en", text) + about}
+    return {"kind": kind, "fr": translate("fr", text) + about, "en": translate("en", text) + about}
 
 
 def finding_from_alert(alert: Alert) -> Finding:
@@ -35,7 +35,7 @@ def finding_from_alert(alert: Alert) -> Finding:
 
 def examine(folder: str, actor: str) -> list[Finding]:
     """Check an election's integrity; return findings for what is wrong, was repaired or was left unchecked."""
-    with gathered() as noticed:
+    with collect_notices() as noticed:
         found = _alerts(folder, actor)
     return found + [make_finding(NOTICE, sentence) for sentence in noticed.sentences.values()]
 

@@ -11,7 +11,7 @@ from django.views.decorators.http import require_GET
 
 from evote.documents import render_candidate_lists
 from evote.errors import REFUSALS
-from evote.languages import Language, in_zone
+from evote.languages import Language, using_zone
 from voting_site.ballot_boxes import ServedElection, election_or_404
 from voting_site.question_text import file_kind
 from voting_site.time_formatting import language
@@ -31,7 +31,7 @@ def printed_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
 @cache
 def lists_pdf(served: ServedElection, contest: str, language: Language, amendments: int) -> bytes:
     """Render a contest's candidate lists as a PDF. `amendments` is only a cache key: each may change the hours."""
-    with in_zone(settings.TIME_ZONE):
+    with using_zone(settings.TIME_ZONE):
         return render_candidate_lists(served.box.public, language, [contest], pdf=True)
 
 

@@ -34,7 +34,7 @@ from evote.documents import (
     valid_votes_label,
     winning_options,
 )
-from evote.languages import say_in
+from evote.languages import translate
 from evote.manifest import AnswerRule, AnyContest, Base, Manifest, MostVotesRule, Option, is_proportional
 from evote.phrases import Phrase
 from evote.record import AnyOutcome, ListOutcome, QuestionOutcome
@@ -48,7 +48,7 @@ SHADES = ("first", "second", "third", "fourth")
 
 
 def _translated(sentences: Iterable[Phrase]) -> list[str]:
-    return [say_in(language(), candidate) for candidate in sentences]
+    return [translate(language(), candidate) for candidate in sentences]
 
 
 @dataclass(frozen=True)
@@ -116,12 +116,12 @@ class DisplayedResult:
         """The sentences that explain how the verdict follows from the votes."""
         question = self.reading.question
         notes = join_sentences([*describe_strike_out_rule(question), *describe_valid_votes(question)])
-        return f"{self.text.rules} {say_in(language(), notes)}".strip()
+        return f"{self.text.rules} {translate(language(), notes)}".strip()
 
     @property
     def valid_label(self) -> str:
         """The label for the number of valid votes, which says so if they include blank votes or abstentions."""
-        return say_in(language(), valid_votes_label(self.reading.question))
+        return translate(language(), valid_votes_label(self.reading.question))
 
     @property
     def _majority_base(self) -> Base:
@@ -276,8 +276,8 @@ def audience_context(record: RecordFolder, election: PublicElection) -> dict[str
             "audience": union,
             "votes": number(int(union.votes)) if union.votes.denominator == 1 else hundredths(union.votes),
             "count": ceil(union.votes),  # for the plural
-            "share": say_in(language(), percent_in_words(union.share)),
-            "weight": say_in(language(), percent_in_words(union.weight)),
+            "share": translate(language(), percent_in_words(union.share)),
+            "weight": translate(language(), percent_in_words(union.weight)),
         }
         for union in audience.unions
         if audience.valid

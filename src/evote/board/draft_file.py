@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from evote.encoding.text import decode_text, text_of
 from evote.errors import EncodingError, StateError, WrongFile
-from evote.languages import odd_offset, own_zone
+from evote.languages import display_zone, odd_offset
 from evote.manifest import Draft, Manifest, verify_election
 from evote.phrases import Phrase, printable
 from evote.storage.files import is_file, read_bounded, write_durably
@@ -63,7 +63,7 @@ def write_draft(directory: LocationLike, draft: Draft) -> None:
     }  # keeps an odd offset visible
 
     def iso(moment: int) -> str:
-        return (written.get(moment) or datetime.fromtimestamp(moment, own_zone())).isoformat()
+        return (written.get(moment) or datetime.fromtimestamp(moment, display_zone())).isoformat()
 
     fields["timetable"] = {name: iso(fields["timetable"][name]) for name in _TIMETABLE_FIELDS}
     fields["publication"]["times"] = [iso(moment) for moment in fields["publication"]["times"]]

@@ -25,7 +25,7 @@ from evote.documents.record_data import RecordContents
 from evote.documents.render import as_unverified, find_record, read_verified, render, would_replace
 from evote.documents.results_export import results_csv, results_json
 from evote.documents.spreadsheet import results_table
-from evote.languages import DEFAULT_ZONE, Language, zone_of
+from evote.languages import DEFAULT_ZONE, Language, zone_by_name
 from evote.storage.files import paths_in, write_durably
 
 record_argument = click.argument("folder", metavar="RECORD|DIR", type=FOLDER_PATH)
@@ -94,7 +94,7 @@ def minutes(
 
     Example: evote minutes election --out minutes
     """
-    hours = zone_of(zone)
+    hours = zone_by_name(zone)
     reading = _verify_and_read(folder, workers)
     only_operations = operations and not contests
     paper = minutes_printout(
@@ -146,7 +146,7 @@ def print_lists(
 
     Example: evote lists print election --out lists
     """
-    hours = zone_of(zone)
+    hours = zone_by_name(zone)
     election = RecordFolder(find_record(folder)).election()
     paper = lists_printout(election, contests or None)
     _write_documents(_compose_by_language(paper, "lists", election.manifest.languages, hours), forms, out)

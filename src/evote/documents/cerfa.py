@@ -24,7 +24,7 @@ from evote.documents.short_lists import describe_short_lists, has_no_candidate_l
 from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
 from evote.encoding.text import plain_words
 from evote.errors import StateError
-from evote.languages import own_zone, say_in, zone_in_words
+from evote.languages import display_zone, translate, zone_in_words
 from evote.manifest import Option, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
@@ -58,9 +58,11 @@ def cerfa_csv(reading: RecordContents) -> bytes:
             check="DOC-9",
         )
     rows: list[_Row] = [(reading.election.manifest.event, reading.election.manifest.title)]
-    rows += [(say_in("fr", caution.stamp), say_in("fr", caution.sentence)) for caution in cautions(reading)]
-    rows += [(say_in("fr", line),) for line in describe_second_round(manifest)]
-    rows.append(("Fuseau horaire", say_in("fr", zone_in_words(own_zone()))))
+    rows += [
+        (translate("fr", caution.stamp), translate("fr", caution.sentence)) for caution in cautions(reading)
+    ]
+    rows += [(translate("fr", line),) for line in describe_second_round(manifest)]
+    rows.append(("Fuseau horaire", translate("fr", zone_in_words(display_zone()))))
     for counted, each in found:
         rows += [(), ("Scrutin", each.question.title), ("Collège", counted.contest.college)]
         rows += [
@@ -72,7 +74,7 @@ def cerfa_csv(reading: RecordContents) -> bytes:
             _figure_rows(counted, each) if counted.contest.has_candidates else _rows_without_candidates(each)
         )
         rows += [
-            (say_in("fr", line),)
+            (translate("fr", line),)
             for line in describe_mandates(manifest, reading.outcomes, counted.contest.id)
         ]
     rows += _audience_rows(reading)
@@ -93,8 +95,8 @@ def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
         return
     yield from (
         (),
-        (say_in("fr", audience_title()),),
-        (say_in("fr", describe_audience_basis(manifest, audience)),),
+        (translate("fr", audience_title()),),
+        (translate("fr", describe_audience_basis(manifest, audience)),),
     )
     if audience.valid:
         yield (
@@ -112,7 +114,7 @@ def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
 
 
 def _format_time(seconds: int) -> str:
-    return LocaleFormatter("fr", own_zone()).write(DateTime(seconds))
+    return LocaleFormatter("fr", display_zone()).write(DateTime(seconds))
 
 
 def _decimal(value: Fraction) -> str:
@@ -150,8 +152,8 @@ def _figure_rows(contest: ContestResult, result: QuestionResult) -> Iterator[_Ro
     for index in range(len(result.lists)):
         yield from _candidate_rows(result, index)
     if not outcome.quorum:
-        yield (say_in("fr", Phrase("The quorum is not reached: no seats are allocated.")),)
-    yield from ((say_in("fr", line),) for line in describe_short_lists(result))
+        yield (translate("fr", Phrase("The quorum is not reached: no seats are allocated.")),)
+    yield from ((translate("fr", line),) for line in describe_short_lists(result))
 
 
 def _average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
@@ -159,7 +161,9 @@ def _average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
         if claim.list == result.question.ids[index]:
             return _decimal(Fraction(claim.numerator, claim.denominator))
     return (
-        say_in("fr", Phrase("no candidate left")) if has_no_candidate_left(result, index, step.seat) else ""
+        translate("fr", Phrase("no candidate left"))
+        if has_no_candidate_left(result, index, step.seat)
+        else ""
     )
 
 

@@ -25,7 +25,7 @@ from evote.documents.blocks import (
     ZoneName,
 )
 from evote.documents.percent import rounded_percent
-from evote.languages import MONTHS, Language, say_in, zone_in_words
+from evote.languages import MONTHS, Language, translate, zone_in_words
 from evote.phrases import Phrase
 
 _DECIMALS: Final = 2
@@ -67,7 +67,7 @@ class LocaleFormatter:
         """
         match value:
             case Phrase():
-                return say_in(self.language, self._filled(value))
+                return translate(self.language, self._filled(value))
             case Strong():
                 return self.write(value.value)
             case Lines():

@@ -13,7 +13,7 @@ from typing import Literal
 from evote.documents.fonts import missing_packages, printed_texts
 from evote.documents.layout_data import LayoutData
 from evote.errors import StateError
-from evote.languages import say_in
+from evote.languages import translate
 from evote.phrases import Phrase
 
 PIXELS_PER_INCH = 144
@@ -49,7 +49,7 @@ def _with_font_warning(document: LayoutData) -> LayoutData:
         "this file again.",
         package=" ".join(packages),
     )
-    block = {"type": "warning", "text": say_in(document["language"], warning)}
+    block = {"type": "warning", "text": translate(document["language"], warning)}
     return document | {"lead": [block, *document["lead"]]}
 
 

@@ -20,7 +20,7 @@ from evote.documents.record_data import RecordContents, read_record, verify_so_f
 from evote.documents.results_export import results_csv, results_json
 from evote.documents.spreadsheet import results_table
 from evote.errors import ParameterError, StateError
-from evote.languages import Language, own_zone
+from evote.languages import Language, display_zone
 from evote.phrases import printable
 from evote.record import layout
 from evote.record.election import PublicElection
@@ -70,7 +70,7 @@ def render_documents(
     reading = read_verified(folder, workers, progress)
     paper, found = minutes_printout(reading), dict[str, bytes]()
     for language in reading.election.manifest.languages:
-        document = compose(paper, LocaleFormatter(language, own_zone()))
+        document = compose(paper, LocaleFormatter(language, display_zone()))
         found[f"results-{language}.csv"] = results_table(reading, language)
         found |= render(document, "html", f"minutes-{language}")
         with suppress(StateError):  # typst is not installed
@@ -94,7 +94,7 @@ def render_candidate_lists(
         ParameterError: A contest is unknown (MAN-1).
         StateError: PDF is asked for, and typst is not installed (DOC-3).
     """
-    document = compose(lists_printout(election, contests), LocaleFormatter(language, own_zone()))
+    document = compose(lists_printout(election, contests), LocaleFormatter(language, display_zone()))
     return render_pdf(document) if pdf else render_html(document)
 
 
@@ -140,5 +140,5 @@ def as_unverified(file: Location) -> Location:
 
 def render_minutes(reading: RecordContents, form: str, language: Language | None) -> bytes:
     """Return the minutes as «html» or «pdf», by default in the election's first language."""
-    wording = LocaleFormatter(language or reading.election.manifest.languages[0], own_zone())
+    wording = LocaleFormatter(language or reading.election.manifest.languages[0], display_zone())
     return render(compose(minutes_printout(reading), wording), form, "minutes")[0][1]

@@ -27,7 +27,7 @@ from evote.documents.works_council import (
     describe_mandates,
     describe_union_audience,
 )
-from evote.languages import Language, say_in
+from evote.languages import Language, translate
 from evote.phrases import Joined, Phrase
 from evote.seats.audience import union_audience
 from evote.tables import write_table
@@ -62,7 +62,7 @@ def results_table(reading: RecordContents, language: Language) -> bytes:
 
     def written(value: object) -> object:
         if isinstance(value, Phrase):
-            return say_in(language, value)
+            return translate(language, value)
         return value if isinstance(value, str | int) else f"{value:f}".replace(".", "," if french else ".")
 
     warning = Joined(" – ", (caution.stamp for caution in cautions(reading)))

@@ -17,7 +17,7 @@ from evote.clock import Clock, system_clock
 from evote.documents.act_text import describe_act
 from evote.errors import StateError
 from evote.keys.share_encryption import open_key_share
-from evote.languages import Language, say_in
+from evote.languages import Language, translate
 from evote.office.act_signing import sign_act, verify_pending_act
 from evote.office.agenda import has_posted_shares, position_of, published_sums
 from evote.office.ceremony.dealing import read_verified_keys
@@ -88,7 +88,7 @@ class Proposal:
     def summary(self, language: Language = "en") -> str:
         """Describe the act in `en` or `fr`, as the command line does."""
         return "\n".join(
-            line.hex(" ", 2) if isinstance(line, bytes) else say_in(language, line) for line in self.lines
+            line.hex(" ", 2) if isinstance(line, bytes) else translate(language, line) for line in self.lines
         )
 
 

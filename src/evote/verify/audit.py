@@ -16,7 +16,7 @@ from evote.board.pending_acts import MINUTES
 from evote.board.record_folder import RecordFolder
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, TooEarly, VerificationError, reason_of
 from evote.manifest import verify_manifest
-from evote.notices import gathered
+from evote.notices import collect_notices
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
 from evote.protocol.minutes import MinutesContext
@@ -157,7 +157,7 @@ def run_audit(
     folder.verify_is_record()
     head = folder.head()
     try:
-        with gathered() as noticed:
+        with collect_notices() as noticed:
             state = _run_steps(report, folder, options, progress)
     except EvoteError:
         raise

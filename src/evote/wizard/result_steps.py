@@ -12,7 +12,7 @@ from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.documents.bureau_text import describe_members
 from evote.errors import StateError
-from evote.languages import say_in
+from evote.languages import translate
 from evote.office.ceremony.share_statements import read_destructions
 from evote.office.count.pipeline import Outcome
 from evote.office.count.remarks import Remarks
@@ -161,7 +161,7 @@ class ResultSteps:
                 return
             if text != remarks.proposed():
                 if folder.has(MINUTES) and folder.is_signed(MINUTES, self.election.keys):
-                    reason = say_in(current_ui().language, Phrase("The observations are corrected."))
+                    reason = translate(current_ui().language, Phrase("The observations are corrected."))
                     self.office.withdraw(MINUTES, reason=reason)
                 self._count(remarks=text)
             remarks.discard_draft()

@@ -11,7 +11,7 @@ from typing import Final, NoReturn
 from evote.documents.bureau_text import describe_bureau
 from evote.errors import EvoteError
 from evote.manifest.model import Election
-from evote.notices import gathered, leave_alone
+from evote.notices import collect_notices, leave_alone
 from evote.office.agenda import Agenda
 from evote.office.office import Office
 from evote.phrases import Phrase
@@ -132,7 +132,7 @@ def run_with_retry(
 @contextmanager
 def _showing_notices() -> Iterator[None]:
     """Print a step's notices as soon as it ends, while the bureau can still act on them."""
-    with gathered(alone=True) as noticed:
+    with collect_notices(alone=True) as noticed:
         try:
             yield
         finally:

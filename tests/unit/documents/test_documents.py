@@ -23,12 +23,12 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.pdf import render_pdf, render_png
 from evote.documents.record_data import RecordContents
 from evote.errors import StateError
-from evote.languages import zone_of
+from evote.languages import zone_by_name
 from evote.verify.report import Finding
 from support import sample_results
 from support.forgery import refused
 
-PARIS = zone_of("Europe/Paris")
+PARIS = zone_by_name("Europe/Paris")
 HOSTILE = (
     '#eval("1 + 1") *bold* _it_ $x^2$ @ref <label> `raw` \\ // /* */ [body] #include "/etc/passwd"',
     "</title></style><script>alert('x')</script><img src=x onerror=alert(1)> & &amp; {{ 7 * 7 }} {% raw %}",

@@ -12,7 +12,7 @@ from evote.documents.formatting import LocaleFormatter
 from evote.documents.html import render_html
 from evote.documents.layout_data import compose
 from evote.documents.minutes import minutes_printout
-from evote.languages import DEFAULT_ZONE, zone_of
+from evote.languages import DEFAULT_ZONE, zone_by_name
 from support import sample_results
 
 DOCS = Path(__file__).parents[3] / "docs"
@@ -26,7 +26,7 @@ def without_digests(html: bytes) -> str:
 
 def test_example_minutes_in_docs_are_up_to_date() -> None:
     document = compose(
-        minutes_printout(sample_results.reading()), LocaleFormatter("fr", zone_of(DEFAULT_ZONE))
+        minutes_printout(sample_results.reading()), LocaleFormatter("fr", zone_by_name(DEFAULT_ZONE))
     )
     kept = (DOCS / "examples" / "proces-verbal.html").read_bytes()
     assert without_digests(kept) == without_digests(render_html(document))

@@ -15,7 +15,7 @@ from evote.documents.blocks import Approximation, DateTime, Fingerprint, Fractio
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.labels import CHANGES, DECISIONS, DESTRUCTIONS, MACHINES, METHOD_NAMES, OPERATIONS, ROLES
 from evote.errors import ParameterError
-from evote.languages import zone_of
+from evote.languages import zone_by_name
 from evote.manifest import Method
 from evote.manifest.key_policy import Role
 from evote.manifest.questions import TieRule
@@ -26,7 +26,7 @@ from evote.record.share_statements import ShareDestruction
 from evote.record.tally import Machine
 from support.forgery import refused
 
-PARIS = zone_of("Europe/Paris")
+PARIS = zone_by_name("Europe/Paris")
 ENGLISH, FRENCH = LocaleFormatter("en", PARIS), LocaleFormatter("fr", PARIS)
 NINE = 1_718_089_200  # 11 June 2024, 9:00 in Paris
 HOUR = 3600
@@ -57,7 +57,7 @@ def test_document_values_are_formatted_in_english_and_french(value, english, fre
 def test_document_times_use_configured_time_zone() -> None:
     assert ENGLISH.write(DateTime(NINE)) == "11 June 2024 at 9:00"
     assert ENGLISH.write(DateTime(NINE + 61)) == "11 June 2024 at 9:01"
-    assert LocaleFormatter("en", zone_of("UTC")).write(DateTime(NINE)) == "11 June 2024 at 7:00"
+    assert LocaleFormatter("en", zone_by_name("UTC")).write(DateTime(NINE)) == "11 June 2024 at 7:00"
     assert ENGLISH.write(DateTime(NINE - 10 * 24 * HOUR)) == "1 June 2024 at 9:00"
 
 
@@ -94,7 +94,7 @@ def test_rounded_fraction_is_within_half_of_last_decimal_place(numerator, denomi
 @pytest.mark.parametrize("name", ["Paris", "", "../etc/passwd", "Europe/Nowhere"])
 def test_unknown_time_zone_is_rejected(name) -> None:
     with refused(ParameterError, "DOC-2"):
-        zone_of(name)
+        zone_by_name(name)
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.outcome_text import describe_outcome
 from evote.documents.spreadsheet import results_table
 from evote.documents.works_council import describe_mandates
-from evote.languages import say_in
+from evote.languages import translate
 from evote.manifest import MostVotesRule, Question, Threshold
 from evote.manifest.questions import NOTHING
 from evote.record.minutes import KeyHolder
@@ -128,7 +128,7 @@ def test_list_tie_is_reported_only_when_it_decides_a_seat() -> None:
         reading = read(college("titulaires", "Cadres", 30, {SUD: 14, NORD: 7}, seats))
         manifest = reading.election.manifest
         return [
-            say_in("en", one)
+            translate("en", one)
             for one in describe_mandates(manifest, reading.outcomes, manifest.contests[0].id)
         ]
 
@@ -148,7 +148,7 @@ def test_candidate_tie_is_reported_in_results_table_and_announcement() -> None:
     said = "Tied for the last seats: Ada, Bea. The oldest candidate goes first."
     assert said in results_table(reading, "en").decode()
     assert said in [
-        say_in("en", one) for one in describe_outcome(question, reading.outcomes["ag"].questions[0], 12)
+        translate("en", one) for one in describe_outcome(question, reading.outcomes["ag"].questions[0], 12)
     ]
 
 
@@ -168,5 +168,5 @@ def test_secrecy_summary_omits_contest_without_candidates() -> None:
     empty = college("suppléants", "Cadres", 2, {})
     empty = empty._replace(contest=empty.contest.replace(accept_small=True))
     manifest = read(college("titulaires", "Cadres", 30, {NORD: 20}), empty, version=3).election.manifest
-    said = [say_in("en", one) for one in describe_minimum(manifest)]
+    said = [translate("en", one) for one in describe_minimum(manifest)]
     assert said == ["Minimum for a result to be opened: 3 ballots."]

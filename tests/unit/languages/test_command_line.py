@@ -24,7 +24,7 @@ from evote.cli.terminal.console import format_time
 from evote.cli.terminal.language_option import command_language
 from evote.documents.blocks import DateTime
 from evote.documents.formatting import LocaleFormatter
-from evote.languages import own_zone
+from evote.languages import display_zone
 from support.waiting import DEADLINE
 
 ENGLISH = re.compile(
@@ -171,7 +171,7 @@ def test_cli_and_minutes_show_same_time_regardless_of_machine_zone(monkeypatch) 
             monkeypatch.setenv("TZ", machine)
             time.tzset()
             assert format_time(closes) == "18 June 2024 17:00 CEST"
-            assert LocaleFormatter("en", own_zone()).write(DateTime(closes)) == "18 June 2024 at 17:00"
+            assert LocaleFormatter("en", display_zone()).write(DateTime(closes)) == "18 June 2024 at 17:00"
     finally:
         monkeypatch.undo()
         time.tzset()

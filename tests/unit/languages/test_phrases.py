@@ -14,7 +14,7 @@ import pytest
 
 from evote import errors
 from evote.errors import EvoteError, ParameterError, StateError, VerificationError, reason_of
-from evote.languages import language_of_locale, say_in, translations
+from evote.languages import language_of_locale, translate, translations
 from evote.phrases import Joined, Phrase
 
 
@@ -49,7 +49,7 @@ def test_nested_phrase_renders_in_english_and_translation() -> None:
 
 def test_empty_phrase_translates_to_empty_string() -> None:
     """In a catalogue its header stands under it."""
-    assert say_in("fr", Phrase("{empty}", empty=Joined("", ["", Phrase("")]))) == ""
+    assert translate("fr", Phrase("{empty}", empty=Joined("", ["", Phrase("")]))) == ""
 
 
 def test_phrase_formats_numbers_per_language() -> None:
@@ -127,10 +127,10 @@ def test_english_os_error_reasons_match_strerror() -> None:
 
 def test_french_catalogue_loads_and_translates_errors() -> None:
     assert translations("fr").gettext("Permission denied") == "Permission refusée"
-    assert say_in("fr", StateError("The vote is not closed.")) == "Le vote n’est pas clos."
-    assert say_in("en", StateError("The vote is not closed.")) == "The vote is not closed."
+    assert translate("fr", StateError("The vote is not closed.")) == "Le vote n’est pas clos."
+    assert translate("en", StateError("The vote is not closed.")) == "The vote is not closed."
 
 
 def test_french_elides_de_before_name_starting_with_vowel() -> None:
-    said = [say_in("fr", Phrase("Commitment of {name}:", name=one)) for one in ("Élise", "Paul")]
+    said = [translate("fr", Phrase("Commitment of {name}:", name=one)) for one in ("Élise", "Paul")]
     assert said == ["Engagement d’Élise\u00a0:", "Engagement de Paul\u00a0:"]

@@ -15,7 +15,7 @@ from evote.errors import ParameterError
 from evote.manifest.question_templates import KINDS, association, board, referendum, works_council
 from evote.manifest.questions import NOTHING
 from evote.manifest.templates import small
-from evote.notices import gathered
+from evote.notices import collect_notices
 from evote.office.setup import candidate_lists, list_import
 from evote.office.setup.from_rehearsal import create_from_rehearsal
 from evote.storage import MemoryStorage
@@ -51,7 +51,7 @@ def ranks(office: Office) -> dict[str, int]:
 
 def test_unattended_list_import_reports_removed_candidates() -> None:
     office = council()
-    with gathered() as told:
+    with collect_notices() as told:
         found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n")
     assert list(told.sentences) == ["Taken off the ballot: Ada, Bea (titulaires.listes)."]
     assert (found.removed, found.kept) == ({"titulaires.listes": ("Ada", "Bea")}, {})
@@ -75,7 +75,7 @@ def test_list_import_replaces_template_candidates_without_confirmation() -> None
 
 def test_second_round_list_import_keeps_first_round_lists() -> None:
     office = council(second=True)
-    with gathered() as told:
+    with collect_notices() as told:
         found = office.import_lists(NEWCOMER)
     assert ranks(office) == {"Ada": 1, "Cyd": 2, "Bea": 3, "Dan": 4}
     assert (found.removed, found.kept) == ({}, {"titulaires.listes": ("Nord", "Sud")})

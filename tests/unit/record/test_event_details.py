@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.box.alerts import AlertKind
-from evote.languages import say_in
+from evote.languages import translate
 from evote.phrases import Phrase
 from evote.record.event_translation import read_detail
 
@@ -29,7 +29,7 @@ DETAILS = {
 @pytest.mark.parametrize("detail", DETAILS)
 def test_event_details_are_translated_to_french(detail: str) -> None:
     """EVT-2"""
-    assert say_in("fr", Phrase("{detail}", detail=read_detail(detail, str))) == DETAILS[detail]
+    assert translate("fr", Phrase("{detail}", detail=read_detail(detail, str))) == DETAILS[detail]
 
 
 @pytest.mark.parametrize("kind", AlertKind)

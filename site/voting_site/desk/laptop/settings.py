@@ -7,7 +7,7 @@ import os
 import secrets
 from pathlib import Path
 
-from evote.languages import own_zone
+from evote.languages import display_zone
 from voting_site import colours
 from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
 
@@ -56,5 +56,5 @@ DATA_UPLOAD_MAX_NUMBER_FILES = 10_000
 LANGUAGE_CODE = "fr"
 LANGUAGES = [("fr", "Français"), ("en", "English")]
 LOCALE_PATHS = [HERE / "locale"]
-TIME_ZONE = own_zone().key
+TIME_ZONE = display_zone().key
 USE_TZ = True

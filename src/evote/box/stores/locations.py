@@ -6,33 +6,25 @@ Spec: BOX-2, BOX-12
 
 from __future__ import annotations
 
-from contextlib import suppress
-from dataclasses import dataclass
-from evote.board.damage_check import damaged_file_error
-from evote.board.record_folder import ElectionFolder
-from evote.box.stores.interfaces import BoxStore
-from evote.box.stores.interfaces import RegisterStore
-from evote.encoding import Document
-from evote.encoding import Field
-from evote.errors import StateError
-from evote.notices import notice
-from evote.phrases import printable
-from evote.storage.files import exists
-from evote.storage.files import is_file
-from evote.storage.files import is_folder
-from evote.storage.files import read_bounded
-from evote.storage.files import write_durably
-from evote.storage.location import Location
-from evote.storage.permissions import protect
-from functools import lru_cache
-from pathlib import Path
-from typing import Annotated
-from typing import Final
-from typing import Literal
-from typing import TYPE_CHECKING
 import os
 import re
 import secrets
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import lru_cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final, Literal
+
+from evote.board.damage_check import damaged_file_error
+from evote.board.record_folder import ElectionFolder
+from evote.box.stores.interfaces import BoxStore, RegisterStore
+from evote.encoding import Document, Field
+from evote.errors import StateError
+from evote.notices import notice
+from evote.phrases import printable
+from evote.storage.files import exists, is_file, is_folder, read_bounded, write_durably
+from evote.storage.location import Location
+from evote.storage.permissions import protect
 
 if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
     from sqlalchemy import Engine

@@ -20,7 +20,7 @@ import click
 from evote.cli.terminal.i18n import Refusal, Unchecked, escape_controls, translated
 from evote.errors import REFUSALS, EvoteError, NoRecord, TooEarly, VerificationError, storage_error
 from evote.interrupts import interrupts
-from evote.notices import Notices, gathered
+from evote.notices import Notices, collect_notices
 from evote.phrases import Phrase, printable
 
 _INTERRUPTED: Final = Phrase("Interrupted; run the command again to resume.")
@@ -65,7 +65,7 @@ def _as_refusal(error: BaseException) -> Refusal | None:
 def running_command(context: click.Context) -> Iterator[None]:
     """Run a command with the terminal UI and print its notices; with `--json`, also print a failure as JSON."""
     wants_json = "--json" in context.args  # a usage error comes before the option is parsed
-    with gathered() as noticed:
+    with collect_notices() as noticed:
         try:
             with converting_errors(), interrupts:
                 from evote.cli.terminal.wizard_ui import TerminalUI

@@ -13,7 +13,7 @@ from typing import Any, LiteralString
 import click
 
 from evote.errors import EvoteError
-from evote.languages import Language, language_of_locale, say_in
+from evote.languages import Language, language_of_locale, translate
 from evote.phrases import Phrase, printable
 
 _NO_BREAK_SPACES = ("\u00a0", "\u202f")
@@ -95,4 +95,4 @@ def translated(
 ) -> str:
     """Return a template, phrase or error in the output language; `number` selects `text` or `plural`."""
     phrase = Phrase(text, plural, number, **values) if isinstance(text, str) else text
-    return say_in(language_in_use(), phrase)
+    return translate(language_in_use(), phrase)

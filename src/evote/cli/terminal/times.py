@@ -9,7 +9,7 @@ from typing import Any
 import click
 
 from evote.cli.terminal.i18n import translated
-from evote.languages import odd_offset, own_zone
+from evote.languages import display_zone, odd_offset
 from evote.notices import notice
 
 
@@ -32,7 +32,7 @@ class TimeParameter(click.ParamType[int]):
             if 1 < found.year < 9999 and (doubt := odd_offset(found)):
                 notice("{doubt}.", doubt=doubt)
             return int(found.timestamp())
-        found = found.replace(tzinfo=own_zone())
+        found = found.replace(tzinfo=display_zone())
         if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:
             self.fail(
                 translated("The clocks change at that time; add the offset, as in 2024-10-27T02:30+01:00."),

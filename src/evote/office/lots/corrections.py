@@ -11,7 +11,7 @@ from typing import Final
 
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.errors import StateError
-from evote.languages import Language, say_in
+from evote.languages import Language, translate
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.count.remarks import Remarks
@@ -54,7 +54,7 @@ def correct_drawing(
                 order=", ".join(before.order),
                 reason=reason,
             )
-            note = _truncate(say_in(language, sentence))
+            note = _truncate(translate(language, sentence))
             remark = _truncate(f"{note} {before.remark}".strip())
             made = drawn_by_hand(subject, order, before.witnesses, remark, before.attempts)
             if subject.purpose == "lists":

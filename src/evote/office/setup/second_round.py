@@ -17,7 +17,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.box.context import BoxContext
 from evote.documents.record_data import read_record, verify_so_far
 from evote.errors import StateError
-from evote.languages import own_zone, say_in
+from evote.languages import display_zone, translate
 from evote.manifest import (
     Candidate,
     Contest,
@@ -168,7 +168,7 @@ def second_draft(
         further: Whether `sealed` is itself a second round.
     """
     filled, language = fill_seats(sealed, outcomes), sealed.languages[0]
-    to_fill_in = say_in(language, Phrase("To be filled in"))
+    to_fill_in = translate(language, Phrase("To be filled in"))
     contests = {
         contest.id: again
         for contest in sealed.contests
@@ -180,7 +180,7 @@ def second_draft(
         "version": 1,  # of every draft; the sealing chooses that of the manifest
         "origin": sealed.origin[:198] + SECOND_ROUND,
         **{
-            name: say_in(language, _round_title(getattr(sealed, name), further=further))
+            name: translate(language, _round_title(getattr(sealed, name), further=further))
             for name in ("event", "title")
         },
         "timetable": {name: _two_weeks_later(time) for name, time in hours or sealed.timetable},
@@ -218,7 +218,7 @@ def _second_round_contest(
 
 def _two_weeks_later(time: int) -> int:
     """Return the same local time two weeks later, in POSIX seconds."""
-    return int((datetime.fromtimestamp(time, own_zone()) + _DELAY).timestamp())
+    return int((datetime.fromtimestamp(time, display_zone()) + _DELAY).timestamp())
 
 
 def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:

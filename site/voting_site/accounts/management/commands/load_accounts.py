@@ -11,7 +11,7 @@ from django.core.management.base import BaseCommand, CommandError
 
 from evote import Office
 from evote.errors import EvoteError
-from evote.notices import gathered
+from evote.notices import collect_notices
 from voting_site.accounts.account_import import ImportRefused, RollIndex, read_table, sync_accounts
 from voting_site.accounts.models import Account
 
@@ -39,7 +39,7 @@ class Command(BaseCommand):
         """Import the accounts atomically, and report voters on the roll who have none."""
         try:
             roll = RollIndex(voter.id for folder in settings.ELECTIONS for voter in Office(folder).voters())
-            with gathered() as noticed:
+            with collect_notices() as noticed:
                 table = read_table(file, roll)
             changed, gone = sync_accounts(table, partial=add, complete=all)
         except (ImportRefused, EvoteError) as error:
