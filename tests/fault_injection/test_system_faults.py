@@ -303,9 +303,7 @@ def test_console_entry_point_loads_as_click_group() -> None:
 
 def test_verify_gives_no_verdict_when_temporary_folder_is_full(before, monkeypatch) -> None:
     step = before("verify e/record --json")
-    monkeypatch.setattr(
-        "evote.verify.parallel.duplicates.SpooledTemporaryFile", lambda **_: FileIO("/dev/full", "r+")
-    )
+    monkeypatch.setattr("evote.verify.log_audit.SpooledTemporaryFile", lambda **_: FileIO("/dev/full", "r+"))
     assert step.run().status == 3
 
 

@@ -32,7 +32,7 @@ from evote.record import layout
 from evote.record.tally import AnyOutcome
 from evote.seats.audience import union_audience
 from evote.verify import audit_record
-from evote.verify.outdated_rules import outdated_rule_notes
+from evote.verify.report_notes import outdated_rule_notes
 from records import reference_council
 from records.councils import TRUSTEE, Ballots, Json, random_ballots, random_council
 from records.reference_council import question, votes_for

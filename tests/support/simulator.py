@@ -81,7 +81,7 @@ from evote.storage import Location, MemoryStorage, StoragePath, copy_files
 from evote.storage.files import make_folder, read_bounded, remove_file, remove_tree, write_durably
 from evote.storage.key_files import save_key
 from evote.verify import verify_closing
-from evote.verify.parallel.duplicates import DuplicateFinder
+from evote.verify.log_audit import DuplicateFinder
 from support.seeding import seed_dealer
 from vectors.cases.seeded_random import PRIMES
 

@@ -101,7 +101,7 @@ from evote.seats.audience import union_audience
 from evote.tally.combine import open_sum
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
 from evote.verify.dkg import verify_sealed_circle
-from evote.verify.parallel.duplicates import DuplicateFinder
+from evote.verify.log_audit import DuplicateFinder
 from evote.verify.signed_acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
 from support.list_seats import derive_seats
 

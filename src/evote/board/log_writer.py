@@ -16,7 +16,7 @@ from contextlib import ExitStack, suppress
 from types import TracebackType
 from typing import LiteralString, Self
 
-from evote.board.damage_check import read_intact_bundles
+from evote.board.file_repair import read_intact_bundles
 from evote.board.log_reader import read_checkpoint
 from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, writer_lock
 from evote.board.record_folder import ElectionFolder

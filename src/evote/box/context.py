@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Self, cast
 
 from evote.board import LogWriter
-from evote.board.act_repair import repair_acts
+from evote.board.file_repair import repair_acts
 from evote.board.log_state import LOG_KEY
 from evote.board.operations_journal import Journal
 from evote.board.pending_acts import ActsFolder

@@ -11,7 +11,7 @@ from contextlib import suppress
 from typing import Final
 
 from evote.board import Kind
-from evote.board.damage_check import EVIDENCE
+from evote.board.file_repair import EVIDENCE
 from evote.board.pending_acts import amendment_name
 from evote.box import locks
 from evote.box.alerts import Alert, AlertKind, IntegrityReport, make_alert

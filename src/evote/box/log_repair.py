@@ -11,11 +11,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from evote.board import Entry, Kind, LogWriter
-from evote.board.act_repair import repair_acts
-from evote.board.damage_check import (
+from evote.board.file_repair import (
     damaged_file_error,
     read_intact_ballots,
     read_intact_entries,
+    repair_acts,
     restore_signed_file,
 )
 from evote.board.log_reader import LogReader, read_checkpoint

@@ -62,7 +62,7 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
         import uvicorn
     except ImportError:
         raise Refusal("A witness on the web needs uvicorn; to install it: pip install uvicorn") from None
-    from evote.board.witness.asgi_app import WitnessApp
+    from evote.board.witness.server import WitnessApp
 
     _verify_is_witness(folder)
     served = Witness(folder, [_log_key(text) for text in logs])

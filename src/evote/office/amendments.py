@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from typing import Final
 
 from evote.board import Entry, Kind
-from evote.board.act_repair import repair_acts
+from evote.board.file_repair import repair_acts
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.pending_acts import CLOSE, ActsFolder, amendment_name

@@ -14,8 +14,8 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from evote.board.ceremony_folder import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
-from evote.board.damage_check import damaged_file_error
 from evote.board.draft_file import DRAFT_FILE, read_draft
+from evote.board.file_repair import damaged_file_error
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder

@@ -11,8 +11,8 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, Generic, Self, TypedDict, Unpack, cast, overload
 
-from evote.board.act_repair import repair_acts
 from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.board.file_repair import repair_acts
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox

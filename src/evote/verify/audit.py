@@ -31,7 +31,6 @@ from evote.record.keys import Drill
 from evote.record.log_entry import Kind
 from evote.record.tally import Sum
 from evote.storage.location import RecordSource, StoragePath
-from evote.verify.closing_checkpoint import audit_closing_checkpoint, audit_cosignatures
 from evote.verify.dkg import audit_circle
 from evote.verify.event_chain import audit_events, verify_not_withdrawn
 from evote.verify.file_inventory import verify_attachments, verify_entries, verify_known_files
@@ -42,16 +41,18 @@ from evote.verify.parallel.cache import Certificate
 from evote.verify.parallel.engine import Engine
 from evote.verify.report import STAGES, Report, Stage, Step, no_progress, raise_first_finding
 from evote.verify.report_notes import add_notes
-from evote.verify.share_destruction import audit_destructions
 from evote.verify.signed_acts import (
     audit_amendments,
     audit_bureau_signatures,
+    audit_closing_checkpoint,
+    audit_cosignatures,
     verify_amendment_order,
     verify_closing_act,
     verify_opening_act,
     verify_seal,
 )
 from evote.verify.tally_files import (
+    audit_destructions,
     audit_end,
     audit_outcomes,
     audit_results,

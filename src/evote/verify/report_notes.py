@@ -1,24 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The notes of a verification report: facts that the reader should know and that are not failures.
 
-Spec: REC-6, LOT-8, QST-11
+Spec: REC-6, LOT-8, QST-11, SEA-22
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from itertools import pairwise
 from typing import Final
 
 from evote.manifest import Manifest
 from evote.manifest.anonymity import FEW, name_exposed
+from evote.manifest.motions import abstentions
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable, utc
 from evote.record import layout
 from evote.record.incidents import Incident, incidents
-from evote.record.tally import Result
+from evote.record.tally import AnyOutcome, Result
+from evote.seats.mandates import double_mandates
 from evote.verify.lot_drawing_summary import describe_drawings
 from evote.verify.options import AuditState
-from evote.verify.outdated_rules import outdated_rule_notes
 from evote.verify.report import Report
 
 _INCIDENTS: Final = {
@@ -148,4 +150,39 @@ def _note_small_contests(report: Report, state: AuditState) -> None:
                 minimum=manifest.counting.minimum,
                 contest=contest.id,
                 ballots=Phrase("{number} ballot", "{number} ballots", ballots),
+            )
+
+
+def outdated_rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
+    """Yield a note for each result that current counting rules would change; `outcomes` are by contest id.
+
+    Spec: SEA-22
+    """
+    for mandate in double_mandates(manifest, outcomes):
+        yield Phrase(
+            "{name} is elected in both {first} and {second}, which were counted separately. Today's rule keeps the "
+            "full member's seat, and gives the substitute's seat to the next on that list.",
+            name=mandate.name,
+            first=mandate.contests[0],
+            second=mandate.contests[1],
+        )
+    for name, question in manifest.questions.items():
+        if question.empty_ballots_raise_majority:
+            yield Phrase(
+                "{question}: empty ballots count as valid votes and raise the majority. Today's rule counts them "
+                "apart.",
+                question=name,
+            )
+        if not question.abstentions and abstentions(question):
+            yield Phrase(
+                "{question}: abstentions count as valid votes, like any other answer. Today's rule counts them apart, "
+                "and they never win.",
+                question=name,
+            )
+        if manifest.version < 3 and question.shared_affiliations:
+            yield Phrase(
+                "{question}: the record adds up the votes of separate lists of {unions}. Today's rule keeps them "
+                "apart.",
+                question=name,
+                unions=", ".join(question.shared_affiliations),
             )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks of the seal, opening, closing and amendments: signatures, times, and marks against ballots.
+"""Checks of the bureau's signed acts (seal, opening, closing, amendments), and of the closing's turnout and checkpoint.
 
 Spec: ACT
 """
@@ -8,11 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
+from itertools import pairwise
 
+from evote.board.record_folder import RecordFolder
+from evote.board.witness.quorum import count_cosignatures, verify_cosigned
 from evote.crypto.signed_notes import NoteKey
 from evote.crypto.signing import verify_signature
 from evote.errors import BoardInconsistency, TallyMismatch, VerificationError
+from evote.manifest import Manifest, Timetable
 from evote.plurals import ballots_in_words, marks_in_words
+from evote.protocol.sums import ClosingPoint
 from evote.protocol.unit_tally import UnitTally
 from evote.protocol.voter_totals import verify_marks
 from evote.record import layout
@@ -21,9 +26,10 @@ from evote.record.amendment_changes import BEFORE_CLOSING
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
+from evote.record.log_tiles import CHECKPOINT
 from evote.record.signatures import SignedAct, verify_signed_act
-from evote.verify.report import Step
-from evote.verify.turnout import verify_turnout, verify_turnout_span
+from evote.record.turnout import ContestTurnout, turnout_span
+from evote.verify.report import Report, Step
 
 
 def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
@@ -214,3 +220,95 @@ def verify_amendment_order(election: PublicElection, logged: Sequence[bytes]) ->
     """
     if list(logged) != [amendment.digest() for amendment in election.amendments]:
         raise BoardInconsistency("The amendments, or their order, do not match the log.", check="ACT-7")
+
+
+def verify_turnout(manifest: Manifest, act: Closing) -> None:
+    """Check that untrusted hourly turnout has no gaps or too small periods, and adds up to the attendance marks.
+
+    The marks must already name each unit once, in order.
+
+    Spec: ACT-9
+    """
+    if [turnout.contest for turnout in act.turnout] != [contest.id for contest in manifest.contests]:
+        raise VerificationError("Turnout by hour must name each contest once, in order.", check="ACT-9")
+    voters = {marks.unit: marks.voters for marks in act.marks}
+    for turnout in act.turnout:
+        _verify_cells(turnout, manifest.counting.minimum)
+        marked = sum(voters[unit.id] for unit in manifest.units_of(turnout.contest))
+        if sum(cell.voters for cell in turnout.cells) != marked:
+            raise VerificationError(
+                "Turnout by hour does not add up to the number of attendance marks.",
+                check="ACT-9",
+                subject=turnout.contest,
+            )
+
+
+def _verify_cells(turnout: ContestTurnout, minimum: int) -> None:
+    """Check that a contest's turnout periods are consecutive and, if there are several, reach the minimum size."""
+    cells = turnout.cells
+    if any(cell.start >= cell.end for cell in cells):
+        raise VerificationError(
+            "Turnout by hour: a period ends before it begins.", check="ACT-9", subject=turnout.contest
+        )
+    if any(before.end != after.start for before, after in pairwise(cells)):
+        raise VerificationError(
+            "Turnout by hour: its periods are not consecutive.", check="ACT-9", subject=turnout.contest
+        )
+    if len(cells) > 1 and any(cell.voters < minimum for cell in cells):
+        raise VerificationError(
+            "Turnout by hour: a period has fewer voters than the sealed minimum.",
+            check="ACT-9",
+            subject=turnout.contest,
+        )
+
+
+def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> None:
+    """Check that hourly turnout runs from the opening to the closing, under the timetable in force.
+
+    The closing must have passed `verify_turnout` and must not predate the opening.
+
+    Spec: ACT-9
+    """
+    span = turnout_span(opening.time, act.time, hours.grace_ends)
+    for turnout in act.turnout:
+        if (turnout.cells[0].start, turnout.cells[-1].end) != span:
+            raise VerificationError(
+                "Turnout by hour does not run from the opening to the closing.",
+                check="ACT-9",
+                subject=turnout.contest,
+            )
+
+
+def audit_closing_checkpoint(
+    folder: RecordFolder, election: PublicElection, point: ClosingPoint, report: Report, step: Step
+) -> None:
+    """Check the closing checkpoint and its witness cosignatures; a quorum is required from the stage "closed" on.
+
+    Spec: ACT-5, ACT-6, WIT-3
+    """
+    with step.finding(layout.CLOSING_CHECKPOINT, "ACT-5"):
+        saved = folder.closing_checkpoint(election)
+        if (saved.size, saved.root) != (point.size, point.root):
+            raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
+    with step.finding(layout.CLOSING_CHECKPOINT, "ACT-6"):
+        # An invalid cosignature is refused at any stage.
+        found = count_cosignatures(folder, election.manifest, layout.CLOSING_CHECKPOINT)
+        if report.until in ("closed", "end"):
+            verify_cosigned(folder, election.manifest)
+            if election.manifest.witnesses and not step.failures:
+                report.note("Witnesses: {found}.", found=found.phrase)
+
+
+def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: Report, step: Step) -> None:
+    """Check the witness cosignatures on the current checkpoint; before the closing, note their number.
+
+    Spec: WIT-3
+    """
+    with step.finding(CHECKPOINT):
+        found = count_cosignatures(folder, election.manifest, CHECKPOINT)
+        if election.manifest.witnesses and report.until in ("sealed", "open"):
+            report.note("Witnesses: {found}.", found=found.phrase)
+            if not found.complete and folder.has(layout.OPEN):
+                report.note(
+                    "Too few witnesses vouch for this log: others may be shown another history. Ask them."
+                )

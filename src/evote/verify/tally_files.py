@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks of the tally's published files: sums, decryption shares, results, seats, minutes and `end.json`.
+"""Checks of the files published after the closing: sums, decryption shares, results, seats, minutes and `end.json`.
 
-Spec: SUM, SHR, RES, SEA, MIN, END
+Spec: SUM, SHR, RES, SEA, MIN, END, KEY-12
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesA
 from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.minutes import KeyHolder, minutes_kind
+from evote.record.share_statements import ShareDestruction, verify_statement
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum
 from evote.verify.file_inventory import file_digest
 from evote.verify.report import Step
@@ -185,3 +186,19 @@ def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> Non
                 check="END-2",
                 subject=min(unlisted, default=""),
             )
+
+
+def audit_destructions(folder: RecordFolder, election: PublicElection, step: Step) -> tuple[str, ...]:
+    """Verify the published statements of key share destruction; return the names of the trustees with a valid one.
+
+    Spec: KEY-12
+    """
+    names = []
+    for name in folder.names_in(layout.DESTROYED):
+        with step.finding(name):
+            statement = folder.read(name, ShareDestruction)
+            verify_statement(election.keys, election.id, statement, check="KEY-12")
+            if layout.destruction_path(statement.trustee) != name:
+                raise VerificationError("The statement is filed under another name.", check="KEY-12")
+            names.append(election.keys.trustee(statement.trustee)[1].name)
+    return tuple(names)

@@ -9,7 +9,7 @@ import pytest
 from evote.encoding import canonical_json
 from evote.protocol import ballots
 from evote.record.ballot import Ballot
-from evote.verify.parallel.duplicates import DuplicateFinder
+from evote.verify.log_audit import DuplicateFinder
 from support.simulator import World, audit_ballots, contest, draft, in_memory, sealed_manifest
 
 

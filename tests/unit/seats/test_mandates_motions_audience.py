@@ -21,7 +21,7 @@ from evote.seats.audience import union_audience
 from evote.seats.majority import majority_of
 from evote.seats.mandates import double_mandates, elected_places, passed_over_places
 from evote.seats.motions import motion_result
-from evote.verify.outdated_rules import outdated_rule_notes
+from evote.verify.report_notes import outdated_rule_notes
 from support.forgery import refused
 from support.questions import contest, named, question
 from support.simulator import draft, sealed_manifest

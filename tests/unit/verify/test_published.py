@@ -24,8 +24,7 @@ from evote.storage.files import (
 )
 from evote.verify import audit_record
 from evote.verify.report import Report, Step
-from evote.verify.share_destruction import audit_destructions
-from evote.verify.tally_files import audit_end, audit_shares, verify_minutes_act
+from evote.verify.tally_files import audit_destructions, audit_end, audit_shares, verify_minutes_act
 from records.honest import witnessed
 from support.simulator import CLOSES, LAWFUL, World, in_memory, read_bytes, small_world
 

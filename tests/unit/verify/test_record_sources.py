@@ -19,10 +19,10 @@ from evote.verify import (
     VerifyOptions,
     audit_record,
     audit_since,
+    log_audit,
     verify_closing,
     verify_record,
 )
-from evote.verify.parallel import duplicates
 from support.no_io import without_io
 from support.simulator import World, in_memory, small_world
 
@@ -61,7 +61,7 @@ def test_every_kind_of_record_source_verifies(closed, files, tmp_path) -> None:
 
 
 def test_record_in_memory_uses_no_worker_cache_or_temporary_file(closed, files, monkeypatch) -> None:
-    monkeypatch.setattr(duplicates, "_SQUARES_IN_MEMORY", 1)  # a record on disk would spill its digests
+    monkeypatch.setattr(log_audit, "_SQUARES_IN_MEMORY", 1)  # a record on disk would spill its digests
     executor, cache = Mock(Executor), Mock(VerificationCache)
     options = VerifyOptions(Engine(executor, 2), cache, trusting=True)
     with without_io():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A witness of logs: cosigns a checkpoint only if it continues the last one that it cosigned.
+"""A log witness and its ASGI application: it cosigns a checkpoint only if it extends the last one that it cosigned.
 
 Its state is a single file, written durably before it answers and required for it to run, so no crash can make
 it cosign two histories.
@@ -9,13 +9,16 @@ Spec: WIT-5, WIT-6
 
 from __future__ import annotations
 
+import asyncio
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, MutableMapping, Sequence
 from contextlib import AbstractContextManager
 from pathlib import Path
-from typing import Annotated, ClassVar, Final, Literal, Self
+from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.board.witness.protocol import (
+    ADD_CHECKPOINT,
+    MAX_REQUEST_BYTES,
     Submission,
     WitnessResponse,
     consistency_refusal,
@@ -25,12 +28,7 @@ from evote.clock import Clock, system_clock
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.signed_notes import NoteKey, open_note, split_note
 from evote.encoding import Bytes, Document, Field, Part, Text
-from evote.errors import (
-    EncodingError,
-    InvalidSignature,
-    StateError,
-    WrongFile,
-)
+from evote.errors import EncodingError, EvoteError, InvalidSignature, StateError, WrongFile
 from evote.record.checkpoint import Checkpoint
 from evote.storage.files import (
     exists,
@@ -50,6 +48,10 @@ CONFLICTS: Final = "conflicts"
 UNPROVEN: Final = "unproven"
 _LOCK_FILE: Final = "witness.lock"
 _MAX_CONFLICTS: Final = 100
+Message = MutableMapping[str, Any]
+Receive = Callable[[], Awaitable[Message]]
+Send = Callable[[Message], Awaitable[None]]
+_BODY_TIMEOUT_SECONDS: Final = 10.0
 
 
 class WitnessedLog(Part):
@@ -213,3 +215,62 @@ class Witness:
             return
         for note in notes:
             write_durably(folder / hashlib.sha256(note).hexdigest()[:16], note)
+
+
+class WitnessApp:
+    """An ASGI application that serves a log witness at any path that ends in `/add-checkpoint`."""
+
+    def __init__(self, witness: Witness) -> None:
+        self._witness = witness
+
+    async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
+        """Handle an HTTP request or the ASGI server's lifespan events."""
+        if scope["type"] == "lifespan":
+            await _handle_lifespan(receive, send)
+        elif scope["type"] == "http":
+            await _send(send, await self._respond(scope, receive))
+
+    async def _respond(self, scope: Message, receive: Receive) -> WitnessResponse:
+        if not scope["path"].endswith(ADD_CHECKPOINT):
+            return WitnessResponse(404, "There is only add-checkpoint here.\n")
+        if scope["method"] != "POST":
+            return WitnessResponse(405, "add-checkpoint is asked by POST.\n")
+        try:
+            body = await asyncio.wait_for(_read_body(receive), _BODY_TIMEOUT_SECONDS)
+        except TimeoutError:
+            return WitnessResponse(408, "The request is too slow.\n")
+        if body is None:
+            return WitnessResponse(413, "The request is too long.\n")
+        try:
+            return await asyncio.to_thread(self._witness.add_checkpoint, body)
+        except EvoteError:  # a disk or state error; the operator sees it at the next start
+            return WitnessResponse(500, "The witness cannot work now; nothing was cosigned.\n")
+
+
+async def _read_body(receive: Receive) -> bytes | None:
+    """Return the body of a request, or None if it is too long."""
+    body = b""
+    while True:
+        message = await receive()
+        if message["type"] != "http.request":  # the client has gone
+            return body
+        body += bytes(message.get("body", b""))
+        if len(body) > MAX_REQUEST_BYTES:
+            return None
+        if not message.get("more_body", False):
+            return body
+
+
+async def _send(send: Send, response: WitnessResponse) -> None:
+    body = response.body.encode()
+    headers = [(b"content-type", response.content_type.encode()), (b"content-length", b"%d" % len(body))]
+    await send({"type": "http.response.start", "status": response.status, "headers": headers})
+    await send({"type": "http.response.body", "body": body})
+
+
+async def _handle_lifespan(receive: Receive, send: Send) -> None:
+    while True:
+        message = await receive()
+        await send({"type": f"{message['type']}.complete"})
+        if message["type"] == "lifespan.shutdown":
+            return

@@ -15,7 +15,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
-from evote.board.damage_check import damaged_file_error
+from evote.board.file_repair import damaged_file_error
 from evote.board.record_folder import ElectionFolder
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.encoding import Document, Field

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 
-from evote.board.damage_check import damaged_file_error
+from evote.board.file_repair import damaged_file_error
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder, post, share_name
 from evote.errors import REFUSALS, EvoteError, StateError

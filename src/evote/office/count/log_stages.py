@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
-from evote.board.damage_check import restore_signed_file
+from evote.board.file_repair import restore_signed_file
 from evote.board.log_writer import LogWriter, open_log
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.record_folder import ElectionFolder
