@@ -7,9 +7,7 @@ from itertools import count
 from pathlib import Path
 
 import pytest
-from scripted_answers import answering
 
-from conftest import succeed
 from evote.board.draft_file import read_draft
 from evote.errors import StateError
 from evote.office.lots.corrections import correct_drawing
@@ -20,6 +18,9 @@ from evote.wizard.lots import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.runner import QuitSession
 from support.simulator import contest, draft
+
+from .conftest import succeed
+from .scripted_answers import answering
 
 SECRETS = ("Each participant", "Anne, Samir", "x", "x", "y", "y", "x", "y")
 HAT = ("Lots were drawn", "Anne", "A hat.")

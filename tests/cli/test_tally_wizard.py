@@ -8,9 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from conftest import code_of, on_a_real_terminal, on_both_terminals, run, succeed
 from evote.verify import audit_record
 from support.terminal import BaseTerminal, Terminal
+
+from .conftest import code_of, on_a_real_terminal, on_both_terminals, run, succeed
 
 
 @pytest.fixture

@@ -10,9 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 import time_machine
-from scripted_answers import answering
 
-from conftest import code_of, contents, share_options, succeed
 from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import read_draft
 from evote.board.trustee_inbox import inbox_folder
@@ -40,6 +38,9 @@ from evote.wizard.trustee import run_trustee_session
 from evote.wizard.ui import GoBack
 from support.honest_server import ROLL
 from support.simulator import contest, draft
+
+from .conftest import code_of, contents, share_options, succeed
+from .scripted_answers import answering
 
 COMMAND = Phrase("evote tally FOLDER")
 

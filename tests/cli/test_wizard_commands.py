@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 from test_tally_wizard import come
 
-from conftest import code_of, on_both_terminals, present_draft, run, succeed, write_shares
 from evote.board.draft_file import read_draft
 from evote.manifest import Draft
 from evote.office.lots.commit_reveal import DrawingTable
@@ -19,6 +18,8 @@ from evote.wizard.lots import run_drawings
 from support.honest_server import set_up
 from support.simulator import contest, draft
 from support.terminal import BaseTerminal
+
+from .conftest import code_of, on_both_terminals, present_draft, run, succeed, write_shares
 
 
 def test_seal_check_prints_checklist_without_sealing(at) -> None:
