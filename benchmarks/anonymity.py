@@ -10,9 +10,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from benchmarks.report import _table, write_page
+from benchmarks.report import markdown_table, write_page
 
-from evote.manifest.june_2024_figures import apportion, turnout_2024
+from evote.demo import apportion, turnout_2024
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "unlinkability.md"
 SLOTS = 8  # the vote of 2024 lasted eight days: one publication a day, the last one at closing
@@ -78,7 +78,7 @@ def table() -> str:
         "publication", "smallest k", "1st percentile", "10th percentile", "median", "ballots with k < 10",
         "… with k < 30", f"correct guesses among {sum(contests.values()):,}",
     ]  # fmt: skip
-    return _table(heads, rows)
+    return markdown_table(heads, rows)
 
 
 if __name__ == "__main__":

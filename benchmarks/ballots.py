@@ -29,13 +29,13 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 
 from benchmarks.browser import bench_election, open_browser, served
 
-from evote.ballot import encrypt_ballot
-from evote.crypto.fixed_base import PowerOfBase, base_table
-from evote.demo.timings import machine, time_interleaved
+from evote import Ballot, Slot
+from evote.ballot import base_table, encrypt_ballot
+from evote.crypto import PowerOfBase
+from evote.demo import machine, time_interleaved
 from evote.encoding import decode_base64url
-from evote.manifest.contests import AnyContest
-from evote.proofs.selection import verify_selections
-from evote.record.ballot import Ballot, Slot
+from evote.manifest import AnyContest
+from evote.proofs import verify_selections
 from support.questions import KINDS, choice_of, random_answers
 
 if TYPE_CHECKING:

@@ -18,12 +18,11 @@ from pathlib import Path
 from threading import Thread
 from typing import TYPE_CHECKING
 
-from evote.crypto.signed_notes import NoteSigner
-from evote.demo.timings import Bench
+from evote import PublicElection
+from evote.demo import Bench
 from evote.encoding import encode_base64url
-from evote.manifest import Group, Member
-from evote.manifest.contests import AnyContest
-from evote.record.election import PublicElection
+from evote.manifest import AnyContest, Group, Member
+from evote.opaque import NoteSigner
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser

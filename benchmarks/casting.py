@@ -7,7 +7,7 @@ python -m benchmarks.casting --full-box     # only how long people wait beside 2
 
 Voters arrive at random, so many a second on average, whether or not the service is done with those before them. The
 time of each runs from the moment of the arrival to the signed receipt. Proofs are verified by two processes. How long
-people wait who vote beside very many ballots is measured in `waiting`.
+people wait who vote beside very many ballots is measured in `cast_latency`.
 """
 
 from __future__ import annotations
@@ -25,13 +25,14 @@ from dataclasses import dataclass
 from multiprocessing import get_context
 from pathlib import Path
 
-from benchmarks.report import PAGE, _number, _table, measurements
-from benchmarks.synthetic import Machine
-from benchmarks.waiting import Waiting, growth_table, measure_filled, waiting_table
+from benchmarks.cast_latency import Waiting, growth_table, measure_filled, waiting_table
+from benchmarks.report import PAGE, format_number, markdown_table, measurements
+from benchmarks.synthetic import BallotFactory
 
-from evote.board.record_folder import RecordFolder
+from evote import Ballot, RecordFolder
+from evote.ballot import base_table
 from evote.box import BallotBox
-from evote.box.proof_pool import verify_proof
+from evote.proofs import verify_selections
 from support.honest_server import Clock, open_office
 from support.postgres import Servers, find_programs
 from support.simulator import contest, draft
@@ -44,7 +45,7 @@ _STORES = (("PostgreSQL", True), ("SQLite", False))
 
 @dataclass(frozen=True, slots=True)
 class Casting:
-    """What casting takes.
+    """Timings of casting a ballot: work on one thread, and latency under load.
 
     Attributes:
         verify: Seconds to verify a ballot's proof, alone.
@@ -64,11 +65,11 @@ class Casting:
         return self.cast / self.verify
 
     def wait(self, percent: float) -> float:
-        """Return the seconds within which so many of a hundred were answered."""
+        """Return a percentile of cast latency, in seconds."""
         return self.waits[min(len(self.waits) - 1, int(len(self.waits) * percent / 100))]
 
 
-class Hall:
+class OpenElection:
     """An election with voters, and a ballot for each."""
 
     def __init__(self, folder: Path, stores: tuple[str, str], parameters: str, voters: int) -> None:
@@ -77,7 +78,7 @@ class Hall:
         self.folder = open_office(folder, plan, f"voter_id,name,contests\n{roll}", stores)
         self.record = RecordFolder(folder / "record")
         self.election = self.record.election()
-        machine = Machine(self.election)
+        machine = BallotFactory(self.election)
         self._votes = [(f"v{number}", machine.ballot(UNIT, number % (LISTS + 1))) for number in range(voters)]
 
     def enter(self, proofs: Executor | None = None) -> BallotBox:
@@ -90,13 +91,14 @@ class Hall:
         return taken
 
 
-def measure_work(hall: Hall, count: int) -> tuple[float, float]:
+def measure_work(setup: OpenElection, count: int) -> tuple[float, float]:
     """Verify and cast the same ballots in turn, on one thread; return the median seconds of each."""
     verified, cast = [], []
-    with hall.enter() as box:
-        for number, (voter, ballot) in enumerate(hall.take(WARM_UP + count)):
+    with setup.enter() as box:
+        for number, (voter, ballot) in enumerate(setup.take(WARM_UP + count)):
             start = time.perf_counter()
-            verify_proof(hall.record, hall.election, ballot, None)
+            item = setup.election.selection_item(Ballot.from_bytes(ballot))
+            verify_selections([item], powers=base_table(setup.election.key))
             middle = time.perf_counter()
             box.cast(voter, ballot)
             end = time.perf_counter()
@@ -106,16 +108,16 @@ def measure_work(hall: Hall, count: int) -> tuple[float, float]:
     return statistics.median(verified), statistics.median(cast)
 
 
-def measure_waits(hall: Hall, count: int, rate: float) -> list[float]:
+def measure_waits(setup: OpenElection, count: int, rate: float) -> list[float]:
     """Let voters arrive; return how long each waited."""
     context = get_context("spawn")
     with ExitStack() as stack:
         proofs = stack.enter_context(ProcessPoolExecutor(PROCESSES, mp_context=context))
-        box = stack.enter_context(hall.enter(proofs))
+        box = stack.enter_context(setup.enter(proofs))
         threads = stack.enter_context(ThreadPoolExecutor(THREADS))
-        list(threads.map(lambda vote: box.cast(*vote), hall.take(WARM_UP * PROCESSES)))
+        list(threads.map(lambda vote: box.cast(*vote), setup.take(WARM_UP * PROCESSES)))
         start, moment, waiting = time.perf_counter(), 0.0, []
-        for vote in hall.take(count):
+        for vote in setup.take(count):
             moment += random.expovariate(rate)
             time.sleep(max(0.0, start + moment - time.perf_counter()))
             waiting.append(threads.submit(_timed, box, vote, start + moment))
@@ -150,13 +152,13 @@ def measure(parameters: str, ballots: int, arrivals: int, rate: float, *, postgr
     """Measure on a private server, or on SQLite files."""
     voters = WARM_UP * (PROCESSES + 1) + ballots + arrivals
     with tempfile.TemporaryDirectory() as folder, stores(postgresql=postgresql) as urls:
-        hall = Hall(Path(folder) / "e", urls, parameters, voters)
-        verify, cast = measure_work(hall, ballots)
-        return Casting(verify, cast, measure_waits(hall, arrivals, rate), rate)
+        setup = OpenElection(Path(folder) / "e", urls, parameters, voters)
+        verify, cast = measure_work(setup, ballots)
+        return Casting(verify, cast, measure_waits(setup, arrivals, rate), rate)
 
 
 def measure_full(sizes: Sequence[int], rate: float, *, postgresql: bool) -> list[Waiting]:
-    """Measure beside so many ballots."""
+    """Measure cast latency in boxes that already hold these numbers of ballots."""
     found = []
     for ballots in sizes:
         with tempfile.TemporaryDirectory() as folder, stores(postgresql=postgresql) as urls:
@@ -165,16 +167,16 @@ def measure_full(sizes: Sequence[int], rate: float, *, postgresql: bool) -> list
 
 
 def table(found: dict[str, Casting]) -> str:
-    """Write what was measured."""
+    """Format casting timings as a Markdown table."""
     rows = [
         [
             name,
-            _number(one.verify * 1000),
-            _number(one.cast * 1000),
+            format_number(one.verify * 1000),
+            format_number(one.cast * 1000),
             f"{one.ratio:.2f}",
-            _number(1 / one.cast),
-            *(_number(one.wait(percent) * 1000) for percent in (50, 95, 99)),
-            _number(one.waits[-1] * 1000),
+            format_number(1 / one.cast),
+            *(format_number(one.wait(percent) * 1000) for percent in (50, 95, 99)),
+            format_number(one.waits[-1] * 1000),
         ]
         for name, one in found.items()
     ]
@@ -183,7 +185,7 @@ def table(found: dict[str, Casting]) -> str:
         "milliseconds", "verification alone", "whole cast", "times", "casts a second, one thread",
         f"at {rate:.0f} a second: median", "95 % within", "99 % within", "longest",
     ]  # fmt: skip
-    return _table(heads, rows)
+    return markdown_table(heads, rows)
 
 
 def full_tables(sizes: Sequence[int], rate: float) -> dict[str, str]:

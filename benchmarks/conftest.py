@@ -6,21 +6,22 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from benchmarks.measures import Subject
+from benchmarks.crypto_timings import BenchWithBallots
 from pytest_benchmark.fixture import BenchmarkFixture
 
-from evote.demo.timings import Task, TimingComparison, time_interleaved
+from evote.demo import TimingComparison, time_interleaved
 
 PARAMETERS, LISTS, BALLOTS = "evote-2048", 10, 60
 _ROUNDS = 5
 
+Task = Callable[[], object]
 Compare = Callable[..., object]
 
 
 @pytest.fixture(scope="session")
-def subject() -> Subject:
+def subject() -> BenchWithBallots:
     """Return an election with ballots."""
-    return Subject(PARAMETERS, LISTS, BALLOTS)
+    return BenchWithBallots(PARAMETERS, LISTS, BALLOTS)
 
 
 @pytest.fixture

@@ -15,10 +15,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import gmpy2
-from benchmarks.measures import (
+from benchmarks.crypto_timings import (
     BallotFigures,
+    BenchWithBallots,
     OptionFigures,
-    Subject,
     TallyFigures,
     WorkerMemory,
     measure_ballots,
@@ -27,7 +27,7 @@ from benchmarks.measures import (
     measure_worker,
 )
 
-from evote.demo.timings import TimingComparison, machine
+from evote.demo import TimingComparison, machine
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "measurements.md"
 HEADINGS = {
@@ -76,7 +76,7 @@ QUICK = Extent(
 
 def tables(extent: Extent) -> dict[str, str]:
     """Measure everything and return the tables by name."""
-    measured: dict[str, tuple[BallotFigures, Subject]] = {}
+    measured: dict[str, tuple[BallotFigures, BenchWithBallots]] = {}
     memory: dict[str, WorkerMemory] = {}
     for parameters in _SIZES:
         _note(f"{parameters}: one ballot, batches of {', '.join(map(str, extent.batches[parameters]))}")
@@ -100,7 +100,7 @@ def tables(extent: Extent) -> dict[str, str]:
 
 
 def machine_line() -> str:
-    """Say on what the figures were taken."""
+    """Describe the processor and library versions of this benchmark run."""
     it = machine()
     return (
         f"Measured on one core of {it['processor']} ({sys.platform}), Python {it['python']}, "
@@ -109,7 +109,7 @@ def machine_line() -> str:
 
 
 def ballot_table(figures: Sequence[BallotFigures]) -> str:
-    """Write what a ballot takes."""
+    """Format encryption and verification timings per ballot as a Markdown table."""
     rows: list[list[str]] = [
         ["Encryption with proof, naive", *_naive(one.warm for one in figures)],
         ["… with the table", *_both(one.warm for one in figures)],
@@ -126,11 +126,11 @@ def ballot_table(figures: Sequence[BallotFigures]) -> str:
     heads = ["milliseconds per ballot"]
     for one in figures:
         heads += [one.parameters, "speed-up"]
-    return _table(heads, rows)
+    return markdown_table(heads, rows)
 
 
 def model_table(figures: Sequence[BallotFigures]) -> str:
-    """Write batches against the cost model."""
+    """Format measured batch timings and the cost model's predictions as a Markdown table."""
     rows = [
         [
             one.parameters,
@@ -138,11 +138,11 @@ def model_table(figures: Sequence[BallotFigures]) -> str:
             f"{floor.multiplications:.0f}",
             f"{floor.plain * 1e6:.2f}",
             f"{floor.halves * 1e6:.2f}",
-            _number(floor.multiplications * floor.plain * 1000),
-            _number(floor.seconds * 1000),
+            format_number(floor.multiplications * floor.plain * 1000),
+            format_number(floor.seconds * 1000),
             f"{floor.over_plain:.2f}",
             f"{floor.over_halves:.2f}",
-            _number(one.read * 1000),
+            format_number(one.read * 1000),
         ]
         for one in figures
         for size, floor in one.floors.items()
@@ -151,20 +151,20 @@ def model_table(figures: Sequence[BallotFigures]) -> str:
         "key", "batch", "multiplications per ballot", "µs plain", "µs in halves", "floor, ms", "measured, ms",
         "measured / floor", "measured / floor in halves", "of which reading, ms",
     ]  # fmt: skip
-    return _table(heads, rows)
+    return markdown_table(heads, rows)
 
 
 def option_table(figures: Sequence[OptionFigures]) -> str:
-    """Write what the number of options changes."""
+    """Format timings by number of options as a Markdown table."""
     rows = [
         [
             str(one.options),
-            _number(one.prove.naive * 1000),
-            _number(one.prove.seconds * 1000),
-            _number(one.prove.times),
-            _number(one.batch.naive * 1000),
-            _number(one.batch.seconds * 1000),
-            _number(one.batch.times),
+            format_number(one.prove.naive * 1000),
+            format_number(one.prove.seconds * 1000),
+            format_number(one.prove.times),
+            format_number(one.batch.naive * 1000),
+            format_number(one.batch.seconds * 1000),
+            format_number(one.batch.times),
             f"{one.ballot_bytes:,}",
         ]
         for one in figures
@@ -173,11 +173,11 @@ def option_table(figures: Sequence[OptionFigures]) -> str:
         "options", "prove, naive", "prove with the table", "times", "verify, naive",
         f"verify in a batch of {figures[0].ballots:,}", "times", "bytes per ballot",
     ]  # fmt: skip
-    return _table(heads, rows)
+    return markdown_table(heads, rows)
 
 
 def tally_table(tally: TallyFigures) -> str:
-    """Write sums and shares."""
+    """Format timings of sums and decryption shares as a Markdown table."""
     rows = [
         ["Sum, per ballot", "one multiplication and reduction", *_pair(tally.sum)],
         ["Decryption share with proof", "the same powers, in variable time", *_pair(tally.share)],
@@ -188,11 +188,11 @@ def tally_table(tally: TallyFigures) -> str:
         ],
     ]
 
-    return _table(["milliseconds", "naive", "naive takes", "this library", "times"], rows)
+    return markdown_table(["milliseconds", "naive", "naive takes", "this library", "times"], rows)
 
 
 def memory_table(figures: Sequence[BallotFigures], memory: dict[str, WorkerMemory]) -> str:
-    """Write what is held in memory."""
+    """Format the memory use of the power table and of a verifier as a Markdown table."""
     rows = [
         [
             one.parameters,
@@ -208,27 +208,32 @@ def memory_table(figures: Sequence[BallotFigures], memory: dict[str, WorkerMemor
     heads = [
         "key", "table", "built in", "as long as … naive ballots", "worker, idle", "worker, peak", "with … ballots",
     ]  # fmt: skip
-    return _table(heads, rows)
+    return markdown_table(heads, rows)
 
 
 def _both(figures: Iterable[TimingComparison]) -> list[str]:
-    return [cell for one in figures for cell in (_number(one.seconds * 1000), _number(one.times))]
+    return [cell for one in figures for cell in (format_number(one.seconds * 1000), format_number(one.times))]
 
 
 def _naive(figures: Iterable[TimingComparison]) -> list[str]:
-    return [cell for one in figures for cell in (_number(one.naive * 1000), "1")]
+    return [cell for one in figures for cell in (format_number(one.naive * 1000), "1")]
 
 
 def _pair(figure: TimingComparison) -> list[str]:
-    return [_number(figure.naive * 1000), _number(figure.seconds * 1000), _number(figure.times)]
+    return [
+        format_number(figure.naive * 1000),
+        format_number(figure.seconds * 1000),
+        format_number(figure.times),
+    ]
 
 
-def _number(value: float) -> str:
-    """Write three digits."""
+def format_number(value: float) -> str:
+    """Format a number with three significant digits."""
     return f"{value:,.0f}" if value >= 100 else f"{value:#.3g}".rstrip(".")
 
 
-def _table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+def markdown_table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    """Format headings and rows as a Markdown table."""
     lines = [heads, ["---", *["---:"] * (len(heads) - 1)], *rows]
     return "\n".join(f"| {' | '.join(line)} |" for line in lines)
 

@@ -28,12 +28,9 @@ sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "examples")]
 
 import httpx
 
-from evote.ballot import Choice, encrypt_ballot
-from evote.board.record_folder import RecordFolder
+from evote import Receipt, RecordFolder, Reference, Slot
+from evote.ballot import Choice, base_table, encrypt_ballot
 from evote.box import BallotBox
-from evote.crypto.fixed_base import base_table
-from evote.record.ballot import Slot
-from evote.record.reference import Receipt, Reference
 from support.ports import reserved_port
 from support.postgres import Servers, find_programs
 from voting_site.demo import HEADER, make_election

@@ -21,16 +21,14 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 
+from gmpy2 import mpz
+
+from evote import Ballot, KeyRecord, PublicElection
 from evote.board import Entry, Kind, LogWriter
-from evote.crypto.fixed_base import plain_power
-from evote.crypto.integers import mpz, random_bits
-from evote.crypto.merkle import leaf_hash
+from evote.crypto import leaf_hash, plain_power, random_bits
 from evote.manifest import Manifest
-from evote.proofs.selection import SelectionProof, SelectionStatement, selection_challenge
-from evote.record.acts import Seal
-from evote.record.ballot import Ballot, proof_bytes
-from evote.record.election import PublicElection
-from evote.record.keys import KeyRecord
+from evote.proofs import SelectionProof, SelectionStatement, selection_challenge
+from evote.record import Seal
 from support.simulator import World, contest, draft, sealed_manifest
 
 _POOL = 48
@@ -70,8 +68,8 @@ class Steps:
         return self._exponent, self._power
 
 
-class Machine:
-    """Makes ballots for one election."""
+class BallotFactory:
+    """Generates valid ballots quickly from precomputed powers; they hide nothing."""
 
     def __init__(self, election: PublicElection) -> None:
         sizes = election.key.parameters
@@ -94,7 +92,11 @@ class Machine:
             unit=unit,
             weight=1,
             ciphertext=key.ciphertext_bytes(ciphertext),
-            proof=proof_bytes(key, proof),
+            proof={
+                "a": [key.ciphertext_bytes(a) for a in proof.commitments],
+                "e": [e.to_bytes(key.parameters.challenge_bytes) for e in proof.challenges],
+                "z": [z.to_bytes(key.parameters.response_bytes) for z in proof.responses],
+            },
         ).to_bytes()
 
     def _prove(self, statement: SelectionStatement, option: int, nonce: mpz) -> SelectionProof:
@@ -119,8 +121,8 @@ def _chunk(election: tuple[bytes, bytes, bytes], unit: str, options: int, count:
 
 
 @lru_cache(maxsize=1)
-def _machine(seal: bytes, manifest: bytes, keys: bytes) -> Machine:
-    return Machine(
+def _machine(seal: bytes, manifest: bytes, keys: bytes) -> BallotFactory:
+    return BallotFactory(
         PublicElection(Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(keys))
     )
 
@@ -132,7 +134,7 @@ def make_record(folder: Path, ballots: int, lists: int, parameters: str, workers
     world.open()
     counts = [min(_CHUNK, ballots - start) for start in range(0, ballots, _CHUNK)]
     with LogWriter(world.record.path, world.private, world.log_signer) as log:
-        for chunk in _made(world.election, counts, lists + 1, workers):
+        for chunk in generate_ballots(world.election, counts, lists + 1, workers):
             lines = [(Entry.of(Kind.BALLOT, ballot), ballot) for ballot in chunk]
             lines.sort(key=lambda line: leaf_hash(line[0].to_bytes()))
             log.append(lines)
@@ -140,7 +142,9 @@ def make_record(folder: Path, ballots: int, lists: int, parameters: str, workers
     return world
 
 
-def _made(election: PublicElection, counts: list[int], options: int, workers: int) -> Iterator[list[bytes]]:
+def generate_ballots(
+    election: PublicElection, counts: list[int], options: int, workers: int
+) -> Iterator[list[bytes]]:
     public = election.seal.to_bytes(), election.manifest.to_bytes(), election.keys.to_bytes()
     if workers == 1 or len(counts) == 1:
         yield from (_chunk(public, "one-all", options, count) for count in counts)

@@ -7,11 +7,11 @@ import pytest
 from benchmarks.anonymity import PAGE, Anonymity, anonymity, table
 
 
-def test_the_page_has_the_table_that_is_computed() -> None:
+def test_unlinkability_page_has_current_anonymity_table() -> None:
     assert f"<!-- measured: anonymity -->\n{table()}\n<!-- end -->" in PAGE.read_text(encoding="utf-8")
 
 
-def test_ballots_are_spread_and_none_is_lost() -> None:
+def test_anonymity_sets_add_up_to_all_ballots() -> None:
     found = anonymity({"a": 10, "b": 1}, (1, 1, 2))
     assert found.sizes == (1, 2, 3, 5)
     assert (found.ballots, found.right_guesses, found.fewer_than(3)) == (11, 4, 3)

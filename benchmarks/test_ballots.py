@@ -14,7 +14,7 @@ from support.questions import KINDS
 
 
 @pytest.mark.e2e
-def test_it_measures_a_kind_beside_the_lists() -> None:
+def test_ballot_benchmark_compares_strike_outs_with_lists() -> None:
     if chromium() is None:
         missing("NO CHROMIUM: install it (Debian: apt-get install chromium) to run this test")
     found = measure_ballots("toy-512", ballots=3, rounds=1, contests={COUNCIL: KINDS[COUNCIL]})

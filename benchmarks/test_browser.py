@@ -10,7 +10,7 @@ from benchmarks.browser import chromium, measure_browser
 
 
 @pytest.mark.e2e
-def test_the_page_measures_both_ways() -> None:
+def test_browser_benchmark_times_client_and_naive_method() -> None:
     if chromium() is None:
         missing = (
             pytest.fail if os.environ.get("CI") or os.environ.get("EVOTE_REQUIRE_BROWSER") else pytest.skip

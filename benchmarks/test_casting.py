@@ -12,7 +12,9 @@ from support.postgres import require_programs
 
 @pytest.mark.timing
 @pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
-def test_a_cast_beside_its_verification(benchmark: BenchmarkFixture, kind: str) -> None:
+def test_casting_benchmark_reports_ordered_latency_percentiles(
+    benchmark: BenchmarkFixture, kind: str
+) -> None:
     if kind == "postgresql":
         require_programs()
     options = {"postgresql": kind == "postgresql"}
@@ -23,7 +25,7 @@ def test_a_cast_beside_its_verification(benchmark: BenchmarkFixture, kind: str) 
     assert 0 < found.waits[0] <= found.wait(50) <= found.wait(99) <= found.waits[-1]
 
 
-def test_the_table_counts_from_the_arrival() -> None:
+def test_casting_table_shows_ratio_and_latency_percentiles() -> None:
     found = Casting(verify=0.01, cast=0.02, waits=[0.1] * 98 + [0.2, 0.3], rate=20.0)
     assert (found.ratio, found.wait(50), found.wait(99)) == (2.0, 0.1, 0.3)
     assert "| 2.00 | 50.0 | 100 | 100 | 300 | 300 |" in table({"x": found})

@@ -9,18 +9,18 @@ from benchmarks.report import PAGE, measurements, write_page
 NAMES = ("machine", "ballots", "model", "options", "tally", "memory")
 
 
-def test_the_page_has_a_place_for_every_table() -> None:
+def test_measurements_page_has_marker_for_every_table() -> None:
     page = write_page(PAGE.read_text(encoding="utf-8"), dict.fromkeys(NAMES, r"| \1 |"))
     assert page.count("\n| \\1 |\n<!-- end -->") == len(NAMES)
     assert write_page(page, dict.fromkeys(NAMES, r"| \1 |")) == page
 
 
-def test_the_page_holds_nothing_but_what_the_script_writes() -> None:
+def test_measurements_page_is_entirely_generated() -> None:
     page = PAGE.read_text(encoding="utf-8")
     assert measurements(page + "A remark.", {}) == page
     assert measurements(page, {"casting": "new"}) == write_page(page, {"casting": "new"})
 
 
-def test_a_page_without_the_place_is_refused() -> None:
+def test_report_exits_if_page_lacks_table_marker() -> None:
     with pytest.raises(SystemExit):
         write_page("<!-- measured: other -->\n<!-- end -->", {"machine": "x"})

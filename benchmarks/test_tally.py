@@ -7,36 +7,35 @@ from functools import partial
 
 import pytest
 from benchmarks.conftest import Compare
-from benchmarks.measures import Subject, measure_worker
+from benchmarks.crypto_timings import BenchWithBallots, measure_worker, product
 
-from evote.crypto.integers import product
-from evote.proofs.decryption import find_invalid_decryptions, verify_decryption
+from evote.proofs import find_invalid_decryptions, verify_decryption
 
 pytestmark = pytest.mark.timing
 
 
 @pytest.mark.benchmark(group="sum")
-def test_sum(subject: Subject, compare: Compare) -> None:
+def test_homomorphic_sum_timing(subject: BenchWithBallots, compare: Compare) -> None:
     ciphertexts = [subject.read(ballot)[0].ciphertext for ballot in subject.ballots]
     naive = partial(product, ciphertexts, subject.key.square)
     assert compare(partial(subject.add_up, ciphertexts), naive).products == (naive(),)
 
 
 @pytest.mark.benchmark(group="decryption share")
-def test_share_with_proof(subject: Subject, compare: Compare) -> None:
+def test_decryption_share_proving_timing(subject: BenchWithBallots, compare: Compare) -> None:
     ciphertext = subject.read(subject.ballots[0])[0].ciphertext
     item = compare(partial(subject.decrypt, ciphertext), partial(subject.decrypt_naively, ciphertext))
     verify_decryption(*item)
 
 
 @pytest.mark.benchmark(group="verification of decryption shares")
-def test_shares_in_a_batch(subject: Subject, compare: Compare) -> None:
+def test_decryption_share_batch_verification_timing(subject: BenchWithBallots, compare: Compare) -> None:
     made = [subject.decrypt(subject.read(ballot)[0].ciphertext) for ballot in subject.ballots[:10]]
     assert not compare(
         partial(find_invalid_decryptions, made), partial(verify_decryption, *made[0]), len(made)
     )
 
 
-def test_a_worker_tells_its_memory(subject: Subject) -> None:
+def test_verifier_process_reports_idle_and_peak_memory(subject: BenchWithBallots) -> None:
     memory = measure_worker(subject)
     assert 0 < memory.idle <= memory.peak

@@ -3,24 +3,22 @@
 
 from __future__ import annotations
 
-import ast
-import inspect
-import re
-import shutil
-import textwrap
+from click.testing import CliRunner
 from collections.abc import Iterator
+from evote import opaque
+from evote.cli import main
 from functools import cache
 from importlib import import_module
 from itertools import pairwise
 from pathlib import Path
 from pkgutil import iter_modules
-
+import ast
 import click
-from click.testing import CliRunner
-
 import evote
-from evote import opaque
-from evote.cli import main
+import inspect
+import re
+import shutil
+import textwrap
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
 MODULES = (

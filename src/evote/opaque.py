@@ -10,23 +10,27 @@ from evote.board.log_reader import Bundle, LogPrefix
 from evote.box.context import BoxContext
 from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.cosignatures import WitnessKey
+from evote.crypto.hybrid_encryption import EncryptionKey
+from evote.crypto.replicated_sharing import AccessStructure
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.manifest.ballot_plan import BallotPlan
+from evote.manifest.june_2024_figures import Cohort
 from evote.manifest.key_policy import KeyPlan
 from evote.manifest.lots import DrawingSecret
 from evote.office.lots.files import Announcement, AttemptStatus, Commitment, Revelation
 from evote.proofs.decryption import Position
 from evote.proofs.selection import SelectionProof, SelectionStatement
+from evote.protocol.unit_tally import UnitTally
 from evote.record.ballot import BallotProof
 from evote.record.key_share import KeyShare, KeyShareSecret, SealedSecret
 from evote.record.keys import CertificateRecord, DrillContribution, DrillShares
 from evote.verify.parallel.cache import Certificate, PartJournal, VerifiedPart, VerifiedRoot
 
 __all__ = [
-    "Announcement", "AttemptStatus", "BallotPlan", "BallotProof", "BoxContext", "Bundle", "Certificate",
-    "CertificateRecord", "Commitment", "DrawingSecret", "DrillContribution", "DrillShares", "KeyPlan", "KeyShare",
-    "KeyShareSecret", "LogPrefix", "ModulusCertificate", "NoteSigner", "PartJournal", "Position", "PublicKey",
-    "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement", "SigningKey", "VerifiedPart",
-    "VerifiedRoot", "WitnessKey",
+    "AccessStructure", "Announcement", "AttemptStatus", "BallotPlan", "BallotProof", "BoxContext", "Bundle",
+    "Certificate", "CertificateRecord", "Cohort", "Commitment", "DrawingSecret", "DrillContribution", "DrillShares",
+    "EncryptionKey", "KeyPlan", "KeyShare", "KeyShareSecret", "LogPrefix", "ModulusCertificate", "NoteSigner",
+    "PartJournal", "Position", "PublicKey", "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement",
+    "SigningKey", "UnitTally", "VerifiedPart", "VerifiedRoot", "WitnessKey",
 ]  # fmt: skip

@@ -7,9 +7,10 @@ Spec: PAR
 from __future__ import annotations
 
 from dataclasses import dataclass
+from evote.errors import ParameterError
 from typing import Final
 
-from evote.errors import ParameterError
+__all__ = ["DEFAULT_PARAMETERS", "PARAMETER_NAMES", "parameter_set"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +94,7 @@ _SETS: Final = {
     )
 }
 PARAMETER_NAMES: Final = tuple(_SETS)
+"""The names of all parameter sets."""
 DEFAULT_PARAMETERS: Final = "evote-3072"
 """The name of the parameter set for real elections."""
 LEGACY_PARAMETERS: Final = frozenset({"evote-2048"})  # allowed until 2030, with a warning in every report

@@ -24,11 +24,10 @@ from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 from pathlib import Path
 
-from benchmarks.filled import FilledBox
-
 from cli.conftest import write_shares
 from fault_injection.scenario import command, working_in
 from fault_injection.sweep import memoising
+from support.filled_box import FilledBox
 from support.waiting import DEADLINE
 
 PROGRAM = "from evote.__main__ import interrupts, main; interrupts.install(); print(flush=True); main()"

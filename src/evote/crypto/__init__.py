@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cryptography without election vocabulary: numbers, hashing, sharing, signing, sealing, Merkle trees."""
+"""Cryptographic primitives: exponentiation, hashing, secret sharing, signing, encryption. Numbers are `gmpy2.mpz`."""
 
 from __future__ import annotations
 
@@ -8,6 +8,11 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
+    from evote.crypto.fixed_base import PowerOfBase, plain_power, signed_power
+    from evote.crypto.integers import random_bits
+    from evote.crypto.merkle import leaf_hash
+    from evote.crypto.modular_multiplication import PlainResidues, Residues, SquareResidues
+    from evote.crypto.multi_exponentiation import ProductPlan, multi_power, plan_product
     from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, decrypt_with_key, encrypt_with_key
     from evote.crypto.password_encryption import SealedBox as PasswordBox
     from evote.crypto.password_encryption import SealingCost as PasswordCost
@@ -16,7 +21,9 @@ if TYPE_CHECKING:
 
 
 __all__ = [
-    "STANDARD_COST", "TOY_COST", "PasswordBox", "PasswordCost", "decrypt_with_key", "decrypt_with_password",
-    "encrypt_with_key", "encrypt_with_password",
+    "STANDARD_COST", "TOY_COST", "PasswordBox", "PasswordCost", "PlainResidues", "PowerOfBase", "ProductPlan",
+    "Residues", "SquareResidues", "decrypt_with_key", "decrypt_with_password", "encrypt_with_key",
+    "encrypt_with_password", "leaf_hash", "multi_power", "plain_power", "plan_product", "random_bits",
+    "signed_power",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -93,7 +93,7 @@ def verification_base(key: PublicKey, clearing: int) -> mpz:
 
 @dataclass(frozen=True, slots=True)
 class ModulusCertificate:
-    """Public evidence about n.
+    """The proof that n is a product of two primes, both 3 modulo 4, and is coprime to phi(n).
 
     Attributes:
         roots: n-th roots of the derived units "gcd", each a unit in (0, n); 8 of them.

@@ -8,16 +8,28 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.demo.scripted_bureau import RandomSource, hold_ceremony, hold_tally, plan_answers
+    from evote.demo.june_2024 import plan_2024
+    from evote.demo.scripted_bureau import QUORUM, RandomSource, hold_ceremony, hold_tally, plan_answers
     from evote.demo.synthetic_voters import Plan as VotingPlan
     from evote.demo.synthetic_voters import cast_all
+    from evote.demo.timings import (
+        Bench,
+        NaiveMethod,
+        TimingComparison,
+        machine,
+        table_memory,
+        time_interleaved,
+    )
+    from evote.manifest.june_2024_figures import Turnout, apportion, turnout_2024
     from evote.manifest.templates import bureau_policy as sample_key_policy
     from evote.manifest.templates import demonstration as demonstration_draft
     from evote.manifest.templates import made_up as invent_candidates
+    from evote.manifest.templates import replay_2024
 
 
 __all__ = [
-    "RandomSource", "VotingPlan", "cast_all", "demonstration_draft", "hold_ceremony", "hold_tally",
-    "invent_candidates", "plan_answers", "sample_key_policy",
+    "QUORUM", "Bench", "NaiveMethod", "RandomSource", "TimingComparison", "Turnout", "VotingPlan", "apportion",
+    "cast_all", "demonstration_draft", "hold_ceremony", "hold_tally", "invent_candidates", "machine", "plan_2024",
+    "plan_answers", "replay_2024", "sample_key_policy", "table_memory", "time_interleaved", "turnout_2024",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -1,2 +1,44 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Zero-knowledge proofs, one module per statement, each with prover and verifier."""
+"""Zero-knowledge proofs that a ballot is valid and that a decryption share is correct.
+
+Spec: SEL, DEC
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from evote.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:
+    from evote.proofs.clauses import Clauses
+    from evote.proofs.decryption import (
+        DecryptionContext,
+        DecryptionProof,
+        DecryptionStatement,
+        compute_decryption_share,
+        find_invalid_decryptions,
+        prove_decryption,
+        tally_context,
+        verify_decryption,
+    )
+    from evote.proofs.selection import (
+        SelectionProof,
+        SelectionStatement,
+        SelectionWitness,
+        encrypt_selection,
+        exponent_bits,
+        find_invalid_selections,
+        prove_selection,
+        selection_challenge,
+        verify_selection,
+        verify_selections,
+    )
+
+__all__ = [
+    "Clauses", "DecryptionContext", "DecryptionProof", "DecryptionStatement", "SelectionProof",
+    "SelectionStatement", "SelectionWitness", "compute_decryption_share", "encrypt_selection", "exponent_bits",
+    "find_invalid_decryptions", "find_invalid_selections", "prove_decryption", "prove_selection",
+    "selection_challenge", "tally_context", "verify_decryption", "verify_selection", "verify_selections",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

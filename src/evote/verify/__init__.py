@@ -34,6 +34,8 @@ from evote.verify.parallel.engine import Engine
 from evote.verify.report import Finding, Report, Stage, Step
 
 if TYPE_CHECKING:
+    from evote.protocol.ballots import BallotAuditor, BallotFinding
+    from evote.verify.local_workers import local_engine
     from evote.verify.report import no_progress
 
 Means = VerifyOptions
@@ -42,10 +44,10 @@ Certificates = VerificationCache
 """The former name of `VerificationCache`."""
 
 __all__ = [
-    "Certificates", "ClosingPoint", "Engine", "Finding", "Means", "Progress", "Report", "Stage", "Step",
-    "VerificationCache", "VerifiedClosing", "VerifyOptions", "audit_record", "audit_since", "no_progress",
-    "verify_ballot", "verify_closing", "verify_consistency", "verify_drill", "verify_inclusion", "verify_key_record",
-    "verify_proposed_closing", "verify_proposed_minutes", "verify_proposed_opening", "verify_proposed_seal",
-    "verify_record", "verify_reference", "verify_tally",
+    "BallotAuditor", "BallotFinding", "Certificates", "ClosingPoint", "Engine", "Finding", "Means", "Progress",
+    "Report", "Stage", "Step", "VerificationCache", "VerifiedClosing", "VerifyOptions", "audit_record",
+    "audit_since", "local_engine", "no_progress", "verify_ballot", "verify_closing", "verify_consistency",
+    "verify_drill", "verify_inclusion", "verify_key_record", "verify_proposed_closing", "verify_proposed_minutes",
+    "verify_proposed_opening", "verify_proposed_seal", "verify_record", "verify_reference", "verify_tally",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

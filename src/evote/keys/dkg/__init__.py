@@ -1,2 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A key that no machine ever had: three to nine people make it together, each on their own machine."""
+"""Distributed key generation: three to nine participants create a threshold Paillier key without a dealer. No I/O.
+
+No outside cryptographer has reviewed this protocol. To read it, start at `protocol.participant_steps`.
+
+Spec: DKG
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from evote.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:
+    from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation, InvitedParticipant
+    from evote.keys.dkg.participant import DealMessages, DkgParticipant, DkgResult, TranscriptVerifier
+
+__all__ = [
+    "AbsentTrusteeKeys", "DealMessages", "DkgParticipant", "DkgResult", "Invitation", "InvitedParticipant",
+    "TranscriptVerifier",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

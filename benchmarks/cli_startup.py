@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long `evote --help` takes, against importing click and rich: python -m benchmarks.start"""
+"""How long `evote --help` takes, against importing click and rich: python -m benchmarks.cli_startup"""
 
 from __future__ import annotations
 

@@ -7,11 +7,10 @@ import resource
 import sys
 from pathlib import Path
 
+from evote import KeyRecord, PublicElection
 from evote.manifest import Manifest
-from evote.protocol.ballots import BallotAuditor
-from evote.record.acts import Seal
-from evote.record.election import PublicElection
-from evote.record.keys import KeyRecord
+from evote.record import Seal
+from evote.verify import BallotAuditor
 
 
 def main(folder: Path) -> None:

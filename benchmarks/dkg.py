@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure a key made without a dealer: each participant's computing time, messages and megabytes.
 
-python -m benchmarks.circle    # ten runs each at 2048 and 3072 bits, for 3 and 6 people: forty minutes of one core
+python -m benchmarks.dkg    # ten runs each at 2048 and 3072 bits, for 3 and 6 people: forty minutes of one core
 
 The participants of a run take turns in one process. Each does all their own work, and is charged its processor time.
 The search is a lottery, so the time for the expected number of candidates is given beside the mean of the runs.
@@ -21,10 +21,9 @@ from statistics import fmean
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 
-from evote.demo.timings import machine
-from evote.errors import ProtocolError
-from evote.keys.dkg.invitation import Invitation
-from evote.keys.dkg.participant import DkgParticipant
+from evote import ProtocolError
+from evote.demo import machine
+from evote.keys.dkg import DkgParticipant, Invitation
 from support.dkg import bureau_of
 
 MOST_SECONDS = {"evote-2048": 15, "evote-3072": 60}
@@ -48,7 +47,7 @@ class Run:
 
 
 def run(parameters: str, size: int) -> Run:
-    """Make one key. An unlucky search is begun again, and counts."""
+    """Time one distributed key generation. A search that reaches its limit is restarted, and its time counts."""
     seconds, searching, posted, rounds, batches = [0.0] * size, [0.0] * size, [0] * size, 0, 0
     while True:
         invitation = Invitation.of(bureau_of(size, parameters))
@@ -76,7 +75,7 @@ def run(parameters: str, size: int) -> Run:
 
 
 def row(parameters: str, runs: Sequence[Run]) -> str:
-    """Return the line of the busiest participant."""
+    """Format the busiest participant's timings as a row of a Markdown table."""
     size = len(runs[0].seconds)
     busiest = max(range(size), key=lambda at: sum(one.seconds[at] for one in runs))
     seconds, search = [one.seconds[busiest] for one in runs], sum(one.searching[busiest] for one in runs)

@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from benchmarks.synthetic import Machine, _made
+from benchmarks.synthetic import BallotFactory, generate_ballots
 from sqlalchemy import Engine, insert, update
 
 from evote.board.record_folder import RecordFolder
@@ -63,7 +63,7 @@ class FilledBox:
         self.folder = open_office(folder, plan, f"voter_id,name,contests\n{roll}", stores, now=now)
         self.ballots = ballots
         self._waiting = iter(range(ballots, ballots + more))
-        self._machine = Machine(RecordFolder(folder / "record").election())
+        self._machine = BallotFactory(RecordFolder(folder / "record").election())
         self._fill(now, workers)
 
     def next_vote(self) -> tuple[str, bytes]:
@@ -89,7 +89,7 @@ class FilledBox:
                     connection.execute(insert(_SEALED), [_sealed_values(one) for one in sealed])
             HighWaterMark(context.private).raise_to(register.confirmed())
             for store in (register, box):
-                _let_rest(store.engine)
+                _vacuum_and_sync(store.engine)
         finally:
             context.close()
 
@@ -97,14 +97,14 @@ class FilledBox:
         """Yield the ballots as they lie in the box until they are published."""
         election, key = context.election, context.ballots.keys.current()
         counts = [min(_CHUNK, self.ballots - start) for start in range(0, self.ballots, _CHUNK)]
-        for chunk in _made(election, counts, LISTS + 1, workers):
+        for chunk in generate_ballots(election, counts, LISTS + 1, workers):
             squares = (
                 square_digest(election, Ballot.from_bytes(one).numbers(election.key)[0]) for one in chunk
             )
             yield [key.seal(one, square, slot) for one, square in zip(chunk, squares, strict=True)]
 
 
-def _let_rest(engine: Engine) -> None:
+def _vacuum_and_sync(engine: Engine) -> None:
     """Do what server and system would have done by themselves in the days that so many ballots take."""
     if engine.name == "postgresql":
         with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:

@@ -4,11 +4,11 @@
 from __future__ import annotations
 
 import pytest
-from benchmarks.circle import row, run
+from benchmarks.dkg import row, run
 
 
 @pytest.mark.e2e
-def test_it_measures_every_participant() -> None:
+def test_dkg_benchmark_times_every_participant() -> None:
     found = run("toy-512", 3)
     assert all(0 < search < whole for search, whole in zip(found.searching, found.seconds, strict=True))
     assert found.rounds >= 11

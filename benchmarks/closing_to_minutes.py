@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """From the closing of the vote to the verified minutes, by the commands, at the size of June 2024.
 
-python -m benchmarks.evening cast FOLDER     # the election, up to its last ballot: about ten minutes on two cores
-python -m benchmarks.evening count FOLDER    # the evening, on a copy of it; can be run again
+python -m benchmarks.closing_to_minutes cast FOLDER     # up to the last ballot: about ten minutes on two cores
+python -m benchmarks.closing_to_minutes count FOLDER    # the evening, on a copy of it; can be run again
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import json
 import os
 import random
 import resource
+import secrets
 import shutil
 import subprocess
 import sys
@@ -20,26 +21,20 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from unittest.mock import patch
 
+from evote import Office, Trustee
 from evote.box import BallotBox
-from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
-from evote.demo.june_2024 import plan_2024
-from evote.demo.scripted_bureau import QUORUM, hold_ceremony
-from evote.demo.synthetic_voters import cast_all
-from evote.manifest.templates import replay_2024
-from evote.office.setup.folder import create_election_folder, import_roll
-from evote.office.setup.sealing import seal_election
+from evote.demo import QUORUM, cast_all, plan_2024, replay_2024
+from evote.office import import_roll, seal_election
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
-from evote.verify.local_workers import local_engine
-from evote.verify.report import no_progress
+from evote.verify import local_engine
 
 _COUNTS = "counts.json"
 
 
 @dataclass
-class Evening:
-    """What was done, and how long it took.
+class TallyTimings:
+    """The duration of each step from closing the vote to verified minutes.
 
     Attributes:
         parts: What -> seconds, of whoever did it.
@@ -93,17 +88,18 @@ def cast(folder: Path, parameters: str, voters: int | None) -> None:
     """Hold an election up to its last ballot, and note what must come out."""
     draft = replay_2024(int(time.time()) - 60, parameters)
     plan = plan_2024(draft, voters, random.Random(2024).shuffle)
-    create_election_folder(folder, draft)
-    with patch(
-        "evote.office.ceremony.dealing.TOY_COST", TOY_COST if draft.sizes.toy else STANDARD_COST
-    ):  # as real holders pay
-        hold_ceremony(folder)
+    office, shares = Office.create(folder, draft), folder / "shares"
+    # Not the demonstration's codes, whose key derivation is cheaper than a real trustee's.
+    codes = {member.id: secrets.token_urlsafe(32) for _, member in draft.policy.members}
+    office.deal_keys(codes, shares)
+    (shares / "codes.tsv").write_text("".join(f"{trustee}\t{code}\n" for trustee, code in codes.items()))
+    office.drill([Trustee.open(folder, shares / f"{trustee}.share", code) for trustee, code in codes.items()])
     import_roll(folder, plan.roll())
     seal_election(folder)
     with BallotBox.open(folder) as box:
         box.open_vote()
     with local_engine(None) as engine:
-        cast_all(folder, plan, engine, no_progress)
+        cast_all(folder, plan, engine, lambda *_: None)
     counts = {contest.id: plan.counts(contest) for contest in draft.contests}
     (folder / _COUNTS).write_text(json.dumps(counts))
     sys.stdout.write(f"{plan.electors} electors, {len(plan.choices)} voters, {plan.ballots} ballots cast.\n")
@@ -124,7 +120,7 @@ def _processor_time() -> float:
     return used.ru_utime + used.ru_stime
 
 
-def count(source: Path, work: Path) -> Evening:
+def count(source: Path, work: Path) -> TallyTimings:
     """Close, let three trustees decrypt and sign, and make the minutes of every contest.
 
     Every trustee verifies the record on a machine of their own, from its beginning, and so does whoever verifies
@@ -134,7 +130,7 @@ def count(source: Path, work: Path) -> Evening:
         source: From `cast`; it stays as it is.
         work: An empty folder.
     """
-    folder, evening, before = work / "office" / "election", Evening(), _processor_time()
+    folder, evening, before = work / "office" / "election", TallyTimings(), _processor_time()
     shutil.copytree(source, folder)
     codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
     sticks = {}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long people wait who vote while very many ballots are published or compared, and what grows with the box.
+"""Cast latency while a large ballot box is published or checked, and how other operations scale with its size.
 
 Toy keys: what is measured is everything but the proofs. Voters arrive at random, as in `casting`; commands run in
 processes of their own, as an administrator starts them, and the publication in the process that takes the ballots.
@@ -20,14 +20,13 @@ from dataclasses import dataclass, field
 from multiprocessing import get_context
 from pathlib import Path
 
-from benchmarks.filled import CONTEST, FilledBox
-from benchmarks.report import _number, _table
+from benchmarks.report import format_number, markdown_table
 
 from evote.box import BallotBox
-from evote.verify import VerifyOptions, audit_record
-from evote.verify.local_workers import local_engine
+from evote.verify import VerifyOptions, audit_record, local_engine
+from support.filled_box import CONTEST, FilledBox
 
-PROCESSES, THREADS, WARM_UP, LEAST, LOOKS = 2, 32, 60, 400, 20
+PROCESSES, THREADS, WARM_UP, LEAST, LOOKUPS = 2, 32, 60, 400, 20
 _OPEN: str = "import sys; from evote.box import BallotBox; BallotBox.open(sys.argv[1]).close()"
 BESIDE = {
     "nothing else": ("-c", "import time; time.sleep(3)"),
@@ -40,7 +39,7 @@ PUBLICATION = "a publication"
 
 @dataclass(slots=True)
 class Waiting:
-    """What a filled box showed.
+    """Cast latencies and durations of operations, measured on one prefilled ballot box.
 
     Attributes:
         ballots: How many it held.
@@ -53,20 +52,20 @@ class Waiting:
     seconds: dict[str, float] = field(default_factory=dict)
 
     def wait(self, what: str, percent: float) -> float:
-        """Return the seconds within which so many of a hundred were answered."""
+        """Return a percentile of cast latency during one concurrent operation, in seconds."""
         waits = self.waits[what]
         return waits[math.ceil(len(waits) * percent / 100) - 1]
 
     @contextmanager
     def timed(self, what: str) -> Iterator[None]:
-        """Take the time of something."""
+        """Record the duration of a block under this name."""
         start = time.perf_counter()
         yield
         self.seconds[what] = time.perf_counter() - start
 
 
 class Voters:
-    """People who vote at random moments."""
+    """A load generator that casts ballots with Poisson arrivals."""
 
     def __init__(self, filled: FilledBox, box: BallotBox, threads: ThreadPoolExecutor, rate: float) -> None:
         self._filled, self._box, self._threads, self._rate = filled, box, threads, rate
@@ -101,7 +100,7 @@ def measure_filled(folder: Path, ballots: int, more: int, rate: float, stores: t
         publication = threads.submit(_publish, box, found)
         found.waits[PUBLICATION] = voters.arrive(lambda: not publication.done())
         publication.result()
-    _measure_growth(folder, found, references[:LOOKS])
+    _measure_growth(folder, found, references[:LOOKUPS])
     return found
 
 
@@ -131,7 +130,7 @@ def _measure_growth(folder: Path, found: Waiting, references: Sequence[str]) -> 
         found.seconds["check of a reference"] = _median(box.check_reference, references)
         with found.timed("closing"):
             box.close_vote()
-        voters = [f"v{number * found.ballots // LOOKS}" for number in range(LOOKS)]
+        voters = [f"v{number * found.ballots // LOOKUPS}" for number in range(LOOKUPS)]
         found.seconds["proof of attendance"] = _median(lambda one: box.prove_attendance(one, CONTEST), voters)
     with found.timed("verification"), local_engine(PROCESSES) as engine:
         report = audit_record(folder / "record", until="closed", means=VerifyOptions(engine))
@@ -149,15 +148,15 @@ def _median(call: Callable[[str], object], questions: Sequence[str]) -> float:
 
 
 def waiting_table(found: Sequence[Waiting]) -> str:
-    """Write how long people waited."""
+    """Format cast latencies as a Markdown table."""
     heads = ["milliseconds from arrival to receipt, while …"]
     for one in found:
         heads += [f"{one.ballots:,} ballots: median", "99 % within", "longest"]
     rows = [
-        [what, *(_number(one.wait(what, percent) * 1000) for one in found for percent in (50, 99, 100))]
+        [what, *(format_number(one.wait(what, percent) * 1000) for one in found for percent in (50, 99, 100))]
         for what in found[0].waits
     ]
-    return _table(heads, rows)
+    return markdown_table(heads, rows)
 
 
 def growth_table(found: Sequence[Waiting]) -> str:
@@ -167,9 +166,9 @@ def growth_table(found: Sequence[Waiting]) -> str:
     rows = [
         [
             what,
-            *(_number(one.seconds[what]) for one in found),
+            *(format_number(one.seconds[what]) for one in found),
             f"{math.log(last.seconds[what] / first.seconds[what]) / times:.2f}",
         ]
         for what in first.seconds
     ]
-    return _table(["seconds", *(f"{one.ballots:,} ballots" for one in found), "exponent"], rows)
+    return markdown_table(["seconds", *(f"{one.ballots:,} ballots" for one in found), "exponent"], rows)

@@ -6,13 +6,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from benchmarks.evening import cast, count
+from benchmarks.closing_to_minutes import cast, count
 
 TRUSTEES = 3
 
 
 @pytest.mark.timing
-def test_an_evening_from_closing_to_verified_minutes(tmp_path: Path) -> None:
+def test_tally_benchmark_runs_from_closing_to_verified_minutes(tmp_path: Path) -> None:
     cast(tmp_path / "election", "toy-512", 60)
     evening = count(tmp_path / "election", tmp_path / "work")
     assert len(list((tmp_path / "work" / "minutes").glob("*.pdf"))) > 0

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the benchmarks measure, as plain functions that return figures.
+"""Timing of encryption, ballot verification and decryption shares, as functions that return figures.
 
 All figures start from canonical bytes of ballots, are taken on one core, and are compared with the naive way that
-was measured in turns with them (`evote.demo.timings`).
+was measured in turns with them (`evote.demo.NaiveMethod`).
 Ballots for batches are synthetic: they verify and hide nothing.
 
 Spec: SEL (cost)
@@ -10,43 +10,44 @@ Spec: SEL (cost)
 
 from __future__ import annotations
 
+import secrets
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
+from typing import TypeVar
 
-from benchmarks.synthetic import Machine
+from benchmarks.synthetic import BallotFactory
+from gmpy2 import mpz
 
-from evote.crypto.ciphertext_group import PublicKey
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import mpz, product, random_below, random_bits
-from evote.crypto.modular_multiplication import BaseNDigits, Element, PlainResidues, Residues, SquareResidues
-from evote.crypto.multi_exponentiation import plan_product
-from evote.demo.timings import Bench, TimingComparison, table_memory, time_interleaved
-from evote.proofs.decryption import find_invalid_decryptions, verify_decryption
-from evote.proofs.selection import SelectionItem
+from evote.ballot import base_table
+from evote.crypto import PlainResidues, Residues, SquareResidues, plan_product, random_bits
+from evote.demo import Bench, TimingComparison, table_memory, time_interleaved
+from evote.opaque import PublicKey
+from evote.proofs import SelectionProof, SelectionStatement, find_invalid_decryptions, verify_decryption
 
+Element = TypeVar("Element")
 _LOOP = 2000  # multiplications whose time is taken at once
 _NUMBERS = 50  # different factors in such a loop
 
 
-class Subject(Bench):
-    """A bench with synthetic ballots."""
+class BenchWithBallots(Bench):
+    """A benchmark election with pregenerated synthetic ballots."""
 
     def __init__(self, parameters: str, lists: int, count: int) -> None:
         super().__init__(parameters, lists, count)
-        machine = Machine(self.election)
+        machine = BallotFactory(self.election)
         unit, options = self.slot.unit, self.contest.options
         self.ballots = [machine.ballot(unit, number % options) for number in range(count)]
 
 
 @dataclass(frozen=True, slots=True)
-class Floor:
-    """What a batch must take by the cost model, and what it took; for one ballot.
+class CostModel:
+    """The predicted and the measured time to verify one ballot in a batch.
 
     Attributes:
         multiplications: Modulo n squared, as `plan_product` counts them.
@@ -73,7 +74,7 @@ class Floor:
 
 @dataclass(frozen=True, slots=True)
 class BallotFigures:
-    """Figures of one size of key.
+    """Encryption and verification timings for one key size.
 
     Attributes:
         warm: Encryption with proof by the table.
@@ -94,14 +95,14 @@ class BallotFigures:
     alone: TimingComparison
     read: float
     batches: dict[int, TimingComparison]
-    floors: dict[int, Floor]
+    floors: dict[int, CostModel]
     table_seconds: float
     table_bytes: int
 
 
 @dataclass(frozen=True, slots=True)
 class OptionFigures:
-    """Figures of one number of options."""
+    """Proving and batch verification timings for ballots with a given number of options."""
 
     options: int
     ballots: int
@@ -131,9 +132,9 @@ class WorkerMemory:
 
 def measure_ballots(
     parameters: str, batches: Sequence[int], rounds: int, lists: int = 10
-) -> tuple[BallotFigures, Subject]:
+) -> tuple[BallotFigures, BenchWithBallots]:
     """Measure one ballot and batches of ballots; return the ballots too."""
-    subject = Subject(parameters, lists, max(batches))
+    subject = BenchWithBallots(parameters, lists, max(batches))
     start = time.perf_counter()
     powers = base_table(subject.key)
     table_seconds = time.perf_counter() - start
@@ -169,20 +170,28 @@ def measure_ballots(
         alone=TimingComparison(least["alone"], verify),
         read=least["read"] / min(batches),
         batches={size: TimingComparison(least[names[size]] / size, verify) for size in batches},
-        floors={size: Floor(counts[size], plain, halves, least[names[size]] / size) for size in batches},
+        floors={size: CostModel(counts[size], plain, halves, least[names[size]] / size) for size in batches},
         table_seconds=table_seconds,
         table_bytes=table_memory(subject.key),
     )
     return figures, subject
 
 
+def product(values: Iterable[mpz], modulus: mpz) -> mpz:
+    """Multiply numbers modulo `modulus`: the naive baseline for adding up ballots."""
+    result = mpz(1)
+    for value in values:
+        result = result * value % modulus
+    return result
+
+
 def factors(key: PublicKey) -> list[mpz]:
     """Return random factors modulo n squared for a loop of multiplications."""
-    return [random_below(key.square) for _ in range(_NUMBERS)] * (_LOOP // _NUMBERS)
+    return [mpz(secrets.randbelow(int(key.square))) for _ in range(_NUMBERS)] * (_LOOP // _NUMBERS)
 
 
-def halves_of(key: PublicKey, numbers: Sequence[mpz]) -> list[BaseNDigits]:
-    """Return the numbers in halves."""
+def halves_of(key: PublicKey, numbers: Sequence[mpz]) -> list[tuple[mpz, mpz]]:
+    """Split numbers modulo n^2 into their two base-n digits."""
     return [(number % key.n, number // key.n) for number in numbers]
 
 
@@ -194,7 +203,7 @@ def multiply_all(residues: Residues[Element], elements: Sequence[Element]) -> El
     return result
 
 
-def count_multiplications(items: Sequence[SelectionItem]) -> int:
+def count_multiplications(items: Sequence[tuple[SelectionStatement, SelectionProof]]) -> int:
     """Return the multiplications modulo n squared of a batch by the cost model, with random exponents of its own."""
     lengths: list[int] = []
     for statement, proof in items:
@@ -207,7 +216,7 @@ def count_multiplications(items: Sequence[SelectionItem]) -> int:
 
 def measure_options(parameters: str, options: int, ballots: int, rounds: int) -> OptionFigures:
     """Measure proving by the table and a batch for one number of options."""
-    subject = Subject(parameters, options - 1, ballots)
+    subject = BenchWithBallots(parameters, options - 1, ballots)
     powers = base_table(subject.key)
     least = time_interleaved(
         {
@@ -227,7 +236,7 @@ def measure_options(parameters: str, options: int, ballots: int, rounds: int) ->
     )
 
 
-def measure_tally(subject: Subject, shares: int, rounds: int) -> TallyFigures:
+def measure_tally(subject: BenchWithBallots, shares: int, rounds: int) -> TallyFigures:
     """Measure sums, and decryption shares of one trustee for different sums."""
     ciphertexts = [subject.read(ballot)[0].ciphertext for ballot in subject.ballots]
     made = [subject.decrypt(ciphertext) for ciphertext in ciphertexts[:shares]]
@@ -251,7 +260,7 @@ def measure_tally(subject: Subject, shares: int, rounds: int) -> TallyFigures:
     )
 
 
-def measure_worker(subject: Subject) -> WorkerMemory:
+def measure_worker(subject: BenchWithBallots) -> WorkerMemory:
     """Verify all ballots of a subject in a process of its own and return what memory it took."""
     election = subject.election
     with tempfile.TemporaryDirectory() as folder:
@@ -259,7 +268,7 @@ def measure_worker(subject: Subject) -> WorkerMemory:
         for name, document in documents.items():
             (Path(folder) / name).write_bytes(document.to_bytes())
         (Path(folder) / "ballots").write_bytes(b"\n".join(subject.ballots))
-        command = [sys.executable, str(Path(__file__).with_name("worker.py")), folder]
+        command = [sys.executable, str(Path(__file__).with_name("verifier_memory.py")), folder]
         output = subprocess.run(command, check=True, capture_output=True, text=True).stdout
     idle, peak = map(int, output.split())
     return WorkerMemory(len(subject.ballots), idle, peak)
