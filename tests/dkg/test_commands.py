@@ -72,12 +72,12 @@ def folders(tmp_path: Path, monkeypatch, state_home) -> Iterator[None]:
 
 @pytest.fixture
 def others(monkeypatch) -> Callable[..., Others]:
-    def participant(transport: Transport, *numbers: int, liar: int = 0) -> Others:
-        seated = Others(transport, numbers, liar)
-        monkeypatch.setattr(TerminalUI, "rest", lambda *_: seated.take_turn())
-        return seated
+    def start(transport: Transport, *numbers: int, liar: int = 0) -> Others:
+        simulated = Others(transport, numbers, liar)
+        monkeypatch.setattr(TerminalUI, "pause", lambda *_: simulated.take_turn())
+        return simulated
 
-    return participant
+    return start
 
 
 def prepare(holders: int) -> Draft:
@@ -196,7 +196,7 @@ def test_ctrl_c_during_dkg_does_not_suggest_resuming(line: str, until: str, word
         if all(reached) and (until != "joined" or files_in("safe")):
             raise KeyboardInterrupt
 
-    monkeypatch.setattr(TerminalUI, "rest", rest)
+    monkeypatch.setattr(TerminalUI, "pause", rest)
     ending = said(line, 3)
     assert ending.count(words) == 1
     assert "resume" not in ending

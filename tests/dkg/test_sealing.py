@@ -42,7 +42,7 @@ WHO = (
 
 
 @pytest.fixture
-def output() -> Made:
+def made() -> Made:
     return made_in_a_circle(small_bureau())
 
 
