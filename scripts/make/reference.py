@@ -3,26 +3,28 @@
 
 from __future__ import annotations
 
-from click.testing import CliRunner
+import ast
+import inspect
+import re
+import shutil
+import textwrap
 from collections.abc import Iterator
-from evote import opaque
-from evote.cli import main
 from functools import cache
 from importlib import import_module
 from itertools import pairwise
 from pathlib import Path
 from pkgutil import iter_modules
-import ast
+
 import click
+from click.testing import CliRunner
+
 import evote
-import inspect
-import re
-import shutil
-import textwrap
+from evote import opaque
+from evote.cli import main
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
 MODULES = (
-    *("evote.box.stores", "evote.record.layout", "evote.opaque"),
+    *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.layout", "evote.opaque"),
     *("evote.errors", "evote.languages", "evote.notices", "evote.phrases", "evote.software"),
 )
 """The public modules that are not top-level packages."""

@@ -7,8 +7,9 @@ Spec: PAR
 from __future__ import annotations
 
 from dataclasses import dataclass
-from evote.errors import ParameterError
 from typing import Final
+
+from evote.errors import ParameterError
 
 __all__ = ["DEFAULT_PARAMETERS", "PARAMETER_NAMES", "parameter_set"]
 

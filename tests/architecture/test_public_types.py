@@ -3,19 +3,21 @@
 
 from __future__ import annotations
 
+import inspect
+import re
+import typing
 from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+from sqlalchemy import Engine
+
+import evote
 from evote import errors
 from evote.manifest import Mode
 from evote.verify import Progress
-from importlib import import_module
-from pathlib import Path
-from sqlalchemy import Engine
 from support.public_api import PUBLIC_MODULES
-import evote
-import inspect
-import pytest
-import re
-import typing
 
 REFERENCE = Path(__file__).parents[2] / "docs" / "reference" / "python"
 Use = tuple[str, object]

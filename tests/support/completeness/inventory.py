@@ -3,21 +3,22 @@
 
 from __future__ import annotations
 
+import inspect
+import re
 from collections import Counter
 from collections.abc import Iterator
 from enum import Enum
-from evote.web import api_routes
-from evote.web import file_routes
 from functools import cache
 from importlib import import_module
 from pathlib import Path
-from support.public_api import PUBLIC_MODULES
 from tempfile import TemporaryDirectory
 from typing import is_typeddict
-from voting_site.asset_digests import PACKAGE
+
 import click
-import inspect
-import re
+
+from evote.web import api_routes, file_routes
+from support.public_api import PUBLIC_MODULES
+from voting_site.asset_digests import PACKAGE
 
 ROOT = Path(__file__).parents[3]
 RULE = re.compile(r"\b[A-Z]{3}-\d+\b")
