@@ -10,7 +10,7 @@ from contextlib import contextmanager, redirect_stdout
 
 import pytest
 
-from evote.cli.terminal.language_option import command_language
+from evote.cli.terminal.i18n import command_language
 from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.wizard.ui import using_ui
 

@@ -13,7 +13,7 @@ from evote.cli.terminal import keyboard, prompts
 from evote.cli.terminal.console import say_digest
 from evote.cli.terminal.exit_status import converting_errors
 from evote.cli.terminal.i18n import Refusal
-from evote.cli.terminal.new_code_prompt import ask_new_code
+from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.remarks_prompt import write_observations
 from evote.cli.terminal.secret_input import ask_code, read_codes
 from evote.errors import CouldNotCheck, ParameterError, StateError

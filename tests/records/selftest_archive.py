@@ -10,8 +10,7 @@ from functools import cache
 from pathlib import Path
 from tempfile import mkdtemp
 
-from evote.cli.verify.selftest import INDEX, Specimen, unpack
-from evote.cli.verify.selftest_records import SENTENCES
+from evote.cli.verify.selftest import INDEX, SENTENCES, Specimen, unpack
 
 
 @cache

@@ -14,8 +14,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from evote.cli import main
+from evote.cli.verify.selftest import SENTENCES
 from evote.cli.verify.selftest import Specimen as Packed
-from evote.cli.verify.selftest_records import SENTENCES
 from evote.record import layout
 from evote.verify import audit_record
 from evote.verify.report import Report

@@ -16,8 +16,7 @@ from typing import Any, Final
 import click
 
 from evote.cli.terminal.exit_status import converting_errors, running_command
-from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.language_option import command_language, localised
+from evote.cli.terminal.i18n import command_language, localised, translated
 from evote.phrases import Phrase
 
 _SECTIONS: Final = {
@@ -60,7 +59,7 @@ _SECTIONS: Final = {
         "purge": ("archive", Phrase("Destroy what may no longer be kept.")),
     },
     Phrase("For anybody"): {
-        "check": ("voter", Phrase("Check a ballot reference, or look up a code.")),
+        "check": ("check", Phrase("Check a ballot reference, or look up a code.")),
         "verify": ("verify.command", Phrase("Verify a published record.")),
         "inspect": ("verify.inspect_file", Phrase("Explain a file of a record.")),
         "selftest": ("verify.selftest", Phrase("Test a verifier on genuine and forged records.")),

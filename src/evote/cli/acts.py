@@ -10,16 +10,15 @@ import click
 
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
+from evote.cli.key_share import unlock_share
 from evote.cli.terminal.console import say, verify_not_a_record
 from evote.cli.terminal.options import (
     FOLDER_PATH,
     actor_option,
-    code_file_option,
     folder_argument,
-    share_option,
+    share_arguments,
     workers_option,
 )
-from evote.cli.terminal.share_unlock import unlock_share
 from evote.errors import CouldNotCheck, StateError
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
@@ -34,9 +33,7 @@ from evote.wizard.share_operations import show_pending_act
 
 
 @click.command()
-@folder_argument
-@share_option
-@code_file_option
+@share_arguments
 @click.option(
     "--act",
     "only",

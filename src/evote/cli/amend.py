@@ -3,15 +3,19 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from pathlib import Path
+from typing import Any
 
 import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
+from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import OrderedGroup, actor_option, folder_argument, signed_option
-from evote.cli.terminal.times import TimeParameter
 from evote.documents.act_text import describe_act, local_and_utc_time, name_contests
+from evote.languages import display_zone, odd_offset
+from evote.notices import notice
 from evote.office.office import Office
 from evote.record.amendment_changes import (
     Cause,
@@ -30,6 +34,35 @@ reason_option = click.option("--reason", required=True, help="What happened (wil
 contest_option = click.option(
     "--contest", "contests", multiple=True, metavar="ID", help="Contest; repeat for each. By default all."
 )
+
+
+class TimeParameter(click.ParamType[int]):
+    """A time: `2024-06-18 18:00` in the display time zone, or with an offset, `2024-06-18T18:00+02:00`."""
+
+    name = "HOUR"
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
+        """Return POSIX seconds, refusing a local time that a clock change repeats or skips."""
+        if isinstance(value, int):
+            return value
+        try:
+            found = datetime.fromisoformat(str(value).strip())
+        except ValueError:
+            found = None
+        if found is None or ":" not in str(value):
+            self.fail(translated("Write the date and time as in 2024-06-18 18:00."), param, ctx)
+        if found.tzinfo is not None:
+            if 1 < found.year < 9999 and (doubt := odd_offset(found)):
+                notice("{doubt}.", doubt=doubt)
+            return int(found.timestamp())
+        found = found.replace(tzinfo=display_zone())
+        if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:
+            self.fail(
+                translated("The clocks change at that time; add the offset, as in 2024-10-27T02:30+01:00."),
+                param,
+                ctx,
+            )
+        return int(found.timestamp())
 
 
 @click.group(cls=OrderedGroup)

@@ -13,7 +13,6 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
 from evote.cli.terminal.i18n import format_error, translated
-from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
     FILE_PATH,
     FOLDER_PATH,
@@ -22,10 +21,10 @@ from evote.cli.terminal.options import (
     code_file_option,
     folder_argument,
     json_option,
+    verify_exist,
     workers_option,
 )
-from evote.cli.terminal.path_arguments import verify_exist
-from evote.cli.terminal.prompts import confirm
+from evote.cli.terminal.prompts import ask_new_code, confirm
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.errors import ParameterError
 from evote.keys.activation_codes import verify_new_code
@@ -98,8 +97,7 @@ def make(
     )
     if made.signer == "nobody":
         say("The contents list is not signed: neither the register's key nor the log's is here.")
-    say("SHA-256 of the contents list, to be kept separately:")
-    say_digest(made.digest())
+    say_digest(made.digest(), "SHA-256 of the contents list, to be kept separately:")
     say(
         "The roll and attendance are sealed separately; they can be opened by: {names}.",
         names=", ".join(given),
@@ -139,8 +137,7 @@ def verify(bundle: Path) -> None:
         election=found.election.hex()[:16],
         time=format_time(found.closed),
     )
-    say("SHA-256 of the contents list:")
-    say_digest(found.digest())
+    say_digest(found.digest(), "SHA-256 of the contents list:")
     if wrong:
         raise SystemExit(1)
     say(

@@ -13,8 +13,16 @@ from evote.box.attendance import export_attendance, prove_attendance, verify_rol
 from evote.box.context import BoxContext
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.i18n import Misuse
-from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
-from evote.cli.terminal.path_arguments import open_record_argument, record_option, verify_exist
+from evote.cli.terminal.options import (
+    FILE_PATH,
+    OrderedGroup,
+    actor_option,
+    folder_argument,
+    json_option,
+    open_record_argument,
+    record_option,
+    verify_exist,
+)
 from evote.errors import REFUSALS, TooEarly
 from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
@@ -112,8 +120,7 @@ def _print_attendance(
     say("Contest:  {contest}, {title}", contest=contest.id, title=contest.title)
     if minute:
         say("Voted:    {time}", time=format_time(minute))
-    say("Election:")
-    say_digest(election.id)
+    say_digest(election.id, "Election:")
     if minute:
         say("The register certifies that this voter has voted.")
     else:
@@ -173,8 +180,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
         marked = Phrase("The vote is not closed, so no mark was checked")
     if roll_file is not None:
         _compare_with_file(lines, read_bounded(roll_file, MAX_ROLL_BYTES), election.manifest)
-    say("Election:")
-    say_digest(election.id)
+    say_digest(election.id, "Election:")
     say(
         "The list matches the sealed roll, {lines}, nobody twice in a contest.",
         lines=Phrase("{number} line", "{number} lines", len(lines)),

@@ -103,5 +103,4 @@ def monitor(place: str, saved: Path, pinned: str) -> None:
             grown=grown,
             path=saved,
         )
-    say("Root, to compare aloud:")
-    say_digest(head.root)
+    say_digest(head.root, "Root, to compare aloud:")

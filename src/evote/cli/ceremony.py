@@ -12,10 +12,10 @@ import click
 from evote.board.ceremony_folder import is_dealt_anew, read_keys
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
+from evote.cli.key_share import check_share, unlock_share
 from evote.cli.terminal.console import say, spinner
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.keyboard import is_interactive
-from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
     FILE_PATH,
     FOLDER_PATH,
@@ -24,10 +24,10 @@ from evote.cli.terminal.options import (
     code_file_option,
     folder_argument,
     out_option,
-    share_option,
+    share_arguments,
 )
+from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
-from evote.cli.terminal.share_unlock import check_share, unlock_share
 from evote.documents.bureau_text import describe_member
 from evote.keys.activation_codes import random_code
 from evote.manifest import Draft
@@ -313,9 +313,7 @@ def codes(number: int) -> None:
 
 
 @ceremony.command()
-@folder_argument
-@share_option
-@code_file_option
+@share_arguments
 @out_option
 def check(directory: Path, share_file: Path, code_file: Path | None, out: Path | None) -> None:
     """Check a trustee's own share and do their part of the drill.

@@ -9,18 +9,17 @@ import shlex
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from shutil import which
-from typing import LiteralString
+from typing import Final, LiteralString
 
 import click
 
 from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import DRAFT_FILE
 from evote.box import BallotBox
-from evote.cli.demo_summary import winner_lines
 from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
 from evote.cli.terminal.i18n import Unchecked, language_in_use, translated
 from evote.cli.terminal.options import FOLDER_PATH
@@ -29,11 +28,15 @@ from evote.demo import scripted_bureau
 from evote.demo.june_2024 import plan_2024
 from evote.demo.scripted_bureau import plan_answers, plan_voters
 from evote.demo.synthetic_voters import Plan, cast_all
+from evote.documents.outcome_text import describe_verdict
+from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
 from evote.documents.record_data import read_record
 from evote.documents.render import render_minutes
+from evote.documents.works_council import describe_double_mandates, describe_passed_over
 from evote.errors import StateError, TallyMismatch
-from evote.manifest import Draft, Manifest
+from evote.manifest import Draft, Manifest, Question
 from evote.manifest.ballot_plan import QuestionCount
+from evote.manifest.contests import AnyContest
 from evote.manifest.june_2024_figures import COLLEGES, College
 from evote.manifest.question_templates import KINDS, works_council
 from evote.manifest.templates import bureau_policy, demonstration, replay_2024
@@ -53,6 +56,8 @@ Published: 94,379 electors, a turnout of about one in ten, the lists, the votes 
 of the first two lists of CSPM college 1, the seats of both. Made up, in proportion: the sizes of colleges and
 disciplines, all blank votes, the split of the last 591 votes of college 2, the other votes of college 1, all of
 CSPM college 3, of the CSN and of the CD. The candidates' names are invented, and so are the voters.""")
+_COLUMNS: Final = 80
+_INDENT: Final = "  "
 
 
 @contextmanager
@@ -333,3 +338,58 @@ def _compare_with_2024(college: College, outcome: Outcome) -> bool:
         seats=proclaimed,
     )
     return same
+
+
+def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Outcome) -> Iterator[str]:
+    """Yield each contest's title, then seats by list or a verdict per question, in the language in use."""
+    for contest in contests:
+        counted = outcome.seats[contest.id]
+        yield from _wrapped(contest_name(manifest, contest.id).split(" "), "")
+        if counted.withheld and contest.has_candidates:
+            yield from _wrapped(_words(Phrase("Too few ballots to open.")), _INDENT)
+            continue
+        for question, result in zip(contest.questions, counted.questions, strict=True):
+            several = len(contest.questions) > 1
+            if several:
+                yield from _wrapped(question.title.split(" "), _INDENT)
+            for pieces in _result_paragraphs(question, result, manifest.weight_of(contest.id)):
+                yield from _wrapped(pieces, _INDENT * (2 if several else 1))
+        # Ties are left to the minutes: with them the summary would not fit a screen.
+        for sentence in (
+            *describe_passed_over(contest, counted),
+            *describe_double_mandates(manifest, outcome.seats, contest.id),
+        ):
+            yield from _wrapped(_words(sentence), _INDENT)
+
+
+def _result_paragraphs(question: Question, result: QuestionOutcome, registered: int) -> list[list[str]]:
+    """Return a question's result as paragraphs, each a list of text pieces that must not be split by wrapping."""
+    names = {option.id: option.name for option in question.options}
+    seats = [
+        translated("{name}: {detail}", name=names[won.list], detail=seats_in_words(won.seats))
+        for won in sorted(result.lists, key=lambda won: -won.seats)
+        if won.seats
+    ]
+    if not seats:
+        lines = list(map(_words, describe_verdict(question, result, registered)))
+        return lines if elects_pairs(question) else [[word for line in lines for word in line]]
+    if result.vacant:
+        seats.append(translated("Vacant: {seats}", seats=seats_in_words(result.vacant)))
+    return [[*(f"{piece}," for piece in seats[:-1]), seats[-1]]]
+
+
+def _words(sentence: Phrase) -> list[str]:
+    """Translate a sentence and split it into words."""
+    return translated(sentence).split(" ")
+
+
+def _wrapped(pieces: Iterable[str], indent: str) -> Iterator[str]:
+    """Join text pieces into indented lines of at most 80 columns, never splitting a piece."""
+    line = ""
+    for piece in pieces:
+        if line and len(line) + 1 + len(piece) > _COLUMNS:
+            yield line
+            line = ""
+        line = f"{line} {piece}" if line else indent + piece
+    if line:
+        yield line

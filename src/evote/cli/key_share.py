@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import time
 from functools import partial
 from pathlib import Path
 
@@ -11,7 +12,6 @@ import click
 from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
-from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
     FILE_PATH,
     OrderedGroup,
@@ -19,12 +19,12 @@ from evote.cli.terminal.options import (
     folder_argument,
     json_option,
     out_option,
-    share_option,
+    share_arguments,
+    verify_is_election,
     workers_option,
 )
-from evote.cli.terminal.path_arguments import verify_is_election
+from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo
-from evote.cli.terminal.share_unlock import check_share, unlock_share
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.activation_codes import verify_new_code
 from evote.office.ceremony.share_files import (
@@ -35,8 +35,10 @@ from evote.office.ceremony.share_files import (
     recode_share_file,
     staged_statement_path,
 )
+from evote.office.trustee import Trustee
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
+from evote.record.keys import KeyRecord
 from evote.record.quorum import describe_need, role_name
 from evote.storage.files import is_file
 from evote.wizard.share_operations import destroy_share
@@ -64,8 +66,9 @@ def show(file: Path) -> None:
         role=role_name(header.role),
         trustee=header.trustee,
     )
-    say("Share {member} of group {group}, of the key:", member=header.member, group=header.group)
-    say_digest(header.keys)
+    say_digest(
+        header.keys, "Share {member} of group {group}, of the key:", member=header.member, group=header.group
+    )
     say(
         "Sealed under an activation code: {memory} MiB and {passes} passes per guess.",
         memory=found.sealed.memory_kib >> 10,
@@ -100,9 +103,7 @@ def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> No
 
 
 @share.command()
-@folder_argument
-@share_option
-@code_file_option
+@share_arguments
 @out_option
 def check(directory: Path, share_file: Path, code_file: Path | None, out: Path | None) -> None:
     """Open a share at any time after sealing, compare it with the sealed key, and state that it opens.
@@ -115,9 +116,7 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
 
 
 @share.command()
-@folder_argument
-@share_option
-@code_file_option
+@share_arguments
 @out_option
 @click.option("--by-hand", is_flag=True, help="The medium cannot be overwritten and is destroyed by hand.")
 @workers_option
@@ -193,3 +192,23 @@ def status(directory: Path, *, as_json: bool) -> None:
                 need=describe_need(keys, given))  # fmt: skip
     if not found.possible:
         raise SystemExit(1)
+
+
+def unlock_share(
+    directory: Path, share_file: Path, code_file: Path | None, keys: KeyRecord, out: Path | None
+) -> Trustee:
+    """Decrypt a share file with the code from `code_file` or a hidden prompt, and return its `Trustee`."""
+    code = ask_code(read_share_file(share_file).header.name, code_file)
+    return Trustee.open(directory, share_file, code, keys=keys, out=out)
+
+
+def check_share(unlocked: Trustee) -> None:
+    """Check a trustee's share against the sealed key, post a signed statement of that, and report it."""
+    path = unlocked.check()
+    say(
+        "The share of {name} ({role}) opens and is the sealed one: {time}.",
+        name=unlocked.person.name,
+        role=role_name(unlocked.person.role),
+        time=format_time(int(time.time())),
+    )
+    say("The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path)

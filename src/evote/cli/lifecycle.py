@@ -5,22 +5,34 @@ from __future__ import annotations
 
 import sys
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import click
 
 from evote.board.draft_file import odd_hours, read_draft
-from evote.board.pending_acts import CLOSE, OPEN, SEAL
+from evote.board.pending_acts import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
 from evote.cli.operator_commands import say_cosigned
-from evote.cli.terminal.act_summary import showing_unsigned_act
 from evote.cli.terminal.console import format_time, say, say_digest
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument, signed_option
-from evote.cli.terminal.path_arguments import verify_is_election
-from evote.documents.act_text import describe_hours, describe_minimum, describe_warnings
+from evote.cli.terminal.options import (
+    FOLDER_PATH,
+    actor_option,
+    folder_argument,
+    signed_option,
+    verify_is_election,
+)
+from evote.documents.act_text import (
+    describe_act,
+    describe_hours,
+    describe_minimum,
+    describe_warnings,
+)
 from evote.documents.question_text import seats_in_words
+from evote.errors import StateError
 from evote.manifest import roll_digest
 from evote.manifest.anonymity import ballots_to_cast, name_unsure
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
@@ -168,10 +180,8 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     minimum = manifest.counting.minimum
     if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):
         say("POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)
-    say("Digest of the roll:")
-    say_digest(roll_digest(manifest.roll))
-    say("Election id, to compare aloud:")
-    say_digest(election.id)
+    say_digest(roll_digest(manifest.roll), "Digest of the roll:")
+    say_digest(election.id, "Election id, to compare aloud:")
     say(
         "Next: evote open {directory}, from {time}",
         directory=directory,
@@ -235,3 +245,18 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
                 "the cosignatures:"
             )
             say("  evote board cosign {directory} FILE", directory=directory)
+
+
+@contextmanager
+def showing_unsigned_act(directory: Path, name: str) -> Iterator[None]:
+    """If the block fails because the act `name` lacks signatures, print the act and how to sign it."""
+    try:
+        yield
+    except StateError as error:
+        if (error.check, error.subject) == ("ACT-8", name):
+            folder = ActsFolder(directory)
+            election = folder.election_of(name)
+            show_lines(describe_act(folder.read_any(name), election, folder.record, folder.proposed_circle()))
+            say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
+            say("Then run this command again.")
+        raise

@@ -101,8 +101,7 @@ def profession(directory: Path, contest: str, list_id: str, file: Path) -> None:
     """
     made = Office(directory).add_profession(contest, list_id, file)
     say("{list} of {contest}: professions/{file}", list=list_id, contest=contest, file=made.file)
-    say("SHA-256:")
-    say_digest(made.digest)
+    say_digest(made.digest, "SHA-256:")
 
 
 @lists.command(name="none", short_help="Record that a contest has no candidates.")
@@ -141,8 +140,7 @@ def text(directory: Path, question: str, file: Path | None, paragraphs: tuple[st
         say("  {text}", text=paragraph)
     if asked.attachment:
         say("Attached: professions/{file}", file=asked.attachment.file)
-        say("SHA-256:")
-        say_digest(asked.attachment.digest)
+        say_digest(asked.attachment.digest, "SHA-256:")
 
 
 lists.add_command(print_lists)

@@ -120,16 +120,14 @@ def _say_all_announced(announced: list[Announcement]) -> bytes:
         _say_announced(announcement)
     digest = announcements_digest([announcement.announced_digest() for announcement in announced])
     if len(announced) > 1:
-        say("All contests together, to be read aloud and noted:")
-        say_digest(digest)
+        say_digest(digest, "All contests together, to be read aloud and noted:")
     return digest
 
 
 def _say_announced(announced: Announcement) -> None:
     """Print each participant's commitment to one drawing, and the digest of them all."""
     for participant in announced.participants:
-        say("Commitment of {name}:", name=participant.name)
-        say_digest(participant.commitment)
+        say_digest(participant.commitment, "Commitment of {name}:", name=participant.name)
     say(
         "All commitments for {contest} together, to be read aloud and noted:",
         contest=announced.subject.contest,

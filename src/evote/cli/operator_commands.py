@@ -12,8 +12,7 @@ from evote.box import BallotBox, Phase
 from evote.box.stores.operator_log import ClockJumpDetector
 from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import actor_option, folder_argument, json_option
-from evote.cli.terminal.path_arguments import verify_is_election
+from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election
 from evote.errors import StateError, StorageError
 
 _POLL_SECONDS = 5

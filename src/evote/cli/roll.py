@@ -46,8 +46,7 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
             "{number} ballot", "{number} ballots", ballots_to_cast(read_draft(directory), commitments)
         ),
     )
-    say("Digest of the roll:")
-    say_digest(roll_digest(commitments))
+    say_digest(roll_digest(commitments), "Digest of the roll:")
     if sealed:
         say(
             'The roll now differs from the sealed one. Next: evote seal {directory} --reason "why"',
@@ -88,5 +87,4 @@ def show(directory: Path, *, as_json: bool) -> None:
             voters=Phrase("{number} voter", "{number} voters", commitment.voters),
             weight=commitment.weight,
         )
-    say("Digest of the roll:")
-    say_digest(digest)
+    say_digest(digest, "Digest of the roll:")

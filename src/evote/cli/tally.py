@@ -9,6 +9,7 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder
+from evote.cli.key_share import unlock_share
 from evote.cli.terminal.console import (
     format_time,
     progress_bar,
@@ -22,16 +23,14 @@ from evote.cli.terminal.options import (
     FILE_PATH,
     DefaultCommandGroup,
     actor_option,
-    code_file_option,
     folder_argument,
     out_option,
-    share_option,
+    share_arguments,
     signed_option,
     workers_option,
 )
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
-from evote.cli.terminal.share_unlock import unlock_share
 from evote.errors import StateError
 from evote.notices import notice
 from evote.office.ceremony.share_files import read_share_file
@@ -82,8 +81,7 @@ def _say_closing(closing: VerifiedClosing) -> None:
         sums=sums,
         units=", ".join(to_open) or Phrase("none"),
     )
-    say("Closing root, to compare aloud:")
-    say_digest(closing.root)
+    say_digest(closing.root, "Closing root, to compare aloud:")
 
 
 @tally.command()
@@ -115,9 +113,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 
 
 @tally.command()
-@folder_argument
-@share_option
-@code_file_option
+@share_arguments
 @click.option("--common-machine", "common", is_flag=True,
               help="The bureau lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
 @out_option

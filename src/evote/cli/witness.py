@@ -105,8 +105,7 @@ def _log_key(text: str) -> NoteKey:
 
 def _say_election(election: bytes, key: NoteKey) -> None:
     """Print the name of the log to witness and its election id."""
-    say("Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
-    say_digest(election)
+    say_digest(election, "Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
 
 
 def _listening_socket(listen: str) -> socket.socket:

@@ -49,8 +49,10 @@ def format_digest(digest: bytes) -> str:
     return digest.hex(" ", -2)
 
 
-def say_digest(digest: bytes) -> None:
-    """Print a digest for reading aloud, in lines of four groups of four hexadecimal digits."""
+def say_digest(digest: bytes, title: LiteralString = "", /, **values: object) -> None:
+    """Print a title, if given, and a digest for reading aloud, in lines of four groups of four hexadecimal digits."""
+    if title:
+        say(title, **values)
     groups = format_digest(digest).split()
     for start in range(0, len(groups), _GROUPS_PER_LINE):
         console.print("    " + "  ".join(groups[start : start + _GROUPS_PER_LINE]), markup=False)

@@ -1,16 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Arguments and options that many commands share."""
+"""Arguments and options that many commands share, and checks of path arguments.
+
+A mistyped path exits with status 2 (usage), never with 1 (invalid).
+
+Spec: ANS-7
+"""
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from getpass import getuser
 from pathlib import Path
 from typing import ClassVar
 
 import click
 
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.cli.terminal.i18n import Misuse
 from evote.cli.terminal.keyboard import keyboard
+from evote.errors import NoRecord, StateError, TooEarly
 from evote.phrases import printable
+from evote.record import layout
+from evote.storage.files import exists
 
 FILE_PATH = click.Path(dir_okay=False, path_type=Path)
 FOLDER_PATH = click.Path(file_okay=False, path_type=Path)
@@ -29,21 +40,18 @@ folder_argument = click.argument("directory", metavar="DIR", type=FOLDER_PATH)
 json_option = click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
 
 
-share_option = click.option(
-    "--share",
-    "share_file",
-    required=True,
-    type=FILE_PATH,
-    help="Share file.",
-)
-
-
 code_file_option = click.option(
     "--code-file",
     type=FILE_PATH,
     callback=_disable_echo,
     help="Read the activation code from a file instead of asking.",
 )
+
+
+def share_arguments(command: Callable[..., None]) -> Callable[..., None]:
+    """Add what every command that opens a share takes: DIR, `--share` and `--code-file`."""
+    share_option = click.option("--share", "share_file", required=True, type=FILE_PATH, help="Share file.")
+    return folder_argument(share_option(code_file_option(command)))
 
 
 signed_option = click.option(
@@ -109,3 +117,37 @@ out_option = click.option(
     type=FOLDER_PATH,
     help="Post to FOLDER/inbox instead, for evote collect, if DIR is read-only.",
 )
+
+
+record_option = click.option("--record", required=True, type=FOLDER_PATH, help="The record's folder.")
+
+
+def open_record_argument(path: Path) -> RecordFolder:
+    """Return the record folder at a path given by the user; raise `Misuse` if there is none."""
+    folder = RecordFolder(path)
+    try:
+        folder.verify_is_record()
+    except (NoRecord, TooEarly) as error:
+        raise Misuse(error) from error
+    return folder
+
+
+def verify_exist(*paths: Path | None) -> None:
+    """Raise `Misuse` if one of the paths does not exist; None stands for an omitted option."""
+    for path in paths:
+        if path is not None and not exists(path):
+            raise Misuse("{folder} does not exist.", folder=printable(path))
+
+
+def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
+    """Raise `Misuse` unless `directory` is an election folder or a copy; with `sealed`, a sealed one."""
+    verify_exist(directory)
+    folder = ElectionFolder(directory)
+    is_record = exists(directory / layout.SEAL)
+    if is_record or not (folder.is_office or folder.is_sealed or exists(directory / layout.MANIFEST)):
+        error = StateError(
+            "{directory} is not an election folder.", directory=printable(directory), check="BOX-12"
+        )
+        raise Misuse(error)
+    if sealed:
+        open_record_argument(folder.record.path)

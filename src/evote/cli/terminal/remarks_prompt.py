@@ -35,7 +35,7 @@ def write_observations(remarks: Remarks) -> str:
             Phrase("They are complete and correct"),
             partial(publishable_remarks, "\n".join(lines)),
         )
-        ways: list[MenuEntry] = [
+        entries: list[MenuEntry] = [
             complete,
             (Phrase("Type or paste more"), partial(_add_typed, remarks)),
             (Phrase("Add them from a text file"), partial(_add_file, remarks)),
@@ -43,11 +43,11 @@ def write_observations(remarks: Remarks) -> str:
             (Phrase("Correct them in an editor"), partial(_edit, remarks)),
             (LATER, quit_session),
         ]
-        way = ways[choose("What now?", [words for words, _ in ways])]
+        entry = entries[choose("What now?", [words for words, _ in entries])]
         done = run_with_retry(
-            way[1], help_text=Phrase("Your text is saved in {file}.", file=remarks.file), other=BACK
+            entry[1], help_text=Phrase("Your text is saved in {file}.", file=remarks.file), other=BACK
         )
-        if done and way is complete and _saved_lines(remarks) == lines:
+        if done and entry is complete and _saved_lines(remarks) == lines:
             return "\n".join(lines)
 
 

@@ -23,28 +23,14 @@ def ask_code(name: str | Phrase, code_file: Path | None) -> str:
     """Return an activation code: the only line of a file, or typed without echo."""
     if code_file is not None:
         return read_text(code_file).strip("\r\n")
-    return _ask(Phrase("Activation code for {name}:", name=name), "--code-file", twice=False)
+    while not (code := ask_without_echo(Phrase("Activation code for {name}:", name=name), "--code-file")):
+        click.echo(translated("Type an answer, then press Enter; Ctrl-C quits."), err=True)
+    return code
 
 
-def ask_without_echo(question: Phrase, option: str) -> str:
-    """Ask for a possibly empty line without echo; suggest `option` if there is no terminal."""
-    return _ask(question, option, twice=False, empty=True)
-
-
-def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> str:
-    """Ask without echo until the answer is non-empty (unless `empty`) and, with `twice`, repeated correctly."""
-    while True:
-        answer = _ask_once(translated(question), option)
-        if not answer and not empty:
-            click.echo(translated("Type an answer, then press Enter; Ctrl-C quits."), err=True)
-        elif not twice or _ask_once(translated("Type it again:"), option) == answer:
-            return answer
-        else:
-            click.echo(translated("The entries do not match; type both again."), err=True)
-
-
-def _ask_once(question: str, option: str) -> str:
-    """Read one line without echo, which stays off until the command ends."""
+def ask_without_echo(text: Phrase, option: str) -> str:
+    """Read a line without echo, which stays off until the command ends; suggest `option` if there is no terminal."""
+    question = translated(text)
     keys = click.get_current_context().find_root().with_resource(keyboard(even_if_piped=True))
     if keys is not None:
         return keys.line(f"{question} ", lambda _: "")
@@ -66,7 +52,11 @@ def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
     question = Phrase(
         "Words of {name} for the drawing (hidden now, published later; may be empty):", name=name
     )
-    return _ask(question, "--phrase-file", twice=twice, empty=True)
+    while True:
+        words = ask_without_echo(question, "--phrase-file")
+        if not twice or ask_without_echo(Phrase("Type it again:"), "--phrase-file") == words:
+            return words
+        click.echo(translated("The entries do not match; type both again."), err=True)
 
 
 def read_codes(path: Path) -> dict[str, str]:

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
-from evote.cli.terminal import console, new_code_prompt, prompts
+from evote.cli.terminal import console, prompts
 from evote.cli.terminal.i18n import language_in_use, translated
 from evote.languages import Language
 from evote.phrases import Phrase, printable
@@ -32,7 +32,7 @@ class TerminalUI(WizardUI):
     choose = staticmethod(prompts.choose)
     ask_hidden = staticmethod(prompts.ask_hidden)
     ask_new_secret = staticmethod(prompts.ask_new_secret)
-    ask_new_code = staticmethod(new_code_prompt.ask_new_code)
+    ask_new_code = staticmethod(prompts.ask_new_code)
 
     @property
     def language(self) -> Language:

@@ -11,7 +11,7 @@ import shlex
 import subprocess
 import tarfile
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -22,7 +22,6 @@ import click
 from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.options import json_option
-from evote.cli.verify.selftest_records import SENTENCES
 from evote.errors import CouldNotCheck, reason_of
 from evote.phrases import Phrase, printable
 from evote.storage.files import read_bounded
@@ -238,3 +237,152 @@ def _as_dict(specimen: Specimen, answer: Judgement, *, rightly: bool) -> dict[st
         "checks": list(answer.checks),
         "judged_rightly": rightly,
     }
+
+
+SENTENCES: Final[Mapping[str, Phrase]] = {
+    "plain": Phrase("Two contests, three counting units, everything signed by the bureau."),
+    "merged": Phrase("A small counting unit was merged, and a contest with too few ballots was not opened."),
+    "weighted": Phrase("Votes count once, twice or five times."),
+    "weights-sealed": Phrase(
+        "Some votes count twice; the seal says how many voters have which weight, and a small unit was merged."
+    ),
+    "witnessed": Phrase("Two of three witnesses have cosigned the closing."),
+    "resealed": Phrase("The election was sealed again before it was opened."),
+    "real": Phrase("An election in mode REAL, with keys of 2048 bits and a substitute who stood in."),
+    "remainders": Phrase("Seats by largest remainder; a list with too few candidates left seats to others."),
+    "tied": Phrase("Two lists were tied, and lots decided."),
+    "long": Phrase("The log has more than 256 entries."),
+    "amended": Phrase(
+        "The bureau postponed the closing, accepted other software and suspended a contest for a while."
+    ),
+    "questions": Phrase(
+        "Ballots of every kind: strike-outs, names with a tie, a motion, grades and approvals."
+    ),
+    "paired": Phrase("Full members were passed over as substitutes, and one contest had no candidates."),
+    "abstention": Phrase(
+        "Abstentions were counted apart: one motion was adopted, and one lacked two thirds."
+    ),
+    "circle": Phrase("Two trustees and an observer made the key without a dealer; two trustees were absent."),
+    "circle-unbound": Phrase(
+        "A circle made the key, and the seal is of version 1, which does not bind its file."
+    ),
+    "nobody": Phrase("Nobody voted."),
+    "under-way": Phrase("The vote is still open."),
+    "stuffed": Phrase("The server put a ballot into the box that no voter cast."),
+    "stuffed-beyond-the-roll": Phrase("There are more ballots and attendance marks than voters on the roll."),
+    "impossible-totals": Phrase(
+        "The voters weigh so much that too little of the roll is left for the others."
+    ),
+    "marked-abstainer": Phrase("The server marked an abstainer as having voted."),
+    "dropped-ballot": Phrase("The server left out a ballot that was cast."),
+    "replaced-ballot": Phrase("The server replaced a ballot after the bureau had signed the closing."),
+    "reordered-ballots": Phrase("The server reordered the ballots after the bureau had signed the closing."),
+    "swapped-names": Phrase(
+        "The names of two lists were swapped after the vote, and the election was resealed."
+    ),
+    "moved-to-another-unit": Phrase("A ballot was moved to another counting unit."),
+    "moved-to-another-contest": Phrase("A ballot was moved to another contest."),
+    "weighed-twice": Phrase("The server gave a ballot twice its weight."),
+    "copied-ballot": Phrase("A ballot is in the box twice."),
+    "negative-copy": Phrase(
+        "A ballot is in the box again in another form: with the other sign, and a proof of its own."
+    ),
+    "weak-hash": Phrase(
+        "The proof of a ballot does not depend on what it proves: its hash leaves out the ballot."
+    ),
+    "two-votes": Phrase("A ballot holds two votes for a list and minus one blank vote."),
+    "long-challenge": Phrase(
+        "A ballot holds such votes too, with a proof that is valid except for an oversized number."
+    ),
+    "foreign-strike-out": Phrase("A ballot for one list strikes out a name on another."),
+    "too-many-names": Phrase("A ballot marks three names where two are allowed."),
+    "two-answers": Phrase("A ballot answers yes twice."),
+    "approved-twice": Phrase("A ballot approves of one candidate twice."),
+    "paired-errors": Phrase("The proofs of two ballots are wrong in a way that cancels out."),
+    "no-unit": Phrase("A ballot holds a number that would destroy the sum."),
+    "second-form": Phrase("A ballot writes its number in another form."),
+    "other-json": Phrase("A ballot has a space that does not belong there."),
+    "foreign-ballot": Phrase("A ballot of another election is in the box."),
+    "another-closing": Phrase(
+        "The trustees were shown a log at the closing that differs from the published one."
+    ),
+    "cut-log": Phrase("An old head of the log hides all that came later."),
+    "foreign-log-key": Phrase("The log is signed with a key other than the sealed one."),
+    "altered-tile": Phrase("One bit of the log's hashes was changed."),
+    "altered-entries": Phrase("One bit of the log's entries was changed."),
+    "altered-ballots": Phrase("One bit of the ballots was changed."),
+    "extra-file": Phrase("A file that does not belong there tells the verifier to leave out a ballot."),
+    "link": Phrase("A file is a link to somewhere outside the record."),
+    "withheld-profession": Phrase("A list's profession de foi is missing."),
+    "other-profession": Phrase("A list's profession de foi was replaced after the sealing."),
+    "other-note": Phrase("The note to the reader says something else."),
+    "dropped-event": Phrase("An operation was struck from the log of operations."),
+    "changed-event": Phrase("An operation was ascribed to somebody else."),
+    "opened-alone": Phrase("The server opened the vote without the bureau."),
+    "closed-without-a-quorum": Phrase("Two delegates signed the closing without president or secretary."),
+    "signed-twice": Phrase("A delegate signed the closing twice, to count as two."),
+    "unsigned-minutes": Phrase("Nobody signed the minutes."),
+    "closed-early": Phrase("The vote was closed two hours early."),
+    "other-hours": Phrase("Turnout is reported from an hour before the opening."),
+    "extended-alone": Phrase("The server postponed the closing with the signature of the secretary alone."),
+    "withheld-amendment": Phrase("The bureau changed the hours, and the act is withheld."),
+    "late-amendment": Phrase("The closing was postponed after the vote had closed."),
+    "withdrawn-act": Phrase(
+        "The bureau withdrew its closing, and the server used the signatures all the same."
+    ),
+    "forged-destruction": Phrase("The server states in a trustee's name that their key share is destroyed."),
+    "missing-cosignature": Phrase("One witness has cosigned the closing, and two must."),
+    "forged-cosignature": Phrase("The server signed the closing in the name of a witness."),
+    "other-sum": Phrase("A sum was opened in which a vote was moved from one list to another."),
+    "small-units": Phrase("Units were opened with so few ballots that they reveal how people voted."),
+    "rare-weight-opened": Phrase(
+        "A unit was opened although one of its voters has a unique weight, which can reveal how they voted."
+    ),
+    "weight-of-nobody": Phrase(
+        "The server told a voter a weight that nobody on the roll has, to find their vote in the sum."
+    ),
+    "exchanged-weights": Phrase("The weights of the ballots differ from those of the marked voters."),
+    "rare-weight": Phrase("One voter on the roll has a unique weight: it would show whose ballot it is."),
+    "lone-voter": Phrase("A single voter votes in a unit of their own: it would show whether they voted."),
+    "forged-share": Phrase("A trustee's decryption share is a wrong number."),
+    "share-of-another-sum": Phrase("A trustee's decryption share is that of another sum."),
+    "share-signed-by-the-server": Phrase("The server signed a trustee's decryption share."),
+    "no-quorum": Phrase("A sum was opened without enough trustees."),
+    "one-share-twice": Phrase("A delegate and their substitute both used the one share that they have."),
+    "other-opening": Phrase("The opening of a sum gives a vote to another list."),
+    "other-counts": Phrase("The counts of a sum are not those of its opening."),
+    "other-seats": Phrase("Seats were given to another list."),
+    "other-winner": Phrase("The candidate with the most votes is not among the elected."),
+    "other-median": Phrase("A better median grade is stated than the votes give."),
+    "two-mandates": Phrase("The same people are elected as full members and as substitutes."),
+    "seats-without-candidates": Phrase("The seats of a contest without candidates are not declared vacant."),
+    "abstention-wins": Phrase("Abstention is declared the winning answer to a motion."),
+    "other-base": Phrase(
+        "A motion is adopted by two thirds of the valid votes, where those of all voters are needed."
+    ),
+    "needless-lots": Phrase("Lots were drawn though no lists were tied."),
+    "crooked-lots": Phrase("The drawing of lots states an order that does not follow from its secrets."),
+    "other-minutes": Phrase("The minutes state a wrong number of voters on the roll."),
+    "endless-minutes": Phrase("The minutes are two hundred thousand opening brackets."),
+    "other-minutes-adopted": Phrase("The bureau signed minutes that differ from the published ones."),
+    "moved-lists": Phrase("The lists are not in the order that was drawn."),
+    "small-factor": Phrase("The election key has a factor that everybody can find."),
+    "no-blum-prime": Phrase("The election key is not made of two primes of the right kind."),
+    "prime-power": Phrase("The election key is the square of a prime."),
+    "other-commitments": Phrase("The trustees hold shares of a key other than the election's."),
+    "key-of-another-mode": Phrase("A test uses a key that was dealt for a real election."),
+    "invented-drill": Phrase("The drill that shows that the key opens was never held."),
+    "circle-withheld": Phrase("The file that says who made the key is missing."),
+    "circle-rewritten": Phrase(
+        "After the sealing, the circle's trustees replaced its observer by an invented one."
+    ),
+    "circle-false-name": Phrase("An invented observer of the circle has the name of an absent trustee."),
+    "circle-unsigned": Phrase("A participant of the circle has not signed for the key."),
+    "circle-false-absence": Phrase(
+        "A trustee who was in the circle is called absent, to do without their signature."
+    ),
+    "circle-of-a-dealer": Phrase("The seal names a circle, though a dealer made the key."),
+    "unfinished": Phrase("The record has no end, so that something could still be added."),
+    "another-election": Phrase("A valid record, but not of the election that the bureau announced."),
+}
+"""Name of a record -> what it shows."""

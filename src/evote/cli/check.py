@@ -1,0 +1,235 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote check`: looking for a ballot in a record, and raising or settling a dispute over a missing one."""
+
+from __future__ import annotations
+
+import re
+import sys
+import time
+from contextlib import suppress
+from dataclasses import asdict
+from functools import partial
+from pathlib import Path
+
+import click
+
+from evote.board.ballot_lookup import FoundBallot, check_reference_in, find_code_in
+from evote.board.record_folder import RecordFolder
+from evote.cli.terminal.console import format_time, say, say_json
+from evote.cli.terminal.i18n import Misuse, Unchecked, translated
+from evote.cli.terminal.options import (
+    FILE_PATH,
+    json_option,
+    open_record_argument,
+    record_option,
+    verify_exist,
+)
+from evote.encoding.text import decode_text
+from evote.errors import ParameterError
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.ballot import Ballot
+from evote.record.dispute import Dispute
+from evote.record.election import PublicElection
+from evote.record.log_tiles import CHECKPOINT
+from evote.record.reference import Reference, parse_code
+from evote.storage.files import read_document, write_durably
+from evote.verify.claims.dispute import SENTENCES, settle_dispute
+from evote.wizard.prompts import ask
+
+_MAX_RECEIPT_BYTES = 1 << 20
+_LOOKS_LIKE_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)
+"""Distinguishes a reference, even a truncated one, from a code: a long word or its label."""
+
+
+@click.command()
+@click.argument("text", required=False, metavar="REFERENCE|CODE")
+@record_option
+@click.option(
+    "--ballot",
+    "ballot_file",
+    type=FILE_PATH,
+    help="With --complain: the encrypted ballot that was kept when it was cast.",
+)
+@click.option(
+    "--complain",
+    "out",
+    type=FILE_PATH,
+    help="Write a dispute file: reference, ballot and this record's checkpoints, no secret.",
+)
+@click.option(
+    "--dispute",
+    "dispute_file",
+    type=FILE_PATH,
+    help="Settle a dispute file: is the complaint made up, or the box altered?",
+)
+@json_option
+def check(
+    text: str | None,
+    record: Path,
+    ballot_file: Path | None,
+    out: Path | None,
+    dispute_file: Path | None,
+    *,
+    as_json: bool,
+) -> None:
+    """Check a ballot reference, or look up a code, in a record; offline.
+
+    If omitted, it is prompted for, which keeps it out of the shell history; a script can write it, or the whole
+    receipt, to standard input.
+
+    Exit status 0 if the ballot is found, or accepted and not due yet.
+
+    Example: evote check --record election/record
+    """
+    folder = open_record_argument(record)
+    verify_exist(ballot_file, dispute_file)
+    election = folder.election()
+    if dispute_file is not None:
+        raise SystemExit(judge_dispute(folder, election, dispute_file, as_json=as_json))
+    text = text or _ask_reference()
+    if out is not None:
+        write_dispute(folder, election, text, ballot_file, out, as_json=as_json)
+    look = _check_reference if _LOOKS_LIKE_REFERENCE.search(text) else _look_up_code
+    answer, lines, status = folder.while_still(partial(look, folder, election, text))
+    if as_json:
+        say_json(answer)
+    else:
+        for line in lines:
+            say(line)
+    raise SystemExit(status)
+
+
+def _ask_reference() -> str:
+    """Ask for a reference or a code, or take all of standard input, as if it were the argument."""
+    if sys.stdin.isatty():
+        return ask("Ballot reference or code:")
+    data = sys.stdin.buffer.read(_MAX_RECEIPT_BYTES + 1)
+    if not data.strip() or len(data) > _MAX_RECEIPT_BYTES:
+        raise click.UsageError(translated("Give a reference, a code, or --dispute FILE."))
+    with suppress(UnicodeDecodeError):
+        return decode_text(data).strip()
+    return data.decode(errors="replace").strip()
+
+
+_CheckResult = tuple[dict[str, object], list[Phrase], int]
+"""The result of `evote check`: its JSON object, its lines of text, and its exit status."""
+
+
+def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
+    """Search the published log for ballots with a tracking code."""
+    try:
+        code = parse_code(text)
+    except ParameterError as error:
+        raise Misuse(error) from error
+    matches = find_code_in(folder, election, code)
+    lines = [Phrase("Ballots with this code in the published log: {number}.", number=len(matches))]
+    lines += [_describe_ballot(election, match) for match in matches]
+    if not matches:
+        lines.append(Phrase("It is not published yet, or was mistyped; the full reference tells which."))
+    answer: dict[str, object] = {
+        "code": code,
+        "found": len(matches),
+        "entries": [match.index for match in matches],
+        "ballots": [asdict(match) for match in matches],
+    }
+    return answer, lines, int(not matches)
+
+
+def _describe_ballot(election: PublicElection, found: FoundBallot) -> Phrase:
+    """Describe a ballot found in the log: its index, contest, college and section."""
+    if not found.contest:
+        return Phrase(
+            "  Place {place}; this copy lacks the ballot itself, e.g. after the retention period.",
+            place=found.index,
+        )
+    title = election.manifest.contest(found.contest).title
+    section = Phrase(", section {section}", section=found.section) if found.section else ""
+    return Phrase(
+        "  Place {place}: {title} ({contest}), college {college}{section}.",
+        place=found.index,
+        title=title,
+        contest=found.contest,
+        college=found.college,
+        section=section,
+    )
+
+
+def _check_reference(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
+    """Check a ballot reference's signature, and whether its ballot is in the published log."""
+    verdict = check_reference_in(folder, election, text, time.time())
+    lines = [verdict.signature_phrase, verdict.presence_phrase]
+    if verdict.overdue:
+        lines.append(
+            Phrase(
+                "It was promised by {time}; it is now {now}.",
+                time=format_time(verdict.publish_by),
+                now=format_time(int(time.time())),
+            )
+        )
+    elif verdict.presence == "pending":
+        lines.append(Phrase("It will be published by {time}.", time=format_time(verdict.publish_by)))
+    known = (
+        Phrase("Event: {value}", value=verdict.event),
+        Phrase("College: {value}", value=verdict.college),
+        Phrase("Contest: {value}", value=verdict.contest),
+        Phrase("Section: {value}", value=verdict.section),
+        Phrase("Code: {value}", value=verdict.code),
+    )
+    lines += [detail for detail in known if detail.values["value"]]
+    if verdict.overdue:
+        return (
+            {**verdict.to_dict(), "unchecked": verdict.presence_sentence, "verified": None},
+            lines,
+            Unchecked.exit_code,
+        )
+    return verdict.to_dict(), lines, 0 if verdict else 1
+
+
+def write_dispute(
+    folder: RecordFolder,
+    election: PublicElection,
+    text: str,
+    ballot_file: Path | None,
+    out: Path,
+    *,
+    as_json: bool,
+) -> None:
+    """Write a dispute file from a reference, the ballot saved by `evote vote --ballot` and the record's checkpoints.
+
+    Spec: REF-9
+    """
+    if ballot_file is None:
+        raise click.UsageError(translated("--complain needs --ballot: the file saved when voting."))
+    dispute = Dispute.make(
+        election=election.id,
+        reference=str(Reference.parse(text)),
+        ballot=read_document(ballot_file, Ballot),
+        checkpoints=tuple(
+            folder.bytes_of(name) for name in (CHECKPOINT, layout.CLOSING_CHECKPOINT) if folder.has(name)
+        ),
+    )
+    write_durably(out, dispute.to_bytes(), mode=0o600)
+    if not as_json:
+        say(
+            "{path} holds the reference, encrypted ballot and checkpoints: hand it to the bureau or an expert.",
+            path=out,
+        )
+
+
+def judge_dispute(folder: RecordFolder, election: PublicElection, path: Path, *, as_json: bool) -> int:
+    """Print the finding on an untrusted dispute file; return 0 if the ballot is in the box or not yet due.
+
+    `folder` should be the latest available copy of the record.
+
+    Spec: REF-9
+    """
+    dispute = read_document(path, Dispute)
+    found = settle_dispute(folder, election, dispute, time.time())
+    if as_json:
+        say_json({"finding": found.finding, "reasons": found.reasons, "reference": found.reference.to_dict()})
+    else:
+        for reason in found.reasons:
+            say(reason)
+        say(SENTENCES[found.finding])
+    return 0 if found else 1
