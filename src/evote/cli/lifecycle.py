@@ -40,7 +40,7 @@ from evote.manifest.question_templates import KINDS
 from evote.manifest.templates import cspm_2024, small
 from evote.office.office import Office
 from evote.office.setup.checklist import candidate_warnings
-from evote.office.setup.from_rehearsal import create_from_rehearsal
+from evote.office.setup.folder import create_from_rehearsal
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
 from evote.wizard.prompts import confirm, show_lines

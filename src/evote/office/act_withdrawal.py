@@ -19,7 +19,7 @@ from evote.errors import StateError
 from evote.office.amendments import is_appliable
 from evote.office.ceremony.share_statements import read_destructions
 from evote.office.count.remarks import Remarks
-from evote.office.setup.resealing import PROPOSED_KEYS
+from evote.office.setup.sealing import PROPOSED_KEYS
 from evote.record.events import withdrawal
 from evote.storage.files import remove_tree
 from evote.storage.location import Location

@@ -17,7 +17,7 @@ from evote.manifest.questions import NOTHING
 from evote.manifest.templates import small
 from evote.notices import collect_notices
 from evote.office.setup import candidate_lists, list_import
-from evote.office.setup.from_rehearsal import create_from_rehearsal
+from evote.office.setup.folder import create_from_rehearsal
 from evote.storage import MemoryStorage
 from support.forgery import refused
 

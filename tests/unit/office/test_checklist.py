@@ -16,7 +16,7 @@ from evote.errors import StateError, VerificationError
 from evote.manifest import Contest
 from evote.office.setup import folder as setup
 from evote.office.setup.checklist import check_set_up
-from evote.office.setup.from_rehearsal import create_from_rehearsal
+from evote.office.setup.folder import create_from_rehearsal
 from evote.office.setup.sealing import seal_election
 from evote.protocol.keys import verify_key_record
 from evote.storage import MemoryStorage, StoragePath, read_files

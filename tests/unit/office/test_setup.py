@@ -17,7 +17,7 @@ from evote.box.stores.interfaces import PublishedBallot
 from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, VerificationError
 from evote.manifest import Draft, Manifest, Profession
-from evote.office.setup import folder, resealing
+from evote.office.setup import folder, sealing
 from evote.office.setup.sealing import seal_election
 from evote.software import software_digest
 from evote.storage.files import remove_file, write_durably
@@ -213,12 +213,12 @@ def test_resealing_resumes_after_crash(world_of: Callable[[Path], World], sealed
     private = world.directory / "private"
     old = world.enter().public
     folder.import_roll(world.directory, ROLL.encode())
-    marker = resealing.Resealing.make(election=old.id, reason="Again.")
+    marker = sealing.Resealing.make(election=old.id, reason="Again.")
     (private / "resealing.json").write_bytes(marker.to_bytes())
     if steps == 1:
         world.record.rename(world.directory / f"record-{old.id.hex()[:8]}")
     if steps > 1:
-        resealing.set_aside_record(world.directory, old.id)
+        sealing.set_aside_record(world.directory, old.id)
     if steps == 3:
         create_service_keys(private, "vote.example/box")
         (world.record / "professions").mkdir(parents=True)

@@ -31,6 +31,7 @@ from evote.storage.files import (
     read_document,
     remove_empty_folder,
     remove_file,
+    storing,
     walk_files,
     write_durably,
 )
@@ -282,10 +283,11 @@ def _item_files(folder: Location, item: PurgeItem, purge: Purge) -> Iterator[Loc
 
 def _delete_item(folder: Location, item: PurgeItem, purge: Purge) -> None:
     """Remove the files of a category of data, then any folders left empty."""
-    for path in list(_item_files(folder, item, purge)):
-        remove_file(path)
-    for top in _item_folders(folder, item, purge):
-        _remove_empty_folders(top)
+    with storing(folder):
+        for path in list(_item_files(folder, item, purge)):
+            remove_file(path)
+        for top in _item_folders(folder, item, purge):
+            _remove_empty_folders(top)
 
 
 def _remove_empty_folders(folder: Location) -> None:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Creating an election's folder, configuring its two databases, and importing the electoral roll.
+"""Creating an election's folder, anew or from a rehearsal; configuring its databases; importing the roll.
 
-Spec: BOX-12
+Spec: BOX-12, BOX-19
 """
 
 from __future__ import annotations
@@ -23,10 +23,12 @@ from evote.box.service_keys import create_service_keys
 from evote.box.stores.locations import StoreLocations, has_stores_file, warn_if_remote
 from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError
-from evote.manifest import Draft, RollCommitment
+from evote.manifest import Draft, RollCommitment, verify_election
+from evote.office.setup.candidate_lists import profession_files
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.validation import plan_with_roll, verify_separate_database_users
+from evote.params import DEFAULT_PARAMETERS
 from evote.phrases import printable
 from evote.record.log_entry import LogPhase
 from evote.record.roll import RegisteredVoter, Roll
@@ -178,3 +180,35 @@ def table_bytes(table: Table, limit: int) -> bytes:
     writer.writeheader()
     writer.writerows(rows)
     return text.getvalue().encode()
+
+
+def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
+    """Create a real election's folder from a rehearsal, and return its draft, whose times must still be set.
+
+    The manifest and professions de foi are copied, in REAL mode, without drawings or `accept_small` (which a rehearsal
+    needs for its few voters). The service keys are new, and the roll, key, drill, box and record are left behind, so
+    that nothing from a rehearsal can count.
+
+    Raises:
+        StateError: The source is not in TEST mode, or the target holds an election (BOX-12, BOX-19).
+        ParameterError: The manifest breaks a rule for real elections (MAN).
+
+    Spec: BOX-19
+    """
+    rehearsed = read_draft(rehearsal)
+    if rehearsed.mode != "TEST":
+        raise StateError(
+            "{folder} is a real election, not a rehearsal; create a new folder with: evote new",
+            folder=printable(rehearsal),
+            check="BOX-19",
+        )
+    draft = rehearsed.replace(
+        mode="REAL",
+        parameters=DEFAULT_PARAMETERS if rehearsed.sizes.toy else rehearsed.parameters,
+        contests=tuple(contest.replace(accept_small=False) for contest in rehearsed.contests),
+    )
+    for name, question in draft.questions.items():
+        draft = draft.with_question(name, question.replace(drawing=())) if question.drawing else draft
+    verify_election(draft)
+    create_election_folder(directory, draft, profession_files(rehearsal, draft))
+    return draft

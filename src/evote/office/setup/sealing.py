@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sealing an election: freezing its manifest and keys, and starting its public log.
+"""Sealing an election: freezing its manifest and keys, starting its public log, and superseding an earlier seal.
 
 Every step is safe to repeat after an interruption.
 
@@ -10,32 +10,26 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import cast
+from typing import Final, Literal, cast
 
 from evote.board import Entry, Kind, LogWriter, write_durably
+from evote.board.log_state import STATE_FILE
 from evote.board.operations_journal import SERVICE, Journal, publish_events
 from evote.board.pending_acts import SEAL, ActsFolder
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box import locks
 from evote.box.context import BoxContext
 from evote.box.operations_log import election_detail, publish_operations
 from evote.box.phase import log_phase
 from evote.box.roll_proofs import cache_missing_trees
-from evote.box.service_keys import create_service_keys
+from evote.box.service_keys import KEY_FILES, create_service_keys
 from evote.box.stores.locations import StoreLocations
 from evote.clock import Clock, system_clock
-from evote.encoding import Document
-from evote.errors import StateError, StorageError
+from evote.encoding import Digest, Document, Text
+from evote.errors import StateError, StorageError, storage_error
 from evote.manifest import Manifest
+from evote.office.amendments import NEW_KEY_FILE
 from evote.office.ceremony.dealing import read_circle, verify_same_trustees
-from evote.office.setup.resealing import (
-    PROPOSED_KEYS,
-    RESEALING_FILE,
-    Resealing,
-    install_proposed_keys,
-    pending_resealing,
-    set_aside_record,
-)
 from evote.office.setup.validation import (
     build_manifest,
     read_attachments,
@@ -52,8 +46,79 @@ from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.log_entry import LogPhase
-from evote.storage.files import is_folder, remove_file
-from evote.storage.location import LocationLike, as_location
+from evote.storage.files import (
+    exists,
+    is_folder,
+    make_folder,
+    move,
+    read_document,
+    remove_empty_folder,
+    remove_file,
+)
+from evote.storage.location import Location, LocationLike, as_location
+
+RESEALING_FILE: Final = "resealing.json"
+PROPOSED_KEYS: Final = "proposed"
+
+
+class Resealing(Document):
+    """`private/resealing.json`: marks a seal as being replaced until the new one is logged."""
+
+    type: Literal["evote/resealing"] = "evote/resealing"
+    version: Literal[1] = 1
+    election: Digest
+    reason: Text
+
+
+def pending_resealing(private: Location, record: RecordFolder) -> Resealing | None:
+    """Return the interrupted resealing, if any; remove its marker if the new seal is already logged."""
+    path = private / RESEALING_FILE
+    if not exists(path):
+        return None
+    found = read_document(path, Resealing)
+    if log_phase(private) != LogPhase.SEALED or not record.has(layout.SEAL):
+        return found
+    if record.read(layout.SEAL, Seal).supersedes != (found.election,):
+        return found
+    remove_file(path)
+    return None
+
+
+def set_aside_record(directory: Location, election: bytes) -> None:
+    """Move a superseded record, its log state and its signing keys to folders named after its election id.
+
+    Spec: BOX-12
+    """
+    short = election.hex()[:8]
+    private = ElectionFolder(directory).private
+    moves = [(ElectionFolder(directory).record.path, directory / f"record-{short}")]
+    kept = private / f"superseded-{short}"
+    moves += [(private / name, kept / name) for name in (STATE_FILE, *KEY_FILES, NEW_KEY_FILE)]
+    try:
+        make_folder(kept, mode=0o700)
+        for source, target in moves:
+            if exists(source) and not exists(target):
+                move(source, target)
+    except OSError as error:
+        raise storage_error(error, "The old record cannot be set aside: {reason}.", check="BOX-12") from None
+
+
+def install_proposed_keys(private: Location) -> None:
+    """Install the signing keys that a new seal names. Safe to repeat after an interruption.
+
+    Spec: BOX-12
+    """
+    proposed = private / PROPOSED_KEYS
+    try:
+        for name in KEY_FILES:
+            if exists(proposed / name):
+                move(proposed / name, private / name)
+        if is_folder(proposed):
+            remove_empty_folder(proposed)
+    except OSError as error:
+        raise storage_error(
+            error, "The new service keys cannot be put in place: {reason}.", check="BOX-12"
+        ) from None
 
 
 @dataclass(frozen=True, slots=True)

@@ -30,7 +30,7 @@ from evote.manifest import (
     Timetable,
     verify_election,
 )
-from evote.manifest.candidate_checks import PLACEHOLDER, SECOND_ROUND, with_options
+from evote.manifest.candidate_checks import PLACEHOLDER, SECOND_ROUND, person, with_options
 from evote.manifest.contests import AnyContest
 from evote.manifest.questions import NOTHING
 from evote.notices import notice
@@ -44,9 +44,10 @@ from evote.office.setup.first_round_winners import (
     standing_again,
 )
 from evote.office.setup.folder import count_roll, create_election_folder, import_roll
-from evote.office.setup.vacancies import FilledSeats, double_seat_warnings, fill_seats
 from evote.phrases import Joined, Phrase, printable
-from evote.record.tally import AnyOutcome
+from evote.record.tally import AnyOutcome, QuestionOutcome
+from evote.seats.mandates import double_mandates, elected_names
+from evote.seats.strike_outs import order_names
 from evote.storage.files import exists, write_durably
 from evote.storage.location import Location
 from evote.verify.options import VerifyOptions
@@ -254,3 +255,87 @@ def _roll_rows(first: Location, draft: Draft) -> Iterator[dict[str, str]]:
                 if slot.contest in contests
             ]:
                 yield {"voter_id": voter.id, "name": voter.name, "contests": ";".join(items)}
+
+
+@dataclass(frozen=True, slots=True)
+class FilledSeats:
+    """The seats of one first-round question, allocated so that nobody holds two.
+
+    Attributes:
+        elected: The names of the winners.
+        leaving: Option id -> positions of its candidates who do not stand again. Options that won whole are absent.
+        vacant: The number of seats left vacant.
+    """
+
+    question: Question
+    elected: tuple[str, ...]
+    leaving: Mapping[str, set[int]]
+    vacant: int
+
+
+def fill_seats(sealed: Election, outcomes: Mapping[str, AnyOutcome]) -> dict[str, FilledSeats]:
+    """Allocate the seats of every question, by question name, under the one-seat-per-person rule (SEA-19).
+
+    Records of versions 1 and 2 did not apply that rule.
+    """
+    pairs, found = sealed.pairs, {}
+    for contest in sealed.contests:
+        members = elected_names(outcomes[pairs[contest.id]]) if contest.id in pairs else []
+        for (name, question), outcome in zip(
+            contest.by_name.items(), outcomes[contest.id].questions, strict=True
+        ):
+            found[name] = _fill_question(question, outcome, set(map(person, members)))
+    return found
+
+
+def _fill_question(
+    question: Question, outcome: QuestionOutcome, members: set[tuple[str, ...]]
+) -> FilledSeats:
+    """Allocate one question's seats, skipping `members`: the people who already won a full seat."""
+    rule, elected, leaving = question.result, list[str](), {}
+    for index, option in enumerate(question.options):
+        names = [candidate.name for candidate in option.candidates]
+        if option.id in outcome.winners:
+            elected += names
+            continue
+        leaving[option.id] = {position for position, name in enumerate(names) if person(name) in members}
+        if isinstance(rule, SeatsRule):
+            struck, won = outcome.struck[index] if outcome.struck else [0] * len(names), outcome.lists[index]
+            order = order_names(struck, won.votes, rule.struck)
+            positions = [position for position in order if position not in leaving[option.id]][: won.won]
+            elected += [names[position] for position in positions]
+            leaving[option.id].update(positions)
+    vacant = rule.seats - len(elected) if isinstance(rule, SeatsRule) else outcome.vacant
+    return FilledSeats(question, tuple(elected), leaving, vacant)
+
+
+def double_seat_warnings(
+    sealed: Election, outcomes: Mapping[str, AnyOutcome], filled: Mapping[str, FilledSeats]
+) -> Iterator[Phrase]:
+    """Yield a warning for each person whom the record gives two seats, and for each who gains one as a result."""
+    pairs = sealed.pairs
+    for contest in map(sealed.contest, pairs):
+        lawful = filled[sealed.question(contest.id)[0]].elected
+        proclaimed = elected_names(outcomes[contest.id])
+        for name in (name for name in proclaimed if name not in lawful):
+            yield Phrase(
+                "{name} was proclaimed both full member and substitute, and keeps only the full seat. The seat in "
+                "{contest} goes to the next on that list or, if there is none, to the second round.",
+                name=name,
+                contest=contest.title,
+            )
+        for name in (name for name in lawful if name not in proclaimed):
+            yield Phrase(
+                "{name} is next on that list and takes the seat in {contest}; the bureau must proclaim this.",
+                name=name,
+                contest=contest.title,
+            )
+    for name, contests in double_mandates(sealed, outcomes):
+        if pairs.get(contests[1]) != contests[0]:
+            yield Phrase(
+                "{name} was proclaimed in both {first} and {second}. If they can hold only one of these seats, the "
+                "bureau must settle the other.",
+                name=name,
+                first=sealed.contest(contests[0]).title,
+                second=sealed.contest(contests[1]).title,
+            )
