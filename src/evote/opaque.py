@@ -12,7 +12,6 @@ from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.cosignatures import WitnessKey
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.replicated_sharing import AccessStructure
-from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.manifest.ballot_plan import BallotPlan
 from evote.manifest.june_2024_figures import Cohort
@@ -23,14 +22,14 @@ from evote.proofs.decryption import Position
 from evote.proofs.selection import SelectionProof, SelectionStatement
 from evote.protocol.unit_tally import UnitTally
 from evote.record.ballot import BallotProof
-from evote.record.key_share import KeyShare, KeyShareSecret, SealedSecret
-from evote.record.keys import CertificateRecord, DrillContribution, DrillShares
+from evote.record.key_share import KeyShareSecret, SealedSecret
+from evote.record.keys import CertificateRecord, ProvenShare
 from evote.verify.parallel.cache import Certificate, PartJournal, VerifiedPart, VerifiedRoot
 
 __all__ = [
     "AccessStructure", "Announcement", "AttemptStatus", "BallotPlan", "BallotProof", "BoxContext", "Bundle",
-    "Certificate", "CertificateRecord", "Cohort", "Commitment", "DrawingSecret", "DrillContribution", "DrillShares",
-    "EncryptionKey", "KeyPlan", "KeyShare", "KeyShareSecret", "LogPrefix", "ModulusCertificate", "NoteSigner",
-    "PartJournal", "Position", "PublicKey", "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement",
-    "SigningKey", "UnitTally", "VerifiedPart", "VerifiedRoot", "WitnessKey",
+    "Certificate", "CertificateRecord", "Cohort", "Commitment", "DrawingSecret", "EncryptionKey", "KeyPlan",
+    "KeyShareSecret", "LogPrefix", "ModulusCertificate", "PartJournal", "Position", "ProvenShare", "PublicKey",
+    "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement", "SigningKey", "UnitTally", "VerifiedPart",
+    "VerifiedRoot", "WitnessKey",
 ]  # fmt: skip

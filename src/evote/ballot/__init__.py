@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING
 
 from evote.ballot.choice import Choice
 from evote.ballot.encrypt import EncryptedBallot, encrypt_ballot
-from evote.ballot.receipt import sign_receipt
 from evote.crypto.fixed_base import base_table
 from evote.lazy_imports import lazy_exports
-from evote.protocol.ballots import verify_ballot
-from evote.record.reference import SignedReference, verify_reference
 
 if TYPE_CHECKING:
     from evote.ballot.qr import verify_host as verify_site_host
+    from evote.ballot.receipt import sign_receipt
+    from evote.protocol.ballots import verify_ballot
+    from evote.record.reference import SignedReference, verify_reference
 
 
 __all__ = [

@@ -245,10 +245,7 @@ def _describe_seats(name: str, counted: ContestResult, outcome: SeatsRecord) -> 
 def _describe_answers(name: str, counted: ContestResult) -> Lines:
     voters, registered = counted.minutes.voters, counted.minutes.registered
     yield Phrase(
-        "  {contest}: {voters} of {registered} voted.",
-        contest=name,
-        voters=voters,
-        registered=registered,
+        "  {contest}: {voters} of {registered} voted.", contest=name, voters=voters, registered=registered
     )
     if counted.is_withheld:
         yield Phrase("  Too few ballots to open, overall or of one weight, under the sealed plan.")

@@ -71,8 +71,7 @@ def _first_page(election: PublicElection, contests: Sequence[AnyContest]) -> Ite
         zone=ZoneName(),
     )
     yield prose(
-        "Compare this election id with the one that the voting site shows: {id}",
-        id=Fingerprint(election.id),
+        "Compare this election id with the one that the voting site shows: {id}", id=Fingerprint(election.id)
     )
     yield Table(
         Phrase("Contests"),

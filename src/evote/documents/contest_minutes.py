@@ -154,10 +154,7 @@ def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator
         rows.append((Phrase("Weight of the voters' votes"), minutes.weight))
     outcome = counted.outcome
     if isinstance(outcome, SeatsRecord) and not outcome.withheld:
-        rows += [
-            (Phrase("Blank votes"), outcome.blank),
-            (Phrase("Valid votes"), Strong(outcome.votes_cast)),
-        ]
+        rows += [(Phrase("Blank votes"), outcome.blank), (Phrase("Valid votes"), Strong(outcome.votes_cast))]
     yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
     if counted.outcome.withheld:
         few = minutes.voters < reading.election.manifest.counting.minimum
@@ -211,10 +208,7 @@ def _why_withheld(few: bool) -> Phrase:
 
 
 def _hourly_turnout_blocks(counted: ContestResult) -> Iterator[Block]:
-    yield Paragraph(
-        Phrase("Hours with few voters are merged with the neighbouring ones."),
-        kind="note",
-    )
+    yield Paragraph(Phrase("Hours with few voters are merged with the neighbouring ones."), kind="note")
     yield TurnoutByDay(counted.minutes.turnout)
 
 

@@ -19,10 +19,7 @@ ROLES: Final = {
     "trustee": Phrase("Trustee"),
     "technician": Phrase("Technician"),
 }
-MACHINES: Final = {
-    "own": Phrase("their own"),
-    "common": Phrase("the bureau's common machine"),
-}
+MACHINES: Final = {"own": Phrase("their own"), "common": Phrase("the bureau's common machine")}
 METHOD_NAMES: Final = {
     "highest-average": Phrase("by quotient and then by the highest average"),
     "largest-remainder": Phrase("by quotient and then by the largest remainder"),

@@ -8,17 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote.documents.blocks import (
-    Block,
-    Chapter,
-    Column,
-    Item,
-    Items,
-    Paragraph,
-    Section,
-    Table,
-    prose,
-)
+from evote.documents.blocks import Block, Chapter, Column, Item, Items, Paragraph, Section, Table, prose
 from evote.documents.record_data import RecordContents
 from evote.phrases import Phrase
 
@@ -113,10 +103,7 @@ def _report_blocks(reading: RecordContents) -> Iterator[Block]:
         for finding in report.failures[:20]:
             sentence = finding.phrase or finding.detail
             yield prose(
-                "{rule} {subject}: {sentence}",
-                rule=finding.check,
-                subject=finding.subject,
-                sentence=sentence,
+                "{rule} {subject}: {sentence}", rule=finding.check, subject=finding.subject, sentence=sentence
             )
     for remark in report.remarks:
         yield Paragraph(remark, kind="note")

@@ -9,46 +9,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from evote.lazy_imports import lazy_exports
-from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
-from evote.manifest.counting_plan import merge_small_units
-from evote.manifest.draft_completion import complete_draft
-from evote.manifest.key_policy import Group, KeyPolicy, Member
-from evote.manifest.lists import Candidate, CandidateList, Option, Partner, Profession
-from evote.manifest.lots import Attempt, Drawing, DrawingSubject, Participant, drawn_by_hand, verify_drawing
-from evote.manifest.model import (
-    MAX_GRACE,
-    CountingPlan,
-    Draft,
-    Election,
-    Manifest,
-    Mode,
-    Publication,
-    Software,
-    Timetable,
-    Unit,
-    Witness,
-)
-from evote.manifest.questions import (
-    Answer,
-    AnswerRule,
-    Base,
-    CountsRule,
-    Method,
-    MostVotesRule,
-    Question,
-    SeatsRule,
-    Threshold,
-)
-from evote.manifest.roll_commitment import (
-    RollCommitment,
-    UnitCommitment,
-    WeightCount,
-    count_weights,
-    roll_digest,
-)
-from evote.manifest.templates import toy_draft
-from evote.manifest.validation import check_capacity, verify_drawn, verify_election, verify_manifest
-from evote.params import DEFAULT_PARAMETERS, MAX_GROUP_SIZE, ParameterSet
 
 if TYPE_CHECKING:
     from evote.manifest.candidate_checks import PLACEHOLDER as PLACEHOLDER_OPTION_ID
@@ -58,16 +18,63 @@ if TYPE_CHECKING:
     from evote.manifest.candidate_checks import namesakes as namesake_warnings
     from evote.manifest.candidate_checks import say_too_long as describe_overlong_list
     from evote.manifest.candidate_checks import too_long as overlong_lists
+    from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
+    from evote.manifest.counting_plan import merge_small_units
+    from evote.manifest.draft_completion import complete_draft
+    from evote.manifest.key_policy import Group, KeyPolicy, Member
     from evote.manifest.lists import MAX_PARTS as MAX_UNION_PARTS
+    from evote.manifest.lists import Candidate, CandidateList, Option, Partner, Profession
+    from evote.manifest.lots import (
+        Attempt,
+        Drawing,
+        DrawingSubject,
+        Participant,
+        drawn_by_hand,
+        verify_drawing,
+    )
+    from evote.manifest.model import (
+        MAX_GRACE,
+        CountingPlan,
+        Draft,
+        Election,
+        Manifest,
+        Mode,
+        Publication,
+        Software,
+        Timetable,
+        Unit,
+        Witness,
+    )
     from evote.manifest.motions import MotionAnswers, motion_answers
     from evote.manifest.motions import abstentions as abstention_options
     from evote.manifest.question_templates import KINDS as QUESTION_TEMPLATES
+    from evote.manifest.questions import (
+        Answer,
+        AnswerRule,
+        Base,
+        CountsRule,
+        Method,
+        MostVotesRule,
+        Question,
+        SeatsRule,
+        Threshold,
+    )
+    from evote.manifest.roll_commitment import (
+        RollCommitment,
+        UnitCommitment,
+        WeightCount,
+        count_weights,
+        roll_digest,
+    )
     from evote.manifest.substitute_pairs import double_candidates as candidates_in_both
     from evote.manifest.substitute_pairs import is_named_substitutes as is_titled_substitutes
     from evote.manifest.substitute_pairs import shares_seats as is_proportional
     from evote.manifest.substitute_pairs import spelled_differently as spelling_variants
     from evote.manifest.templates import daily_times as daily_publication_times
     from evote.manifest.templates import small as small_list_election
+    from evote.manifest.templates import toy_draft
+    from evote.manifest.validation import check_capacity, verify_drawn, verify_election, verify_manifest
+    from evote.params import DEFAULT_PARAMETERS, MAX_GROUP_SIZE, ParameterSet
 
 
 __all__ = [

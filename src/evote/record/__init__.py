@@ -29,14 +29,32 @@ if TYPE_CHECKING:
     from evote.record.attendance_note import AttendanceNote
     from evote.record.effective_terms import InForce, ReferenceKey
     from evote.record.key_share import KeyShareFile, KeyShareHeader
-    from evote.record.keys import Absence, CircleRecord, Drill, KeyGroup, TrusteeRecord, Voucher
-    from evote.record.minutes import AnyMinutes, Minutes, QuestionMinutes
+    from evote.record.keys import (
+        Absence,
+        CircleRecord,
+        Drill,
+        DrillContribution,
+        DrillShares,
+        KeyGroup,
+        TrusteeRecord,
+        Voucher,
+    )
+    from evote.record.minutes import (
+        AnyMinutes,
+        IncidentEntry,
+        KeyHolder,
+        ListShare,
+        Minutes,
+        QuestionMinutes,
+        Ratio,
+    )
     from evote.record.signatures import SignedAct, TrusteeSignature
     from evote.record.tally import (
         AnyOutcome,
         Claim,
         DecryptionShare,
         ListOutcome,
+        Machine,
         QuestionOutcome,
         QuestionsRecord,
         Result,
@@ -51,10 +69,11 @@ if TYPE_CHECKING:
 __all__ = [
     "ATTENDANCE_NOTE_HEADER", "MAX_VOTER_ID_LENGTH", "Absence", "Amendment", "AnyMinutes", "AnyOutcome", "Archive",
     "ArchivedFile", "AttendanceLine", "AttendanceNote", "AttendanceProof", "BallotsHead", "Cause", "CircleRecord",
-    "Claim", "Closing", "ContestMinutes", "ContestTurnout", "DecryptionShare", "Drill", "HoursChange", "InForce",
-    "KeyGroup", "KeyShareFile", "KeyShareHeader", "ListOutcome", "Minutes", "MinutesAct", "Opening",
-    "QuestionMinutes", "QuestionOutcome", "QuestionsRecord", "ReferenceKey", "ReferenceKeyChange", "Result",
-    "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange", "Sum", "SuspendChange",
-    "TrusteeRecord", "TrusteeSignature", "TurnoutCell", "UnionVotes", "UnitMarks", "Voucher", "layout",
+    "Claim", "Closing", "ContestMinutes", "ContestTurnout", "DecryptionShare", "Drill", "DrillContribution",
+    "DrillShares", "HoursChange", "InForce", "IncidentEntry", "KeyGroup", "KeyHolder", "KeyShareFile",
+    "KeyShareHeader", "ListOutcome", "ListShare", "Machine", "Minutes", "MinutesAct", "Opening", "QuestionMinutes",
+    "QuestionOutcome", "QuestionsRecord", "Ratio", "ReferenceKey", "ReferenceKeyChange", "Result", "ResumeChange",
+    "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange", "Sum", "SuspendChange", "TrusteeRecord",
+    "TrusteeSignature", "TurnoutCell", "UnionVotes", "UnitMarks", "Voucher", "layout",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -13,11 +13,7 @@ from evote.office.count.pipeline import Outcome
 from evote.office.setup.first_round_winners import NO_FURTHER_ROUND, follows_first_round
 from evote.phrases import Phrase
 from evote.record.tally import AnyOutcome, SeatsRecord
-from evote.wizard.prompts import (
-    tell,
-    tell_each,
-    tell_in_terminal,
-)
+from evote.wizard.prompts import tell, tell_each, tell_in_terminal
 
 
 def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
