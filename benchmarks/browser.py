@@ -22,7 +22,7 @@ from evote import PublicElection
 from evote.demo import Bench
 from evote.encoding import encode_base64url
 from evote.manifest import AnyContest, Group, Member
-from evote.opaque import NoteSigner
+from evote.protocol import NoteSigner
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
