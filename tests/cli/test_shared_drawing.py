@@ -30,7 +30,7 @@ HAT = ("Lots were drawn", "Anne", "A hat.")
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Contests of three, five and five lists. The salts are fixed, and so are the orders."""
     salts = count()
-    monkeypatch.setattr("evote.office.lots.commit_reveal.DrawingTable._keep_salt", _fixed_salt(salts))
+    monkeypatch.setattr("evote.office.lots.commit_reveal.DrawingTable._ensure_salt", _fixed_salt(salts))
     contests = (contest("one", 3), contest("two", 5), contest("three", 5))
     create_election_folder(tmp_path / "e", draft(contests))
     return tmp_path / "e"
