@@ -14,7 +14,7 @@ from collections import Counter
 from pathlib import Path
 
 from evote.manifest import Software
-from evote.record.amendment_changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import verify_record
 from records.honest import sealed, small_bureau
 from support.simulator import CLOSES, OPENS, contest, drawn

@@ -29,10 +29,10 @@ from evote.record import (
     key_share,
     keys,
     minutes,
-    share_statements,
     signatures,
     tally,
 )
+from evote.record import key_share as share_statements
 
 FOLDER = Path(__file__).parents[2] / "docs" / "spec" / "schemas"
 DIALECT = "https://json-schema.org/draft/2020-12/schema"

@@ -10,7 +10,7 @@ import shutil
 import pytest
 
 from evote.board import Kind
-from evote.record import layout
+from evote.record import file_names
 from evote.record.acts import End
 from evote.verify import audit_record
 from evote.verify.tally_files import committed_files
@@ -70,13 +70,17 @@ def test_audit_rejects_unknown_file_even_if_end_entry_commits_to_it(world, name)
     ]
     items = [(one.entry.kind, one.ballot) for one in world.reader().items() if one.entry.kind == Kind.BALLOT]
     record = world.record
-    before = [(Kind.SEAL, record.bytes_of(layout.SEAL)), (Kind.OPEN, record.bytes_of(layout.OPEN)), *items]
-    before.append((Kind.CLOSE, record.bytes_of(layout.CLOSE)))
+    before = [
+        (Kind.SEAL, record.bytes_of(file_names.SEAL)),
+        (Kind.OPEN, record.bytes_of(file_names.OPEN)),
+        *items,
+    ]
+    before.append((Kind.CLOSE, record.bytes_of(file_names.CLOSE)))
     after = [(kind, record.bytes_of(path)) for kind, folder in kinds for path in record.names_in(folder)]
     world.write(name, b"{}")
     world.carry_upwards([*before, *after])
-    end = record.read(layout.END, End).replace(files=committed_files(record))
-    world.append(Kind.END, record.write(layout.END, end))
+    end = record.read(file_names.END, End).replace(files=committed_files(record))
+    world.append(Kind.END, record.write(file_names.END, end))
     assert "REC-1" in checks(world)
 
 
@@ -96,7 +100,7 @@ def test_audit_rejects_unknown_file_among_log_files(world, path, check) -> None:
 
 
 def test_audit_rejects_symlink_in_place_of_record_file(world, tmp_path) -> None:
-    path = world.record.path / layout.README
+    path = world.record.path / file_names.README
     (tmp_path / "elsewhere").write_bytes(path.read_bytes())
     path.unlink()
     path.symlink_to(tmp_path / "elsewhere")
@@ -105,7 +109,15 @@ def test_audit_rejects_symlink_in_place_of_record_file(world, tmp_path) -> None:
 
 @pytest.mark.parametrize(
     "name",
-    [layout.SEAL, layout.MANIFEST, layout.KEYS, layout.DRILL, layout.OPEN, layout.CLOSE, layout.END]
+    [
+        file_names.SEAL,
+        file_names.MANIFEST,
+        file_names.KEYS,
+        file_names.DRILL,
+        file_names.OPEN,
+        file_names.CLOSE,
+        file_names.END,
+    ]
     + ["sums/one-all.json", "results/one-all.json", "seats/one.json", "minutes/one.json"]
     + [f"shares/one-all/{trustee}.json" for trustee in ("garnier", "moreau", "roux")],
 )
@@ -116,7 +128,7 @@ def test_audit_rejects_unknown_field_in_record_file(world, name, field) -> None:
 
 
 def test_audit_rejects_sealed_manifest_with_unknown_field(world) -> None:
-    path, seal = world.record.path / layout.MANIFEST, world.record.path / layout.SEAL
+    path, seal = world.record.path / file_names.MANIFEST, world.record.path / file_names.SEAL
     data = save_json(path, {**load_json(path), "exclude": ["ballot 3"]})
     digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()
     save_json(seal, {**load_json(seal), "manifest": digest})

@@ -10,7 +10,7 @@ import pytest
 from evote.encoding import Document
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from evote.record import layout
+from evote.record import file_names
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.ballot import Ballot
 from evote.record.keys import Drill, KeyRecord
@@ -19,17 +19,17 @@ from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from support.simulator import World, contest, draft, small_world
 
 KINDS = {
-    layout.SEAL: Seal,
-    layout.MANIFEST: Manifest,
-    layout.KEYS: KeyRecord,
-    layout.DRILL: Drill,
-    layout.OPEN: Opening,
-    layout.CLOSE: Closing,
-    layout.sum_path("one-all"): Sum,
-    layout.share_path("one-all", "moreau"): DecryptionShare,
-    layout.result_path("one-all"): Result,
-    layout.seats_path("one"): SeatsRecord,
-    layout.minutes_path("one"): Minutes,
+    file_names.SEAL: Seal,
+    file_names.MANIFEST: Manifest,
+    file_names.KEYS: KeyRecord,
+    file_names.DRILL: Drill,
+    file_names.OPEN: Opening,
+    file_names.CLOSE: Closing,
+    file_names.sum_path("one-all"): Sum,
+    file_names.share_path("one-all", "moreau"): DecryptionShare,
+    file_names.result_path("one-all"): Result,
+    file_names.seats_path("one"): SeatsRecord,
+    file_names.minutes_path("one"): Minutes,
     "ballot": Ballot,
     "draft": Draft,
 }

@@ -13,7 +13,7 @@ from evote.board import Kind
 from evote.errors import StateError, StorageError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.share_usage import FileShareUsageLog
-from evote.record import layout
+from evote.record import file_names
 from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world
 
@@ -30,8 +30,8 @@ def views(tmp_path) -> tuple[World, World]:
     less.ballots = less.ballots[1:]
     less.carry_upwards(
         [
-            (Kind.SEAL, record.bytes_of(layout.SEAL)),
-            (Kind.OPEN, record.bytes_of(layout.OPEN)),
+            (Kind.SEAL, record.bytes_of(file_names.SEAL)),
+            (Kind.OPEN, record.bytes_of(file_names.OPEN)),
             *((Kind.BALLOT, one) for one in less.ballots),
         ]
     )

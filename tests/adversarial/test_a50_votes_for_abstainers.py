@@ -20,8 +20,7 @@ from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
 from evote.office.setup.roll_import import parse_roll
 from evote.record.acts import Closing
-from evote.record.attendance import AttendanceLine, AttendanceProof, unit_trees
-from evote.record.attendance_list import read_attendance_list
+from evote.record.attendance import AttendanceLine, AttendanceProof, read_attendance_list, unit_trees
 from evote.record.election import PublicElection
 from evote.record.roll import voter_salt
 from evote.verify import audit_record

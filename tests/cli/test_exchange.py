@@ -15,8 +15,8 @@ from evote.board.trustee_inbox import inbox_folder, post
 from evote.errors import StateError, StorageError
 from evote.office import file_exchange
 from evote.office.file_exchange import collect_posts, export_election
+from evote.record.key_share import ShareCheck, sign_statement
 from evote.record.keys import DrillContribution, DrillShares
-from evote.record.share_statements import ShareCheck, sign_statement
 from evote.record.tally import DecryptionShare
 from support.honest_server import copy, tree
 from support.shared import built_once

@@ -12,7 +12,7 @@ import pytest
 from evote.board.trustee_inbox import inbox_folder, post
 from evote.keys.share_encryption import open_key_share
 from evote.office.ceremony.share_files import read_share_file
-from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
+from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from support.simulator import dealt
 
 from .conftest import code_of, contents, on_both_terminals, run, share_options, succeed, write_codes

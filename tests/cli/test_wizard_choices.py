@@ -22,7 +22,7 @@ from evote.office.office import Office
 from evote.office.setup.candidate_lists import lists_to_draw
 from evote.office.setup.folder import create_election_folder
 from evote.phrases import Phrase
-from evote.record.share_statements import ShareDestruction
+from evote.record.key_share import ShareDestruction
 from evote.wizard import dkg, dkg_steps
 from evote.wizard.ceremony import CeremonySession
 from evote.wizard.dealing import deal_guided, hand_over_guided

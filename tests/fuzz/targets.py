@@ -51,14 +51,13 @@ from evote.office.setup.list_import import import_lists
 from evote.office.setup.roll_import import parse_roll
 from evote.proofs.selection import verify_selection
 from evote.record.archive import Archive, ArchivedFile
-from evote.record.attendance_list import read_attendance_list, write_attendance_list
+from evote.record.attendance import read_attendance_list, write_attendance_list
 from evote.record.ballot import Ballot
 from evote.record.checkpoint import Checkpoint
-from evote.record.dispute import Dispute
 from evote.record.key_share import KeyShareFile
 from evote.record.log_entry import Entry
-from evote.record.log_tiles import is_log_path, pack_ballot, pack_entries, place_of, unpack_entries
-from evote.record.reference import Reference, parse_code
+from evote.record.log_tiles import is_log_path, pack_ballot, pack_entries, parse_tile_path, unpack_entries
+from evote.record.reference import Dispute, Reference, parse_code
 from evote.record.signatures import ActSignature
 from evote.verify import audit_record
 from evote.verify.claims.dispute import settle_dispute
@@ -323,7 +322,7 @@ def ballot_bundles(data: bytes) -> None:
 def places(data: bytes) -> None:
     """The path of a tile or bundle."""
     path = text_of(data)
-    level, number, width = place_of(path)
+    level, number, width = parse_tile_path(path)
     assert level < 10
     assert number < 10**18
     assert width < 1000

@@ -12,8 +12,14 @@ from hypothesis import strategies as st
 from evote.box.publication import last_slot, publication_slot
 from evote.errors import VerificationError
 from evote.manifest import MAX_GRACE, Software
-from evote.record.amendment_changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.record.amendments import Amendment
+from evote.record.amendments import (
+    Amendment,
+    Change,
+    HoursChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
 from evote.record.election import PublicElection
 from evote.record.incidents import incidents, suspensions
 from support.simulator import CLOSES, OPENS, World, small_world

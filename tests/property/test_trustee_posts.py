@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from evote.board.trustee_inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES
 from evote.errors import EvoteError
 from evote.office.trustee_file_checks import InboxValidator
+from evote.record.key_share import ShareCheck, ShareDestruction
 from evote.record.keys import DrillContribution
-from evote.record.share_statements import ShareCheck, ShareDestruction
 from evote.verify.claims.share_availability import share_availability
 from support.honest_server import open_office
 from support.simulator import dealt

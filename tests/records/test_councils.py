@@ -26,9 +26,9 @@ from evote.manifest.candidate_checks import PLACEHOLDER, without_candidates
 from evote.manifest.draft_completion import complete_draft, format_version
 from evote.manifest.substitute_pairs import find_pairs
 from evote.office.setup.second_round import second_draft
-from evote.protocol.counts import ContestCount
 from evote.protocol.outcome import counting_order, derive_outcome, tie_subject
-from evote.record import layout
+from evote.protocol.sums import ContestCount
+from evote.record import file_names
 from evote.record.tally import AnyOutcome
 from evote.seats.audience import union_audience
 from evote.verify import audit_record
@@ -284,7 +284,7 @@ def verify_encrypted(folder: Path, one: Round) -> dict[str, AnyOutcome]:
     assert audit_record(world.record.path).failures == []
     assert second_report(world.record.path).findings == []
     for name, derived in compare(one).items():
-        outcomes[name] = world.record.read(layout.seats_path(name), type(derived))
+        outcomes[name] = world.record.read(file_names.seats_path(name), type(derived))
         assert results_of(outcomes[name]) == one.results[name]
     return outcomes
 

@@ -13,7 +13,7 @@ import pytest
 from evote.board.trustee_inbox import post
 from evote.crypto.primes import safe_prime
 from evote.errors import ParameterError, StateError, StorageError
-from evote.record.share_statements import ShareCheck
+from evote.record.key_share import ShareCheck
 from evote.verify import VerifyOptions, audit_since
 from evote.verify.rule_lookup import rule_text
 from records.selftest_archive import unpacked

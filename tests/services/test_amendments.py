@@ -9,7 +9,7 @@ import pytest
 
 from evote.box import BallotBox
 from evote.errors import NotOpen
-from evote.record.amendment_changes import HoursChange, ResumeChange, SuspendChange
+from evote.record.amendments import HoursChange, ResumeChange, SuspendChange
 from evote.record.reference import Reference
 from support.concurrent_voting import (
     Caster,

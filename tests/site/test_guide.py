@@ -20,7 +20,7 @@ import requests
 from playwright.sync_api import Browser, Route, expect
 
 from evote.board.record_folder import RecordFolder
-from evote.record.attendance_note import AttendanceNote
+from evote.record.attendance import AttendanceNote
 from support import site_tour
 from support.asgi import AsgiTransport
 from support.local_site import LocalSite

@@ -20,7 +20,7 @@ from playwright.sync_api import Browser, Page, expect
 from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.record.attendance_note import AttendanceNote
+from evote.record.attendance import AttendanceNote
 from evote.verify import audit_record
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE

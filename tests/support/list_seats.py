@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 from evote.manifest import Contest, Drawing
 from evote.manifest.ballot_plan import QuestionCount
-from evote.protocol.counts import ContestCount
 from evote.protocol.outcome import derive_outcome, find_ties
+from evote.protocol.sums import ContestCount
 from evote.record.election import PublicElection
 from evote.record.tally import SeatsRecord
 

@@ -28,13 +28,11 @@ from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.question_templates import KINDS
 from evote.manifest.questions import HALF
 from evote.manifest.roll_commitment import RollCommitment
-from evote.protocol.counts import ContestCount
 from evote.protocol.minutes import MinutesContext, derive_minutes
 from evote.protocol.outcome import derive_outcome
-from evote.protocol.sums import ClosingPoint
-from evote.record.acts import UnitMarks
+from evote.protocol.sums import ClosingPoint, ContestCount
+from evote.record.acts import ContestTurnout, TurnoutCell, UnitMarks
 from evote.record.election import PublicElection
-from evote.record.turnout import ContestTurnout, TurnoutCell
 from support import sample_results
 
 TWO_THIRDS = Threshold(numerator=2, denominator=3)

@@ -29,16 +29,26 @@ from evote.manifest.templates import bureau_policy
 from evote.protocol.minutes import MinutesContext, derive_minutes
 from evote.protocol.outcome import tie_subject
 from evote.protocol.sums import ClosingPoint
-from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, Opening, Seal, UnitMarks
-from evote.record.amendment_changes import HoursChange, ReferenceKeyChange
-from evote.record.amendments import Amendment
+from evote.record.acts import (
+    HOUR,
+    BallotsHead,
+    Closing,
+    ContestMinutes,
+    ContestTurnout,
+    MinutesAct,
+    Opening,
+    Seal,
+    UnitMarks,
+    merge_hours,
+    turnout_span,
+)
+from evote.record.amendments import Amendment, HoursChange, ReferenceKeyChange
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
-from evote.record.events import ChainEnd, Event
+from evote.record.events import ChainHead, Event
+from evote.record.key_share import ShareDestruction
 from evote.record.minutes import KeyHolder
-from evote.record.share_statements import ShareDestruction
 from evote.record.signatures import TrusteeSignature
-from evote.record.turnout import HOUR, ContestTurnout, merge_hours, turnout_span
 from evote.verify.report import Report
 from support.list_seats import derive_seats, tied_lists
 from support.simulator import dealt, sealed_manifest
@@ -276,7 +286,7 @@ def events(found: PublicElection) -> tuple[Event, ...]:
         (LATER + 600, "P. Garnier", "tally-started", "", name),
         (LATER + 2400, "P. Garnier", "tally-finished", "", name),
     )
-    end, made = ChainEnd(), []
+    end, made = ChainHead(), []
     for time, actor, operation, reason, detail in told:
         event = Event.make(
             number=end.number + 1,

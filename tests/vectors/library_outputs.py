@@ -27,8 +27,8 @@ from evote.crypto.fixed_base import chain_power, signed_power
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.integers import encode_number, mpz
 from evote.crypto.merkle import leaf_hash, root_of, verify_consistency, verify_inclusion
-from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
-from evote.crypto.signing import SigningKey, is_key_name, verify_signature
+from evote.crypto.signed_notes import NoteKey, NoteSigner, is_key_name, open_note, sign_note
+from evote.crypto.signing import SigningKey, verify_signature
 from evote.crypto.transcript import framed_digest, hash_to_unit, u32
 from evote.encoding import Document, Part, Text, canonical_json, decode_base64url, encode_base64url
 from evote.errors import VerificationError
@@ -65,37 +65,41 @@ from evote.proofs.selection import (
     verify_selection,
 )
 from evote.protocol.ballots import BallotAuditor, square_digest
-from evote.protocol.counts import ContestCount
 from evote.protocol.drill import drill_contexts, drill_seed, verify_drill
-from evote.protocol.eligibility import verify_place
+from evote.protocol.eligibility import verify_slot
 from evote.protocol.keys import verify_key_record
 from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
 from evote.protocol.sums import (
     ClosingPoint,
+    ContestCount,
     expected_sums,
     find_invalid_shares,
     share_item,
     sum_context,
     verify_result,
 )
-from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening, Seal
+from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening, Seal, merge_hours, turnout_span
 from evote.record.amendments import Amendment
-from evote.record.attendance import AttendanceProof, attendance_mark, roll_entry
-from evote.record.attendance_list import read_attendance_list
+from evote.record.attendance import AttendanceProof, attendance_mark, read_attendance_list, roll_entry
 from evote.record.ballot import Ballot, Slot
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
-from evote.record.events import ChainEnd, Event, withdrawal
-from evote.record.key_share import KeyShare, KeyShareFile, prove_share
+from evote.record.events import ChainHead, Event, withdrawal
+from evote.record.key_share import (
+    KeyShare,
+    KeyShareFile,
+    ShareCheck,
+    ShareDestruction,
+    prove_share,
+    verify_statement,
+)
 from evote.record.keys import CircleRecord, Drill, KeyRecord, ProvenShare
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
 from evote.record.reference import Receipt, Reference, parse_code, short_code, verify_reference
 from evote.record.roll import voter_salt
-from evote.record.share_statements import ShareCheck, ShareDestruction, verify_statement
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
-from evote.record.turnout import merge_hours, turnout_span
 from evote.seats import ListTally, allocate_seats, votes_of_unions
 from evote.seats.audience import union_audience
 from evote.tally.combine import open_sum
@@ -316,7 +320,7 @@ def amendments(given: Given) -> Gives:
 
 
 def events(given: Given) -> Gives:
-    end = ChainEnd()
+    end = ChainHead()
     for one in given["events"]:
         end = end.after(read(Event, one))
     return {"digest": text_of(end.digest)}
@@ -523,7 +527,7 @@ def attendance_proofs(given: Given) -> Gives:
 
 
 def places(given: Given) -> Gives:
-    verify_place(election_of(given), Slot(**given["slot"]))
+    verify_slot(election_of(given), Slot(**given["slot"]))
     return {}
 
 

@@ -17,8 +17,8 @@ from evote.box import BallotBox, Phase
 from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import encode_base64url
 from evote.errors import StorageError
-from evote.record import layout
-from evote.record.amendment_changes import HoursChange, ResumeChange, SuspendChange
+from evote.record import file_names
+from evote.record.amendments import HoursChange, ResumeChange, SuspendChange
 from evote.web import AnotherVoter, Hook, RequestRefused, verify_same_voter
 from support import honest_server as office
 from support.simulator import OPENS
@@ -150,7 +150,7 @@ def test_api_reports_suspended_contest_and_rejects_its_ballots(site) -> None:
     answer = ada.get("/election").json()
     assert (answer["phase"], answer["suspended"], answer["closes"]) == ("open", ["one"], hours.closes + 600)
     assert (answer["amendments"], answer["grace_ends"]) == (2, hours.grace_ends + 600)
-    assert site.device().get(f"/record/{layout.amendment_path(2)}").status_code == 200
+    assert site.device().get(f"/record/{file_names.amendment_path(2)}").status_code == 200
     refused = ada.post("/ballot", ballot.to_bytes())
     assert refusal(refused) == (403, "NotOpen", "BOX-16")
     assert "a name is wrong" in refused.json()["message"]

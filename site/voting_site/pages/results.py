@@ -8,7 +8,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 
-from evote.record import MinutesAct, layout
+from evote.record import MinutesAct, file_names
 from voting_site.ballot_boxes import served_elections
 from voting_site.page_context import overall_phase
 from voting_site.pages.outcomes import audience_context, contest_context
@@ -45,9 +45,9 @@ def results(request: HttpRequest) -> HttpResponse:
         for served in counted
     ]
     acts = [
-        served.record.read(layout.MINUTES, MinutesAct)
+        served.record.read(file_names.MINUTES, MinutesAct)
         for served in counted
-        if served.record.has(layout.MINUTES)
+        if served.record.has(file_names.MINUTES)
     ]
     ended = from_timestamp(max(act.time for act in acts)) if acts else None
     return render(request, "results.html", {"elections": elections, "ended": ended})

@@ -14,10 +14,9 @@ from evote.crypto.fixed_base import base_table
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.ballot.qr import verify_host as verify_site_host
-    from evote.ballot.receipt import sign_receipt
+    from evote.ballot.qr import verify_site_host
     from evote.protocol.ballots import verify_ballot
-    from evote.record.reference import SignedReference, verify_reference
+    from evote.record.reference import SignedReference, sign_receipt, verify_reference
 
 
 __all__ = [

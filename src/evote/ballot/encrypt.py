@@ -15,7 +15,7 @@ from evote.crypto.integers import random_bits
 from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError
 from evote.proofs.selection import SelectionWitness, encrypt_selection, exponent_bits, prove_selection
-from evote.protocol.eligibility import verify_place
+from evote.protocol.eligibility import verify_slot
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
@@ -118,7 +118,7 @@ def encrypt_ballot(
     if not isinstance(choice, Choice):
         raise ParameterError("Create a choice with Choice.blank() or Choice.list(id).", check="MAN-1")
     if slot.voter or _has_several_places(election, slot.contest):
-        verify_place(election, slot)
+        verify_slot(election, slot)
     plan, key = election.plan(slot.contest), election.key
     picks = plan.picks(choice.answers_to(plan.contest))
     nonces = tuple(random_bits(key.parameters.nonce_bits) for _ in range(plan.clauses.ciphertexts))

@@ -23,7 +23,7 @@ _LONGEST_HOST: Final = 253
 _QUIET_ZONE: Final = 4
 
 
-def verify_host(host: str) -> None:
+def verify_site_host(host: str) -> None:
     """Raise `ParameterError` unless `host` is a lower-case ASCII host name with an optional port and no path.
 
     It may start with `https://` or, for a trial without TLS, `http://`.
@@ -48,7 +48,7 @@ def reference_url(reference: Reference, host: str) -> str:
 
     Args:
         reference: From a checked receipt.
-        host: The site that checks references; see `verify_host`.
+        host: The site that checks references; see `verify_site_host`.
 
     Spec: REF-8
     """
@@ -77,14 +77,14 @@ def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
     return out.getvalue()
 
 
-def verify_drawable(name: str, host: str) -> None:
+def verify_qr_options(name: str, host: str) -> None:
     """Check the file name (.svg or .png), the host and the `evote[qr]` extra before a ballot is cast.
 
     Spec: REF-8
     """
     if not name.lower().endswith((".svg", ".png")):
         raise ParameterError("The QR code's file name must end in .svg or .png.", check="REF-8")
-    verify_host(host)
+    verify_site_host(host)
     _maker()
 
 

@@ -37,8 +37,8 @@ from evote.record.log_tiles import (
     TileEdge,
     count_paths,
     entries_path,
-    is_log_name,
     is_log_path,
+    is_tile_path,
     log_paths,
     tile_nodes,
     tile_widths,
@@ -260,7 +260,7 @@ class LogReader:
         for found in self._stored_files():
             path = name_below(self.folder, found.path)
             belongs = is_log_path(path, self.checkpoint.size)
-            if not belongs and is_log_name(path):
+            if not belongs and is_tile_path(path):
                 raise _inconsistency(
                     "BRD-14",
                     path,

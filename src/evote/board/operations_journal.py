@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Final
 
 from evote.board.record_folder import RecordFolder
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
-from evote.record import layout
-from evote.record.events import MINUTE, ChainEnd, Event, Operation
+from evote.record import file_names
+from evote.record.events import MINUTE, ChainHead, Event, Operation
 from evote.record.log_entry import Entry, Kind, LogPhase
 from evote.storage.files import (
     entries_of,
@@ -57,10 +57,10 @@ def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
 
     Spec: EVT-1
     """
-    end = ChainEnd()
+    end = ChainHead()
     for number in range(1, _count_events(folder) + 1):
         data = read_bounded(folder / f"{number}.json", Event.max_bytes)
-        with concerning(layout.event_path(number), *REFUSALS):
+        with concerning(file_names.event_path(number), *REFUSALS):
             event = Event.from_bytes(data)
         end = end.after(event)
         yield event, data
@@ -71,7 +71,7 @@ def _count_events(folder: Location) -> int:
     names = (entry.name for entry in entries_of(folder))
     numbers = {int(found[1]) for name in names if (found := _EVENT_FILE.fullmatch(name))}
     if missing := next((number for number in range(1, len(numbers) + 1) if number not in numbers), 0):
-        name = layout.event_path(missing)
+        name = file_names.event_path(missing)
         raise VerificationError(
             "{name} is missing, but a later event exists.", name=name, check="EVT-1", subject=name
         )
@@ -82,7 +82,7 @@ class Journal:
     """An election's journal of operations, in `private/events/<n>.json`; safe among threads and processes."""
 
     def __init__(self, private: Location) -> None:
-        self.folder = private / layout.EVENTS
+        self.folder = private / file_names.EVENTS
         self._lock = private / "events.lock"
 
     def events(self) -> Iterator[Event]:
@@ -131,7 +131,9 @@ class Journal:
                 if (event.operation, event.detail) == (operation, detail):
                     return event
             end = self._chain_end()
-            if end.number >= layout.MAX_EVENTS - (0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS):
+            if end.number >= file_names.MAX_EVENTS - (
+                0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS
+            ):
                 raise StateError(
                     "The log of operations is full: {events} events; further operations are not logged.",
                     events=end.number,
@@ -149,17 +151,17 @@ class Journal:
             write_durably(self.folder / f"{event.number}.json", event.to_bytes(), mode=0o600)
             return event
 
-    def _chain_end(self) -> ChainEnd:
+    def _chain_end(self) -> ChainHead:
         """Return the number, digest and time of the journal's last event, verifying only its link to the one before."""
         try:
             number = _count_events(self.folder)
             if number == 0:
-                return ChainEnd()
+                return ChainHead()
             last = read_document(self.folder / f"{number}.json", Event)
-            before = ChainEnd()
+            before = ChainHead()
             if number > 1:
                 data = read_bounded(self.folder / f"{number - 1}.json", Event.max_bytes)
-                before = ChainEnd(number - 1, hashlib.sha256(data).digest())
+                before = ChainHead(number - 1, hashlib.sha256(data).digest())
             return before.after(last)
         except REFUSALS as error:
             raise _damaged_journal_error(error) from None
@@ -192,7 +194,7 @@ def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> in
     for event, data in journal.chain():
         entry = Entry.of(Kind.EVENT, data)
         if event.number > len(logged):
-            missing.append((layout.event_path(event.number), entry, data))
+            missing.append((file_names.event_path(event.number), entry, data))
         elif entry.digest == logged[event.number - 1]:
             known += 1
     if known < len(logged):

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from evote.box.stores.interfaces import MarkCount
 from evote.manifest import Election
-from evote.record.turnout import ContestTurnout, merge_hours
+from evote.record.acts import ContestTurnout, merge_hours
 
 
 @dataclass(frozen=True, slots=True)

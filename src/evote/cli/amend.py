@@ -17,7 +17,8 @@ from evote.documents.act_text import describe_act, local_and_utc_time, name_cont
 from evote.languages import display_zone, odd_offset
 from evote.notices import notice
 from evote.office.office import Office
-from evote.record.amendment_changes import (
+from evote.record.amendments import (
+    Amendment,
     Cause,
     Change,
     HoursChange,
@@ -26,7 +27,6 @@ from evote.record.amendment_changes import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.wizard.prompts import show_lines
 

@@ -28,10 +28,15 @@ from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.phrases import Phrase, printable
-from evote.record import layout
-from evote.record.attendance import AttendanceLine, AttendanceProof
-from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
-from evote.record.attendance_note import FIRST_LINE, AttendanceNote
+from evote.record import file_names
+from evote.record.attendance import (
+    ATTENDANCE_NOTE_HEADER,
+    MAX_LIST_BYTES,
+    AttendanceLine,
+    AttendanceNote,
+    AttendanceProof,
+    read_attendance_list,
+)
 from evote.record.election import PublicElection
 from evote.storage.files import read_bounded, write_durably
 from evote.verify.claims.attendance import (
@@ -89,14 +94,14 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
     data = read_bounded(file, AttendanceProof.max_bytes)
     folder = open_record_argument(record)
     election = folder.election()
-    if data.startswith(FIRST_LINE.encode()):
+    if data.startswith(ATTENDANCE_NOTE_HEADER.encode()):
         note = AttendanceNote.from_note(data.replace(b"\r\n", b"\n"), election)  # saved from a mail
         _print_attendance(
             election, note.contest, note.voter, present=True, minute=note.minute, as_json=as_json
         )
         return
     proof = AttendanceProof.from_bytes(data)
-    if not folder.has(layout.CLOSE):
+    if not folder.has(file_names.CLOSE):
         early = TooEarly(
             "The vote is not closed, or this record is from another election: it holds no closing.",
             check="REC-2",
@@ -172,7 +177,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
     folder = open_record_argument(record)
     election = folder.election()
     verify_manifest(election.manifest)
-    if folder.has(layout.CLOSE):
+    if folder.has(file_names.CLOSE):
         verify_attendance_list(election, read_closing(folder, election), lines)
         marked = Phrase("The marks are those of the closing")
     else:

@@ -27,12 +27,11 @@ from evote.cli.terminal.options import (
 from evote.encoding.text import decode_text
 from evote.errors import ParameterError
 from evote.phrases import Phrase
-from evote.record import layout
+from evote.record import file_names
 from evote.record.ballot import Ballot
-from evote.record.dispute import Dispute
 from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
-from evote.record.reference import Reference, parse_code
+from evote.record.reference import Dispute, Reference, parse_code
 from evote.storage.files import read_document, write_durably
 from evote.verify.claims.dispute import SENTENCES, settle_dispute
 from evote.wizard.prompts import ask
@@ -206,7 +205,7 @@ def write_dispute(
         reference=str(Reference.parse(text)),
         ballot=read_document(ballot_file, Ballot),
         checkpoints=tuple(
-            folder.bytes_of(name) for name in (CHECKPOINT, layout.CLOSING_CHECKPOINT) if folder.has(name)
+            folder.bytes_of(name) for name in (CHECKPOINT, file_names.CLOSING_CHECKPOINT) if folder.has(name)
         ),
     )
     write_durably(out, dispute.to_bytes(), mode=0o600)

@@ -15,9 +15,8 @@ from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import FOLDER_PATH, json_option
 from evote.errors import StateError
 from evote.phrases import Phrase, printable
-from evote.record import layout
-from evote.record.event_translation import read_detail
-from evote.record.events import Event
+from evote.record import file_names
+from evote.record.events import Event, translate_detail
 from evote.storage.files import is_file
 
 
@@ -26,11 +25,11 @@ def _events_in(folder: Path) -> Iterator[Event]:
     if ElectionFolder(folder).is_office:
         yield from Journal(ElectionFolder(folder).private).events()
         return
-    if not is_file(folder / layout.SEAL):
+    if not is_file(folder / file_names.SEAL):
         raise StateError(
             "{folder} is neither an election folder nor a record.", folder=printable(folder), check="ACT-1"
         )
-    for event, _ in read_chain(folder / layout.EVENTS):
+    for event, _ in read_chain(folder / file_names.EVENTS):
         yield event
 
 
@@ -51,6 +50,6 @@ def events(folder: Path, *, as_json: bool) -> None:
         return
     for event in found:
         reason = translated(" Reason: {reason}", reason=event.reason) if event.reason else ""
-        detail = translated(Phrase("{detail}", detail=read_detail(event.detail, format_time)))
+        detail = translated(Phrase("{detail}", detail=translate_detail(event.detail, format_time)))
         line = f"{event.number:>6}  {format_time(event.time)}  {event.operation}, {event.actor}. {detail}{reason}"
         console.print(line.rstrip(), markup=False)

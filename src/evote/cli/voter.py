@@ -12,7 +12,7 @@ from pathlib import Path
 import click
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.ballot.qr import draw_qr, verify_drawable
+from evote.ballot.qr import draw_qr, verify_qr_options
 from evote.box import BallotBox, Phase
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
@@ -28,7 +28,7 @@ from evote.manifest.anonymity import FEW
 from evote.manifest.contests import AnyContest
 from evote.manifest.questions import Answer
 from evote.phrases import Phrase
-from evote.protocol.eligibility import verify_place
+from evote.protocol.eligibility import verify_slot
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt
@@ -80,7 +80,7 @@ def vote(
             check="REF-8",
         )
     if qr_file is not None:
-        verify_drawable(qr_file.name, host)  # before anything is marked
+        verify_qr_options(qr_file.name, host)  # before anything is marked
     with BallotBox.open(directory) as box:
         box.publish()  # any ballots that are due
         if (
@@ -158,7 +158,7 @@ def _show_voter_and_weight(election: PublicElection, slot: Slot, voter: str) -> 
     """
     manifest = election.manifest
     if manifest.seals_weights:
-        verify_place(election, slot)
+        verify_slot(election, slot)
     if sys.stderr.isatty():
         who = slot.voter or voter
         click.echo(

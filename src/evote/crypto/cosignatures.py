@@ -10,19 +10,16 @@ from collections.abc import Iterable, Sequence
 from typing import Final
 
 from evote.crypto.signed_notes import (
+    COSIGNATURE,
     MAX_NOTE_BYTES,
     MAX_SIGNATURES,
     NamedKey,
     NamedSigner,
+    encode_base64,
     parse_signature,
     split_note,
 )
-from evote.crypto.signing import (
-    COSIGNATURE,
-    SIGNATURE_BYTES,
-    encode_base64,
-    verify_signature,
-)
+from evote.crypto.signing import SIGNATURE_BYTES, verify_signature
 from evote.errors import EncodingError, InvalidSignature, ParameterError
 from evote.phrases import Phrase
 

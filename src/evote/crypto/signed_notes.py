@@ -6,31 +6,59 @@ Spec: BRD-4, BRD-5, BRD-6
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import ClassVar, Final, LiteralString, Self
 
-from evote.crypto.signing import (
-    ED25519,
-    SIGNATURE_BYTES,
-    SigningKey,
-    decode_base64,
-    encode_base64,
-    is_key_name,
-    is_public_key,
-    key_id,
-    verify_signature,
-)
+from evote.crypto.signing import SIGNATURE_BYTES, SigningKey, is_public_key, verify_signature
+from evote.encoding.characters import is_one_word
 from evote.errors import EncodingError, InvalidSignature, ParameterError
 from evote.phrases import Phrase
 
+ED25519: Final = b"\x01"  # the signature type of C2SP signed notes
+COSIGNATURE: Final = b"\x04"  # the type of C2SP cosignatures: Ed25519 over a timestamped text
+_MAX_NAME: Final = 255
 MAX_NOTE_BYTES: Final = 128 << 10
 MAX_SIGNATURES: Final = 100
 _KEY_ID_BYTES: Final = 4
 _MAX_KEY_TEXT: Final = 512
 _DASH: Final = "\u2014 "
 _CONTROLS: Final = re.compile(r"[\x00-\x09\x0b-\x1f]")
+
+
+def decode_base64(text: str) -> bytes:
+    """Decode standard padded base64; raise EncodingError unless it is canonical (BRD-4)."""
+    try:
+        data = base64.b64decode(text, validate=True)
+    except ValueError:
+        raise EncodingError("This is not base64 text.", check="BRD-4") from None
+    if encode_base64(data) != text:  # unused bits that are not zero
+        raise EncodingError("This is not canonical base64 text.", check="BRD-4")
+    return data
+
+
+def encode_base64(data: bytes) -> str:
+    """Write bytes as standard base64 with padding."""
+    return base64.b64encode(data).decode("ascii")
+
+
+def is_key_name(name: str) -> bool:
+    """Tell whether a text can name a key: not empty, no white space, no control character, no `+`.
+
+    Spec: BRD-5
+    """
+    return 0 < len(name) <= _MAX_NAME and "+" not in name and is_one_word(name)
+
+
+def key_id(name: str, public: bytes, kind: bytes = ED25519) -> bytes:
+    """Return the 4-byte id of a note key, which identifies it but does not authenticate it.
+
+    Spec: BRD-5, WIT-1
+    """
+    return hashlib.sha256(name.encode() + b"\n" + kind + public).digest()[:4]
 
 
 def _malformed(reason: LiteralString, /, **values: object) -> EncodingError:

@@ -6,18 +6,13 @@ Spec: BRD-5, BRD-6
 
 from __future__ import annotations
 
-import base64
-import binascii
-import hashlib
 from typing import Final, Self
 
 from cryptography.exceptions import InvalidSignature as _Refused
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from evote.encoding.characters import is_one_word
 from evote.errors import (
-    EncodingError,
     InvalidSignature,
     ParameterError,
 )
@@ -25,13 +20,10 @@ from evote.phrases import Phrase
 
 KEY_BYTES: Final = 32
 SIGNATURE_BYTES: Final = 64
-ED25519: Final = b"\x01"  # the signature type of C2SP signed notes
-COSIGNATURE: Final = b"\x04"  # the type of C2SP cosignatures: Ed25519 over a timestamped text
 _FIELD: Final = 2**255 - 19
 _EIGHTH: Final = 0x5FC536D880238B13933C6D305ACDFD5F098EFF289F4C345B027B2C28F95E826
 _SMALL_ORDER: Final = frozenset({0, 1, _FIELD - 1, _EIGHTH, _FIELD - _EIGHTH})
 """y of the eight points of order 1, 2, 4 and 8."""
-_MAX_NAME = 255
 
 
 class SigningKey:
@@ -110,35 +102,3 @@ def verify_signature(
             check=check,
             subject=subject,
         ) from None
-
-
-def decode_base64(text: str) -> bytes:
-    """Decode standard padded base64; raise EncodingError unless it is canonical (BRD-4)."""
-    try:
-        data = base64.b64decode(text, validate=True)
-    except (binascii.Error, ValueError):
-        raise EncodingError("This is not base64 text.", check="BRD-4") from None
-    if encode_base64(data) != text:  # unused bits that are not zero
-        raise EncodingError("This is not canonical base64 text.", check="BRD-4")
-    return data
-
-
-def encode_base64(data: bytes) -> str:
-    """Write bytes as standard base64 with padding."""
-    return base64.b64encode(data).decode("ascii")
-
-
-def is_key_name(name: str) -> bool:
-    """Tell whether a text can name a key: not empty, no white space, no control character, no `+`.
-
-    Spec: BRD-5
-    """
-    return 0 < len(name) <= _MAX_NAME and "+" not in name and is_one_word(name)
-
-
-def key_id(name: str, public: bytes, kind: bytes = ED25519) -> bytes:
-    """Return the 4-byte id of a note key, which identifies it but does not authenticate it.
-
-    Spec: BRD-5, WIT-1
-    """
-    return hashlib.sha256(name.encode() + b"\n" + kind + public).digest()[:4]

@@ -24,16 +24,16 @@ from evote.manifest.contests import AnyContest
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
-from evote.record.amendment_changes import (
+from evote.record.amendments import (
+    Amendment,
     Change,
+    EffectiveTerms,
     HoursChange,
     ReferenceKeyChange,
     ResumeChange,
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.amendments import Amendment
-from evote.record.effective_terms import InForce
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord
 from evote.record.signatures import SignedAct
@@ -283,7 +283,7 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
         yield Phrase("The bureau's observations: none.")
 
 
-def _describe_change(before: InForce, after: InForce, change: Change) -> Lines:
+def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Change) -> Lines:
     match change:
         case ReferenceKeyChange():
             cause = Phrase("stolen") if change.cause == "stolen" else Phrase("lost")

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Literal, LiteralString, TypeAlias
 
 from evote.phrases import Phrase
-from evote.record.turnout import TurnoutCell
+from evote.record.acts import TurnoutCell
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,8 +25,7 @@ from evote.documents.bureau_sections import incident_blocks, observation_blocks,
 from evote.documents.labels import DESTRUCTIONS, OPERATIONS, ROLES, comma_separated, display_name
 from evote.documents.record_data import RecordContents
 from evote.phrases import Phrase
-from evote.record.event_translation import read_detail
-from evote.record.events import Event
+from evote.record.events import Event, translate_detail
 
 
 def operations_chapter(reading: RecordContents) -> Chapter:
@@ -181,5 +180,5 @@ def _event_detail(event: Event, election: bytes) -> Phrase | str:
     """Return an operation's detail and reason, omitting a detail that only names this election."""
     if not event.detail or event.detail == f"Election {election.hex()[:16]}.":
         return event.reason
-    detail = read_detail(event.detail, DateTime)
+    detail = translate_detail(event.detail, DateTime)
     return Phrase("{detail} {reason}", detail=detail, reason=event.reason) if event.reason else detail

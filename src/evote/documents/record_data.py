@@ -15,13 +15,13 @@ from evote.documents.outcome_text import votes_to_win
 from evote.errors import StateError
 from evote.manifest import Drawing, Option, Question, SeatsRule
 from evote.manifest.contests import AnyContest
-from evote.record import layout
+from evote.record import file_names
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.events import Event
+from evote.record.key_share import ShareDestruction
 from evote.record.minutes import AnyMinutes, minutes_kind
-from evote.record.share_statements import ShareDestruction
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats.mandates import elected_places
 from evote.seats.strike_outs import order_names
@@ -177,7 +177,7 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
 
     Spec: DOC-4
     """
-    if RecordFolder(path).has(layout.END):
+    if RecordFolder(path).has(file_names.END):
         return audit_record(path, progress=progress, means=means)
     report, state = run_audit(path, "closed", means, progress)
     if state is not None:
@@ -188,7 +188,7 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
         else:
             report.note(
                 "The log could not be ended; the count is next to the record, in {folder}.",
-                folder=layout.OPENED,
+                folder=file_names.OPENED,
             )
         audit_count(report, state)
     return report
@@ -196,7 +196,7 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
 
 def _folder_with_count(record: RecordFolder, election: PublicElection) -> RecordFolder:
     """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
-    if record.has(layout.minutes_path(election.manifest.contests[0].id)):
+    if record.has(file_names.minutes_path(election.manifest.contests[0].id)):
         return record
     return fallback_count_folder(record.path.parent, election.manifest) or record
 
@@ -214,7 +214,9 @@ def read_record(path: Location, report: Report) -> RecordContents:
     folder = RecordFolder(path)
     election = folder.election()
     contests, counted = election.manifest.contests, _folder_with_count(folder, election)
-    if missing := [contest.id for contest in contests if not counted.has(layout.minutes_path(contest.id))]:
+    if missing := [
+        contest.id for contest in contests if not counted.has(file_names.minutes_path(contest.id))
+    ]:
         raise StateError(
             "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
             contest=missing[0],
@@ -223,14 +225,14 @@ def read_record(path: Location, report: Report) -> RecordContents:
     return RecordContents(
         election=election,
         report=report,
-        opening=folder.read(layout.OPEN, Opening),
-        closing=folder.read(layout.CLOSE, Closing),
+        opening=folder.read(file_names.OPEN, Opening),
+        closing=folder.read(file_names.CLOSE, Closing),
         checkpoint=folder.closing_checkpoint(election),
         contests=tuple(read_contest_result(counted, election, contest) for contest in contests),
-        events=tuple(event for event, _ in read_chain(path / layout.EVENTS)),
-        act=folder.read(layout.MINUTES, MinutesAct) if folder.has(layout.MINUTES) else None,
+        events=tuple(event for event, _ in read_chain(path / file_names.EVENTS)),
+        act=folder.read(file_names.MINUTES, MinutesAct) if folder.has(file_names.MINUTES) else None,
         destroyed=tuple(_read_destructions(folder, election)),
-        ended=folder.has(layout.END),
+        ended=folder.has(file_names.END),
     )
 
 
@@ -241,7 +243,7 @@ def read_contest_result(folder: RecordFolder, election: PublicElection, contest:
         StateError: The minutes belong to another election or contest (DOC-4).
         VerificationError: The contest has no minutes yet (REC-2).
     """
-    name = layout.minutes_path(contest.id)
+    name = file_names.minutes_path(contest.id)
     minutes: AnyMinutes = folder.read(name, minutes_kind(contest))
     outcomes = minutes.outcome.questions
     fits = len(outcomes) == len(contest.questions) and all(map(_outcome_fits, contest.questions, outcomes))
@@ -275,6 +277,6 @@ def _outcome_fits(question: Question, outcome: QuestionOutcome) -> bool:
 
 def _read_destructions(folder: RecordFolder, election: PublicElection) -> Iterator[ShareDestruction]:
     for _, member in election.manifest.policy.members:
-        name = layout.destruction_path(member.id)
+        name = file_names.destruction_path(member.id)
         if folder.has(name):
             yield folder.read(name, ShareDestruction)

@@ -61,7 +61,8 @@ from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.protocol.sums import VerifiedClosing
-from evote.record import amendment_changes, layout
+from evote.record import amendments as amendment_changes
+from evote.record import file_names
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
@@ -158,7 +159,7 @@ class Office(Generic[LocationT_co]):
         require_posix(found.path)
         repair_acts(found.path)
         if found.is_sealed:
-            settings.setdefault("signed", bool(found.record.read(layout.SEAL, Seal).signatures))
+            settings.setdefault("signed", bool(found.record.read(file_names.SEAL, Seal).signatures))
         else:
             read_draft(folder)
         return cls(folder, **settings)

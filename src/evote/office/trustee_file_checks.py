@@ -25,10 +25,10 @@ from evote.encoding import Document
 from evote.errors import REFUSALS, StateError, VerificationError
 from evote.protocol.drill import drill_contexts, drill_seed, verify_drill_shares
 from evote.protocol.sums import find_invalid_shares
-from evote.record import layout
+from evote.record import file_names
 from evote.record.election import PublicElection
+from evote.record.key_share import ShareCheck, ShareDestruction, verify_statement
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
-from evote.record.share_statements import ShareCheck, ShareDestruction, verify_statement
 from evote.record.signatures import ActSignature
 from evote.record.tally import DecryptionShare, Sum
 from evote.storage.files import is_file, read_bounded, read_document
@@ -64,11 +64,11 @@ class InboxValidator:
         """Return a validator for the current state of an election folder."""
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
-        election = record.election() if record.has(layout.SEAL) else None
+        election = record.election() if record.has(file_names.SEAL) else None
         sums = {}
         for name in election.sum_names if election else ():
-            if record.has(layout.sum_path(name)):
-                sums[name] = record.read(layout.sum_path(name), Sum)
+            if record.has(file_names.sum_path(name)):
+                sums[name] = record.read(file_names.sum_path(name), Sum)
         return cls(keys, election, sums, ActsFolder(directory))
 
     @property

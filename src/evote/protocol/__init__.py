@@ -11,12 +11,12 @@ if TYPE_CHECKING:
     from evote.crypto.signed_notes import NoteKey, NoteSigner
     from evote.manifest.ballot_plan import QuestionCount
     from evote.protocol.ballots import verify_ballot
-    from evote.protocol.counts import ContestCount
     from evote.protocol.drill import verify_drill
     from evote.protocol.keys import verify_key_record
     from evote.protocol.merkle_log import MerkleLog, verify_consistency, verify_inclusion
     from evote.protocol.outcome import derive_outcomes
     from evote.protocol.sealing import ServiceKeys
+    from evote.protocol.sums import ContestCount
     from evote.protocol.tally import verify_tally
     from evote.record.checkpoint import Checkpoint
     from evote.record.log_entry import Entry, Kind

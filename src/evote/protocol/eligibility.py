@@ -16,7 +16,7 @@ from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 
 
-def verify_place(election: PublicElection, slot: Slot) -> None:
+def verify_slot(election: PublicElection, slot: Slot) -> None:
     """Raise VerificationError unless the service's untrusted slot is proved to be on the sealed roll.
 
     This runs on the voter's device before encryption. The caller must pin the election by its id and check that

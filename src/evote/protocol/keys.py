@@ -31,7 +31,7 @@ def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
 
     Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD-1 to MOD-8
     """
-    verify_made_for(keys, plan)
+    verify_key_policy(keys, plan)
     key = keys.public_key
     n = key.n
     # KEY-7. Counts, ranges, units; one signing key for each trustee.
@@ -67,7 +67,7 @@ def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
         raise InvalidProof("The commitments do not belong to the modulus.", check="KEY-6")
 
 
-def verify_made_for(keys: KeyRecord, plan: KeyPlan) -> None:
+def verify_key_policy(keys: KeyRecord, plan: KeyPlan) -> None:
     """Check mode, parameter set, groups, thresholds and trustees."""
     if keys.mode != plan.mode:
         raise VerificationError(

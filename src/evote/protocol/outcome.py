@@ -23,7 +23,7 @@ from evote.manifest import (
 )
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.contests import AnyContest
-from evote.protocol.counts import ContestCount
+from evote.protocol.sums import ContestCount
 from evote.record.election import PublicElection
 from evote.record.tally import (
     SHARED_FIELDS,

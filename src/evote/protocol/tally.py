@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A tally from ballots alone: their sums, the decrypted result, and its verification.
+"""A tally from ballots alone: their encrypted sums, the decrypted result, and its verification.
 
 Spec: SUM, SHR, RES
 """
@@ -13,15 +13,18 @@ from types import MappingProxyType
 from evote.crypto.merkle import leaf_hash, root_of
 from evote.errors import TallyMismatch, verify_type
 from evote.protocol.ballots import BallotAuditor, find_duplicates, invalid_ballot
-from evote.protocol.counts import ContestCount, count_contests, opened_in_full, verify_counters
 from evote.protocol.sums import (
     ClosingPoint,
+    ContestCount,
+    count_contests,
     expected_sums,
     find_invalid_shares,
+    opened_group_sums,
+    verify_counters,
     verify_quorum,
     verify_result,
 )
-from evote.protocol.voter_totals import verify_ballots_so_far
+from evote.protocol.unit_tally import verify_ballots_fit_roll
 from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
 from evote.record.tally import DecryptionShare, Result, Sum
@@ -56,7 +59,7 @@ class VerifiedSums:
             error = invalid_ballot(first)
             error.subject = str(first.index)
             raise error
-        verify_ballots_so_far(election.manifest, auditor.tallies)
+        verify_ballots_fit_roll(election.manifest, auditor.tallies)
         # The root is computed here, never given: with a false one, other ballots would pass the usage log. It cannot
         # be the root of an election's log, which starts with the seal. Sorting makes the order irrelevant.
         point = ClosingPoint(len(leaves), root_of(sorted(leaves)), len(election.amendments))
@@ -92,7 +95,7 @@ class TallyResult:
         shares: Sequence[DecryptionShare],
     ) -> TallyResult:
         """Add up the verified openings of all sums; raise `InvalidProof` if no valid ballots give them (OPN-4)."""
-        for group in opened_in_full(election, sums, openings):
+        for group in opened_group_sums(election, sums, openings):
             verify_counters(election, group, openings)
         return cls(tuple(count_contests(election, sums, openings)), openings, tuple(shares))
 
@@ -137,3 +140,18 @@ def verify_tally(election: PublicElection, ballots: Iterable[bytes], result: Tal
         verify_result(election, total, result.openings[name])
     if result.counts != TallyResult.of(election, sums, result.openings, result.shares).counts:
         raise TallyMismatch("The counts do not match the opening.", check="RES-2")
+
+
+def add_ballots(election: PublicElection, ballots: Iterable[bytes]) -> VerifiedSums:
+    """Verify ballots in batches, and multiply their ciphertexts into the sums that the sealed plan opens.
+
+    Counting units with fewer ballots than the plan's minimum are merged; a contest with too few gets no sum.
+
+    Args:
+        ballots: The untrusted bytes of all ballots, of all contests, in any order. They are read once.
+
+    Raises:
+        InvalidBallot: A ballot is invalid (BAL, SEL) or a copy (BAL-4); `subject` is its index, from 0.
+        TallyMismatch: There are more ballots than voters on the roll (ACT-4).
+    """
+    return VerifiedSums(election, ballots)

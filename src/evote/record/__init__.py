@@ -11,23 +11,38 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.record import layout
-    from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, Opening, Seal, UnitMarks
-    from evote.record.amendment_changes import (
+    from evote.record import file_names
+    from evote.record.acts import (
+        BallotsHead,
+        Closing,
+        ContestMinutes,
+        ContestTurnout,
+        MinutesAct,
+        Opening,
+        Seal,
+        TurnoutCell,
+        UnitMarks,
+    )
+    from evote.record.amendments import (
+        Amendment,
         Cause,
+        EffectiveTerms,
         HoursChange,
+        InForce,
+        ReferenceKey,
         ReferenceKeyChange,
         ResumeChange,
         SoftwareChange,
         SuspendChange,
     )
-    from evote.record.amendments import Amendment
     from evote.record.archive import Archive, ArchivedFile
-    from evote.record.attendance import MAX_VOTER as MAX_VOTER_ID_LENGTH
-    from evote.record.attendance import AttendanceLine, AttendanceProof
-    from evote.record.attendance_note import FIRST_LINE as ATTENDANCE_NOTE_HEADER
-    from evote.record.attendance_note import AttendanceNote
-    from evote.record.effective_terms import InForce, ReferenceKey
+    from evote.record.attendance import (
+        ATTENDANCE_NOTE_HEADER,
+        MAX_VOTER_ID_LENGTH,
+        AttendanceLine,
+        AttendanceNote,
+        AttendanceProof,
+    )
     from evote.record.key_share import KeyShareFile, KeyShareHeader
     from evote.record.keys import (
         Absence,
@@ -63,17 +78,66 @@ if TYPE_CHECKING:
         Sum,
         UnionVotes,
     )
-    from evote.record.turnout import ContestTurnout, TurnoutCell
 
 
 __all__ = [
-    "ATTENDANCE_NOTE_HEADER", "MAX_VOTER_ID_LENGTH", "Absence", "Amendment", "AnyMinutes", "AnyOutcome", "Archive",
-    "ArchivedFile", "AttendanceLine", "AttendanceNote", "AttendanceProof", "BallotsHead", "Cause", "CircleRecord",
-    "Claim", "Closing", "ContestMinutes", "ContestTurnout", "DecryptionShare", "Drill", "DrillContribution",
-    "DrillShares", "HoursChange", "InForce", "IncidentEntry", "KeyGroup", "KeyHolder", "KeyShareFile",
-    "KeyShareHeader", "ListOutcome", "ListShare", "Machine", "Minutes", "MinutesAct", "Opening", "QuestionMinutes",
-    "QuestionOutcome", "QuestionsRecord", "Ratio", "ReferenceKey", "ReferenceKeyChange", "Result", "ResumeChange",
-    "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange", "Sum", "SuspendChange", "TrusteeRecord",
-    "TrusteeSignature", "TurnoutCell", "UnionVotes", "UnitMarks", "Voucher", "layout",
+    "ATTENDANCE_NOTE_HEADER",
+    "MAX_VOTER_ID_LENGTH",
+    "Absence",
+    "Amendment",
+    "AnyMinutes",
+    "AnyOutcome",
+    "Archive",
+    "ArchivedFile",
+    "AttendanceLine",
+    "AttendanceNote",
+    "AttendanceProof",
+    "BallotsHead",
+    "Cause",
+    "CircleRecord",
+    "Claim",
+    "Closing",
+    "ContestMinutes",
+    "ContestTurnout",
+    "DecryptionShare",
+    "Drill",
+    "DrillContribution",
+    "DrillShares",
+    "EffectiveTerms",
+    "HoursChange",
+    "InForce",
+    "IncidentEntry",
+    "KeyGroup",
+    "KeyHolder",
+    "KeyShareFile",
+    "KeyShareHeader",
+    "ListOutcome",
+    "ListShare",
+    "Machine",
+    "Minutes",
+    "MinutesAct",
+    "Opening",
+    "QuestionMinutes",
+    "QuestionOutcome",
+    "QuestionsRecord",
+    "Ratio",
+    "ReferenceKey",
+    "ReferenceKeyChange",
+    "Result",
+    "ResumeChange",
+    "Seal",
+    "SeatStep",
+    "SeatsRecord",
+    "SignedAct",
+    "SoftwareChange",
+    "Sum",
+    "SuspendChange",
+    "TrusteeRecord",
+    "TrusteeSignature",
+    "TurnoutCell",
+    "UnionVotes",
+    "UnitMarks",
+    "Voucher",
+    "file_names",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

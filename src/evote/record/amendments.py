@@ -1,17 +1,91 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Amendments: changes to a sealed election, signed by a lawful quorum of the bureau.
+"""Amendments to a sealed election, and the effective terms that result from them.
 
-Spec: ACT-7
+Only the reference key, the closing times, the software and suspensions can be amended; ballots are never affected.
+Each amendment is checked against the result of the earlier ones, so none can be read in isolation.
+
+Spec: ACT-7, AMD
 """
 
 from __future__ import annotations
 
-from typing import Annotated, Literal
+from dataclasses import dataclass, replace
+from typing import Annotated, Literal, Self
 
-from evote.encoding import Count, Digest, Field, Text, Time
+from evote.crypto.signed_notes import NoteKey
+from evote.encoding import Count, Digest, Field, Identifier, Part, Text, Time
+from evote.errors import EncodingError, VerificationError
+from evote.manifest import MAX_GRACE, Manifest, Software, Timetable
+from evote.manifest.model import contest_ids
 from evote.params import MAX_AMENDMENTS
-from evote.record.amendment_changes import Change
+from evote.phrases import Phrase
+from evote.record.acts import Seal
 from evote.record.signatures import SignedAct
+
+Cause = Literal["lost", "stolen"]
+"""Why a reference key is withdrawn; with a stolen one, somebody else may have signed."""
+
+What = Literal["reference-key", "hours", "software", "suspend", "resume"]
+
+
+class ReferenceKeyChange(Part):
+    """A new reference key to replace one that was lost or stolen."""
+
+    what: Literal["reference-key"] = "reference-key"
+    key: Text
+    cause: Cause
+
+
+class HoursChange(Part):
+    """A later closing.
+
+    Spec: AMD-1
+    """
+
+    what: Literal["hours"] = "hours"
+    closes: Time
+    grace_ends: Time
+
+
+class SoftwareChange(Part):
+    """New software to replace the sealed software.
+
+    Spec: AMD-2
+    """
+
+    what: Literal["software"] = "software"
+    software: Software
+
+
+Contests = Annotated[tuple[Identifier, ...], Field(max_length=1000)]
+
+
+class SuspendChange(Part):
+    """Suspends voting in these contests; if none is named, in all that are still running.
+
+    Spec: AMD-3
+    """
+
+    what: Literal["suspend"] = "suspend"
+    contests: Contests
+
+
+class ResumeChange(Part):
+    """Resumes voting in these contests; if none is named, in all that are suspended.
+
+    Spec: AMD-3
+    """
+
+    what: Literal["resume"] = "resume"
+    contests: Contests
+
+
+Change = Annotated[
+    ReferenceKeyChange | HoursChange | SoftwareChange | SuspendChange | ResumeChange,
+    Field(discriminator="what"),
+]
+BEFORE_CLOSING: tuple[What, ...] = ("hours", "suspend", "resume")
+"""The changes that are meaningless, and refused, once the vote is closed."""
 
 
 class Amendment(SignedAct):
@@ -27,3 +101,150 @@ class Amendment(SignedAct):
     time: Time
     reason: Text
     change: Change
+
+
+@dataclass(frozen=True, slots=True)
+class ReferenceKey:
+    """A key for ballot references; `withdrawn` is the cause of its withdrawal, or "" while it is in use."""
+
+    key: NoteKey
+    withdrawn: Cause | Literal[""]
+
+
+@dataclass(frozen=True, slots=True)
+class EffectiveTerms:
+    """The amendable terms of an election, after some number of amendments.
+
+    Attributes:
+        reference_keys: The keys of ballot references, the one in use last.
+        publication_times: When ballots are published: the sealed times, every earlier end of grace, and the end
+            of grace in force; ascending.
+        suspended: Ids of the suspended contests.
+
+    Spec: AMD-4
+    """
+
+    reference_keys: tuple[ReferenceKey, ...]
+    timetable: Timetable
+    publication_times: tuple[int, ...]
+    software: Software
+    suspended: frozenset[str] = frozenset()
+
+    @classmethod
+    def sealed(cls, seal: Seal, manifest: Manifest) -> Self:
+        """Return the terms before any amendment.
+
+        Raises:
+            EncodingError: The seal's reference key is not the text of a note key (BRD-5).
+        """
+        return cls(
+            (ReferenceKey(NoteKey.from_text(seal.reference_key), ""),),
+            manifest.timetable,
+            (*manifest.publication.times, manifest.timetable.grace_ends),
+            manifest.software,
+        )
+
+    def after(self, act: Amendment, seal: Seal, manifest: Manifest) -> EffectiveTerms:
+        """Return the terms after one more amendment.
+
+        Args:
+            act: Untrusted; its number, election and signatures are not checked.
+
+        Raises:
+            VerificationError: It conflicts with the current terms.
+
+        Spec: ACT-7, AMD-1 to AMD-3
+        """
+        match act.change:
+            case ReferenceKeyChange():
+                return self._with_reference_key(act.change, seal, manifest)
+            case HoursChange():
+                return self._with_hours(act.change, act.time)
+            case SoftwareChange():
+                return self._with_software(act.change)
+            case SuspendChange():
+                return self._with_suspension(act.change, manifest)
+            case ResumeChange():
+                return self._without_suspension(act.change, manifest)
+
+    def _with_reference_key(
+        self, change: ReferenceKeyChange, seal: Seal, manifest: Manifest
+    ) -> EffectiveTerms:
+        try:
+            key = NoteKey.from_text(change.key)
+        except EncodingError:
+            raise VerificationError(
+                "The new reference key is not the text of a note key.", check="ACT-7"
+            ) from None
+        if key.name != f"{manifest.origin}/reference":
+            raise VerificationError("The new reference key is not named after the origin.", check="ACT-7")
+        others = [NoteKey.from_text(text) for text in (seal.log_key, seal.register_key)]
+        others += [one.key for one in self.reference_keys]
+        if key.public in {other.public for other in others} or key.id in {other.id for other in others}:
+            raise VerificationError(
+                "The new reference key, or its id, is already used in this election.", check="ACT-7"
+            )
+        *withdrawn, used = self.reference_keys
+        keys = (*withdrawn, ReferenceKey(used.key, change.cause), ReferenceKey(key, ""))
+        return replace(self, reference_keys=keys)
+
+    def _with_hours(self, change: HoursChange, time: int) -> EffectiveTerms:
+        now = self.timetable
+        if time >= now.closes:
+            raise VerificationError("The times were changed after the vote had closed.", check="AMD-1")
+        if change.closes <= now.closes:
+            raise VerificationError("The closing can be postponed, but not brought forward.", check="AMD-1")
+        if change.grace_ends < now.grace_ends:
+            raise VerificationError("The end of the grace period can only be postponed.", check="AMD-1")
+        if not 0 <= change.grace_ends - change.closes <= MAX_GRACE:
+            raise VerificationError(
+                "The grace period starts at closing and lasts 30 minutes at most.", check="AMD-1"
+            )
+        hours = now.replace(closes=change.closes, grace_ends=change.grace_ends)
+        times = tuple(dict.fromkeys((*self.publication_times, hours.grace_ends)))
+        return replace(self, timetable=hours, publication_times=times)
+
+    def _with_software(self, change: SoftwareChange) -> EffectiveTerms:
+        if change.software == self.software:
+            raise VerificationError("This software is already in force.", check="AMD-2")
+        return replace(self, software=change.software)
+
+    def _with_suspension(self, change: SuspendChange, manifest: Manifest) -> EffectiveTerms:
+        going_on = [one.id for one in manifest.contests if one.id not in self.suspended]
+        if not going_on:
+            raise VerificationError("Every contest is already suspended.", check="AMD-3")
+        chosen = _chosen(change.contests, going_on, manifest, Phrase("is already suspended"))
+        return replace(self, suspended=self.suspended | chosen)
+
+    def _without_suspension(self, change: ResumeChange, manifest: Manifest) -> EffectiveTerms:
+        stopped = [one.id for one in manifest.contests if one.id in self.suspended]
+        if not stopped:
+            raise VerificationError("No contest is suspended.", check="AMD-3")
+        chosen = _chosen(change.contests, stopped, manifest, Phrase("is not suspended"))
+        return replace(self, suspended=self.suspended - chosen)
+
+
+def _chosen(
+    named: tuple[str, ...], possible: list[str], manifest: Manifest, otherwise: Phrase
+) -> frozenset[str]:
+    """Return the contests that a change names, or all possible ones if it names none."""
+    order = [one.id for one in manifest.contests]
+    for contest in named:
+        if contest not in order:
+            raise VerificationError(
+                "There is no contest {contest} in this election; it has {ids}.",
+                contest=contest,
+                ids=contest_ids(manifest),
+                check="AMD-3",
+            )
+        if contest not in possible:
+            raise VerificationError("{contest} {state}.", contest=contest, state=otherwise, check="AMD-3")
+    if list(named) != [one for one in order if one in named]:
+        raise VerificationError(
+            "Contests must be listed once each, in the order of the manifest.", check="AMD-3"
+        )
+    return frozenset(named or possible)
+
+
+InForce = EffectiveTerms
+"""The former name of `EffectiveTerms`."""

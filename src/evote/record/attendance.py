@@ -1,27 +1,45 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The attendance list, its roll and attendance commitments, and a voter's proof.
+"""Who has voted: Merkle commitments to roll and attendance, a voter's proof and signed note, and the CSV list.
 
-Only the roots are published.
+Only the Merkle roots are published.
 
 Spec: ATT
 """
 
 from __future__ import annotations
 
+import csv
+import io
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from functools import cached_property
 from operator import itemgetter
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal, LiteralString, Self
 
 from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of
+from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
 from evote.crypto.transcript import framed_digest, u64
-from evote.encoding import Count, Digest, Document, Field, Identifier, Text
-from evote.errors import NotEligible, VerificationError
+from evote.encoding import (
+    Count,
+    Digest,
+    Document,
+    Field,
+    Identifier,
+    Part,
+    Text,
+    Time,
+    decode_base64url,
+    encode_base64url,
+)
+from evote.errors import EncodingError, NotEligible, ParameterError, VerificationError
 from evote.manifest import Election
+from evote.phrases import Phrase
+from evote.record.election import PublicElection
 
-MAX_VOTER = 100
+MAX_VOTER_ID_LENGTH = 100
 """Maximum number of characters of a voter id."""
 
 
@@ -96,7 +114,7 @@ class AttendanceProof(Document):
     election: Digest
     contest: Identifier
     section: Identifier
-    voter: Annotated[Text, Field(max_length=MAX_VOTER)]
+    voter: Annotated[Text, Field(max_length=MAX_VOTER_ID_LENGTH)]
     weight: Count
     present: bool
     salt: Annotated[Digest, Field(repr=False)]
@@ -202,3 +220,140 @@ def unit_trees(election: Election, lines: Iterable[AttendanceLine]) -> dict[str,
 def units_by_section(election: Election) -> Mapping[tuple[str, str], str]:
     """Return (contest, section) -> the unit that counts it."""
     return {(unit.contest, section): unit.id for unit in election.counting.units for section in unit.sections}
+
+
+ATTENDANCE_NOTE_HEADER: Final = "evote/attendance/v1"
+"""The first line of every attendance note, by which one can be found in pasted text."""
+
+
+class AttendanceNote(Part):
+    """A statement that a voter has voted; `minute` is in POSIX seconds, to the minute.
+
+    Spec: ATT-12
+    """
+
+    contest: Identifier
+    voter: Annotated[Text, Field(max_length=MAX_VOTER_ID_LENGTH)]
+    minute: Annotated[Time, Field(ge=1)]
+
+    def to_text(self, election: PublicElection) -> str:
+        """Return the lines that are signed."""
+        origin, identity = election.manifest.origin, encode_base64url(election.id)
+        return "".join(
+            f"{line}\n"
+            for line in (ATTENDANCE_NOTE_HEADER, origin, identity, self.contest, self.voter, self.minute)
+        )
+
+    def sign(self, election: PublicElection, signer: NoteSigner) -> bytes:
+        """Return the note signed with the register's secret key."""
+        return sign_note(self.to_text(election), [signer])
+
+    @classmethod
+    def from_note(cls, data: bytes, election: PublicElection) -> Self:
+        """Verify and parse an untrusted note.
+
+        Raises:
+            EncodingError: Not a note (BRD-4).
+            InvalidSignature: Not signed by the register of this election (BRD-6).
+            VerificationError: Signed, but not an attendance note for this election (ATT-12).
+        """
+        text = open_note(data, [NoteKey.from_text(election.seal.register_key)])
+        *_, contest, voter, minute = ("", "", *text.removesuffix("\n").split("\n"))
+        with suppress(ValueError):  # unknown contest or invalid value
+            known = election.manifest.contest(contest).id
+            note = cls.make(contest=known, voter=voter, minute=int(minute))
+            if note.to_text(election) == text:
+                return note
+        raise VerificationError("This is not an attendance note for this election.", check="ATT-12")
+
+
+MAX_LIST_BYTES: Final = 1 << 30
+_COLUMNS: Final = ["voter_id", "name", "contest", "section", "weight", "minute", "salt"]
+_MINUTE: Final = "%Y-%m-%dT%H:%MZ"
+_SALT_BYTES: Final = 32
+_MAX_DIGITS: Final = 15
+
+
+def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:
+    """Return the file that holds these lines; secret.
+
+    Spec: ATT-7
+    """
+    text = io.StringIO(newline="")
+    writer = csv.writer(text, lineterminator="\n")
+    writer.writerow(_COLUMNS)
+    for line in lines:
+        minute = datetime.fromtimestamp(line.minute, UTC).strftime(_MINUTE) if line.minute else ""
+        salt = encode_base64url(line.salt)
+        writer.writerow([line.voter, line.name, line.contest, line.section, line.weight, minute, salt])
+    return text.getvalue().encode()
+
+
+def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
+    """Parse an untrusted list: UTF-8 CSV of at most 1 GiB.
+
+    Raises:
+        EncodingError: Not an attendance list; the message names the first bad line (ATT-7).
+
+    Spec: ATT-7
+    """
+    if len(data) > MAX_LIST_BYTES:
+        raise _refuse(
+            "Not an attendance list: the file exceeds the limit of {limit} MiB.", limit=MAX_LIST_BYTES >> 20
+        )
+    try:
+        text = data.decode("utf-8-sig")
+    except UnicodeDecodeError as error:
+        line = data.count(b"\n", 0, error.start) + 1
+        raise _refuse("Not an attendance list: line {line}: not UTF-8.", line=line) from None
+    reader = csv.reader(io.StringIO(text, newline=""), strict=True)
+    try:
+        if next(reader, []) != _COLUMNS:
+            raise ParameterError("the first line must be {columns}", columns=",".join(_COLUMNS))
+        return tuple(_read_row(row) for row in reader)
+    except (ValueError, csv.Error) as error:
+        raise _refuse(
+            "Not an attendance list: line {line}: {error}.", line=max(reader.line_num, 1), error=error
+        ) from None
+
+
+def _refuse(sentence: LiteralString, /, **values: object) -> EncodingError:
+    return EncodingError(sentence, check="ATT-7", subject="list", **values)
+
+
+def _read_row(row: list[str]) -> AttendanceLine:
+    """Read one line; a ParameterError says what is wrong with it."""
+    if len(row) != len(_COLUMNS):
+        raise ParameterError(
+            Phrase(
+                "{number} column instead of {expected}",
+                "{number} columns instead of {expected}",
+                len(row),
+                expected=len(_COLUMNS),
+            )
+        )
+    voter, name, contest, section, weight, minute, salt = row
+    if not 0 < len(voter) <= MAX_VOTER_ID_LENGTH:
+        raise ParameterError("the voter id must have 1 to {limit} characters", limit=MAX_VOTER_ID_LENGTH)
+    if not (weight.isascii() and weight.isdigit() and len(weight) <= _MAX_DIGITS):
+        raise ParameterError("the weight is not a number")
+    return AttendanceLine(voter, name, contest, section, int(weight), _read_minute(minute), _read_salt(salt))
+
+
+def _read_minute(text: str) -> int:
+    if not text:
+        return 0
+    try:
+        moment = datetime.strptime(text, _MINUTE).replace(tzinfo=UTC)
+    except ValueError:
+        raise ParameterError("the minute is not in the form 2024-06-11T09:34Z") from None
+    if moment.strftime(_MINUTE) != text or moment.timestamp() <= 0:
+        raise ParameterError("the minute is not in the form 2024-06-11T09:34Z")
+    return int(moment.timestamp())
+
+
+def _read_salt(text: str) -> bytes:
+    salt = decode_base64url(text) if len(text) <= 2 * _SALT_BYTES else b""
+    if len(salt) != _SALT_BYTES:
+        raise ParameterError("the salt is not 32 bytes of base64url")
+    return salt

@@ -11,8 +11,15 @@ from dataclasses import dataclass
 from typing import Final, Self
 
 from evote.crypto.merkle import EMPTY_ROOT, HASH_BYTES
-from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
-from evote.crypto.signing import decode_base64, encode_base64, is_key_name
+from evote.crypto.signed_notes import (
+    NoteKey,
+    NoteSigner,
+    decode_base64,
+    encode_base64,
+    is_key_name,
+    open_note,
+    sign_note,
+)
 from evote.errors import BoardInconsistency, EncodingError, ParameterError
 
 _SIZE: Final = re.compile(r"0|[1-9][0-9]{0,15}", re.ASCII)

@@ -19,9 +19,8 @@ from evote.manifest import Manifest, Software, Timetable
 from evote.manifest.ballot_plan import BallotPlan
 from evote.proofs.selection import SelectionItem, SelectionStatement
 from evote.record.acts import Seal
-from evote.record.amendments import Amendment
+from evote.record.amendments import Amendment, EffectiveTerms, ReferenceKey
 from evote.record.ballot import Ballot
-from evote.record.effective_terms import InForce, ReferenceKey
 from evote.record.keys import KeyRecord
 from evote.record.signatures import verify_signed_act
 
@@ -91,13 +90,13 @@ class PublicElection:
         """The public key."""
         return self.keys.public_key
 
-    def _after(self, before: InForce, number: int, act: Amendment) -> InForce:
+    def _after(self, before: EffectiveTerms, number: int, act: Amendment) -> EffectiveTerms:
         """Check an amendment, except for its signatures, and return the terms in force after it."""
         if (act.election, act.number) != (self.id, number):
             raise VerificationError("The amendment has the wrong election or number.", check="ACT-7")
         return before.after(act, self.seal, self.manifest)
 
-    def course(self) -> Iterator[InForce]:
+    def course(self) -> Iterator[EffectiveTerms]:
         """Yield the terms in force after each amendment, in order, up to the first invalid one.
 
         Raises:
@@ -114,7 +113,7 @@ class PublicElection:
             verify_signed_act(self.keys, act, self.manifest.mode)
             yield state
 
-    def verify_proposed(self, act: Amendment) -> InForce:
+    def verify_proposed(self, act: Amendment) -> EffectiveTerms:
         """Check a proposed amendment, except for its signatures, and return the terms it would put in force.
 
         Raises:
@@ -125,16 +124,16 @@ class PublicElection:
         return self._after(self.in_force, len(self.amendments) + 1, act)
 
     @property
-    def sealed(self) -> InForce:
+    def sealed(self) -> EffectiveTerms:
         """The amendable terms as they were sealed.
 
         Raises:
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
         """
-        return InForce.sealed(self.seal, self.manifest)
+        return EffectiveTerms.sealed(self.seal, self.manifest)
 
     @cached_property
-    def in_force(self) -> InForce:
+    def in_force(self) -> EffectiveTerms:
         """The amendable terms currently in force.
 
         Raises:

@@ -1,17 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hash chain of operations, one file per event.
+"""The hash-chained audit log of operations, one file per event, and the translation of its English details.
 
 Spec: EVT
 """
 
 from __future__ import annotations
 
+import re
+from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Annotated, ClassVar, Final, Literal
 
 from evote.encoding import Count, Digest, Document, Field, Remark, Text, Time
 from evote.errors import VerificationError
-from evote.record import layout
+from evote.phrases import Phrase
+from evote.record import file_names
 from evote.record.signatures import SignedAct
 
 MINUTE: Final = 60
@@ -45,7 +50,7 @@ class Event(Document):
 
     type: Literal["evote/event"] = "evote/event"
     version: Literal[1] = 1
-    number: Annotated[Count, Field(ge=1, le=layout.MAX_EVENTS)]
+    number: Annotated[Count, Field(ge=1, le=file_names.MAX_EVENTS)]
     previous: Digest
     time: Annotated[Time, Field(multiple_of=MINUTE)]
     actor: Text
@@ -63,14 +68,14 @@ def withdrawal(name: str, act: SignedAct) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class ChainEnd:
+class ChainHead:
     """The number, SHA-256 and time of a chain's last event; the default is the empty chain."""
 
     number: int = 0
     digest: bytes = bytes(32)
     time: int = 0
 
-    def after(self, event: Event) -> ChainEnd:
+    def after(self, event: Event) -> ChainHead:
         """Extend the chain by one event; raise VerificationError if it is out of sequence.
 
         Spec: EVT-1
@@ -81,6 +86,84 @@ class ChainEnd:
                 event=event.number,
                 number=self.number,
                 check="EVT-1",
-                subject=layout.event_path(self.number + 1),
+                subject=file_names.event_path(self.number + 1),
             )
-        return ChainEnd(event.number, event.digest(), event.time)
+        return ChainHead(event.number, event.digest(), event.time)
+
+
+TimeFormat = Callable[[int], object]
+"""Formats POSIX seconds for display."""
+_Reader = Callable[[re.Match[str], TimeFormat], Phrase]
+
+
+def _ballots(number: str) -> Phrase:
+    return Phrase("{number} ballot", "{number} ballots", int(number))
+
+
+def _hour(text: str, hour: TimeFormat) -> object:
+    return hour(int(datetime.fromisoformat(text).timestamp()))
+
+
+_TIME: Final = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
+_READINGS: Final[dict[str, _Reader]] = {
+    r"(\d+) voters, (\d+) ballots to cast\.": lambda found, _: Phrase(
+        "{voters}, {ballots} to cast.",
+        voters=Phrase("{number} voter", "{number} voters", int(found[1])),
+        ballots=_ballots(found[2]),
+    ),
+    rf"(\d+) ballots, due ({_TIME})\.": lambda found, hour: Phrase(
+        "{ballots}, due {time}.", ballots=_ballots(found[1]), time=_hour(found[2], hour)
+    ),
+    r"(\d+) ballots, before the sealed time \(mode TEST\)\.": lambda found, _: Phrase(
+        "{ballots}, before the sealed time (mode TEST).", ballots=_ballots(found[1])
+    ),
+    r"Election ([0-9a-f]{16})\.": lambda found, _: Phrase("Election {id}.", id=found[1]),
+    r"Key ([0-9a-f]{16})\.": lambda found, _: Phrase("Key {id}.", id=found[1]),
+    r"Act ([a-z0-9-]+), ([0-9a-f]+)\.": lambda found, _: Phrase(
+        "Act {name}, {digest}.", name=found[1], digest=found[2]
+    ),
+    r"Amendment (\d+): (.+)\. Act ([0-9a-f]{16})\.": lambda found, hour: Phrase(
+        "Amendment {number}: {change}. Act {digest}.",
+        number=found[1],
+        change=translate_detail(found[2], hour),
+        digest=found[3],
+    ),
+    "reference key lost": lambda *_: Phrase("the key of ballot references was lost"),
+    "reference key stolen": lambda *_: Phrase("the key of ballot references was stolen"),
+    rf"closes ({_TIME}), grace ends ({_TIME})": lambda found, hour: Phrase(
+        "the vote closes {closes}, for connected voters {grace}",
+        closes=_hour(found[1], hour),
+        grace=_hour(found[2], hour),
+    ),
+    r"software (.+) ([0-9a-f]{16})": lambda found, _: Phrase(
+        "software {release}, digest {digest}", release=found[1], digest=found[2]
+    ),
+    "suspend (.+)": lambda found, _: Phrase("suspended: {contests}", contests=found[1]),
+    "resume (.+)": lambda found, _: Phrase("resumed: {contests}", contests=found[1]),
+    "ballots-and-marks-differ": lambda *_: Phrase("there are not as many ballots as attendance marks"),
+    "ballot-lost": lambda *_: Phrase("a ballot is missing"),
+    "ballot-altered": lambda *_: Phrase("a ballot was altered"),
+    "copy-refused": lambda *_: Phrase("a copy of a ballot was refused"),
+    "late-publication": lambda *_: Phrase("ballots were published late"),
+    "software-changed": lambda *_: Phrase("the software is not the sealed one"),
+    "witnesses-missing": lambda *_: Phrase("witnesses of the log are missing"),
+    "casts-unsettled": lambda *_: Phrase("interrupted votes are not settled"),
+    "other-history": lambda *_: Phrase("the log has another history"),
+    "record-wrong": lambda *_: Phrase("the record is wrong"),
+    "spare-away": lambda *_: Phrase("the second copy of the slot key is missing"),
+    "clock-went-back": lambda *_: Phrase("the clock went back"),
+    "service-key-missing": lambda *_: Phrase("a key of the service is missing"),
+    "check-not-noted": lambda *_: Phrase("the check could not be noted"),
+    "stores-share-a-role": lambda *_: Phrase("register and box are reached as one database user"),
+    "secrets-exposed": lambda *_: Phrase("other users of the machine can read the secrets of the service"),
+}
+"""Pattern of a recorded detail -> its translatable text."""
+
+
+def translate_detail(detail: str, hour: TimeFormat) -> Phrase | str:
+    """Return an operation's detail as a translatable text, or unchanged if the software did not write it."""
+    for pattern, reading in _READINGS.items():
+        if found := re.fullmatch(pattern, detail):
+            with suppress(ValueError):  # a date that does not exist
+                return reading(found, hour)
+    return detail

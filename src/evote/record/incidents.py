@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 from evote.manifest import Timetable
-from evote.record.amendment_changes import (
+from evote.record.amendments import (
     HoursChange,
     ReferenceKeyChange,
     ResumeChange,

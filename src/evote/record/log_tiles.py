@@ -111,12 +111,12 @@ def partial_paths(size: int) -> Iterator[str]:
         level += 1
 
 
-def is_log_name(path: str) -> bool:
+def is_tile_path(path: str) -> bool:
     """Tell whether a path names a tile or bundle in a log of any size."""
     return _PATH.fullmatch(path) is not None
 
 
-def place_of(path: str) -> tuple[int, int, int]:
+def parse_tile_path(path: str) -> tuple[int, int, int]:
     """Return the level, number and width at the end of a tile or bundle path, or raise ParameterError (BRD-14)."""
     match = re.search(rf"(?:^|/){_PATH.pattern}\Z", path, re.ASCII)
     if not match:
@@ -292,7 +292,7 @@ def pack_ballot(ballot: bytes) -> bytes:
     return len(ballot).to_bytes(BALLOT_LENGTH_BYTES, "big") + ballot
 
 
-def widened(path: str, size: int) -> str:
+def widen_path(path: str, size: int) -> str:
     """Return the path that a partial tile or entry bundle has grown into at `size`; other paths are unchanged.
 
     Spec: BRD-14
@@ -300,15 +300,15 @@ def widened(path: str, size: int) -> str:
     match = _PATH.fullmatch(path)
     if not match or match[1] == "ballots":
         return path
-    level, number, width = place_of(path)
+    level, number, width = parse_tile_path(path)
     now = width_at(level, number, size)
     has_grown = 0 < width < now and path == _numbered(match[1], number, width)
     return _numbered(match[1], number, now) if has_grown else path
 
 
-def narrowed(data: bytes, wide: str, path: str) -> bytes:
+def narrow_tile(data: bytes, wide: str, path: str) -> bytes:
     """Extract the partial tile or entry bundle `path` from the bytes of a wider one."""
-    width = place_of(path)[2]
+    width = parse_tile_path(path)[2]
     if path.startswith("tile/entries/"):
-        return pack_entries(unpack_entries(data, place_of(wide)[2])[:width])
+        return pack_entries(unpack_entries(data, parse_tile_path(wide)[2])[:width])
     return data[: width * HASH_BYTES]

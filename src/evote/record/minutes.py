@@ -13,9 +13,9 @@ from evote.manifest import Contest, Mode, Software
 from evote.manifest.contests import AnyContest
 from evote.manifest.key_policy import Role
 from evote.params import MAX_AMENDMENTS
-from evote.record.amendment_changes import What
+from evote.record.acts import MAX_CELLS, TurnoutCell
+from evote.record.amendments import What
 from evote.record.tally import Machine, QuestionsRecord, SeatsRecord
-from evote.record.turnout import MAX_CELLS, TurnoutCell
 
 
 class Ratio(Part):

@@ -98,7 +98,7 @@ def describe_replacements(
     return Phrase("Can act instead: {names}.", names=names)
 
 
-def is_wanted(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -> bool:
+def advances_quorum(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -> bool:
     """Tell whether a trustee's share or signature would bring those in `given` closer to a quorum."""
     before, after = keys.still_needed(given), keys.still_needed([*given, trustee.id])
     return before != after

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The signed ballot reference that voters keep, and the short code that stands for it on the telephone.
+"""A voter's receipt: the signed ballot reference, its short code, and the complaint if the ballot goes missing.
 
 Spec: REF
 """
@@ -10,14 +10,17 @@ import hashlib
 import re
 import string
 from dataclasses import dataclass
-from typing import Final, Self
+from typing import Annotated, ClassVar, Final, Literal, Self
 
+from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteKey, NoteSigner
 from evote.crypto.signing import verify_signature
-from evote.encoding import decode_base64url, encode_base64url
-from evote.errors import EncodingError, ParameterError, VerificationError
-from evote.record.effective_terms import ReferenceKey
+from evote.encoding import Bytes, Digest, Document, Field, Text, decode_base64url, encode_base64url
+from evote.errors import EncodingError, ParameterError, VerificationError, verify_type
+from evote.record.amendments import ReferenceKey
+from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
+from evote.record.log_entry import Entry, Kind
 
 _VERSION: Final = 1
 _LENGTH: Final = 1 + 4 + 8 + 2 + 32 + 8 + 64
@@ -252,3 +255,45 @@ def _check_symbol(digits: list[int]) -> int:
 def _times_alpha(value: int) -> int:
     value <<= 1
     return value ^ 0b100101 if value & 0b100000 else value
+
+
+MAX_CHECKPOINTS = 10
+
+
+class Dispute(Document):
+    """`evote/dispute`: reference as text, encrypted ballot, and checkpoints of the log that were seen.
+
+    Anyone who knows who submitted it learns whose ballot it is, but never the vote.
+    """
+
+    max_bytes: ClassVar[int] = 2 << 20
+
+    type: Literal["evote/dispute"] = "evote/dispute"
+    version: Literal[1] = 1
+    election: Digest
+    reference: Text
+    ballot: Ballot
+    checkpoints: Annotated[tuple[Bytes, ...], Field(max_length=MAX_CHECKPOINTS)]
+
+
+def sign_receipt(
+    election: PublicElection, signer: NoteSigner, ballot: Ballot, publication_time: int | None = None
+) -> Receipt:
+    """Sign a ballot's reference: the service's promise to publish it. Sign only once the ballot is safely stored.
+
+    The same arguments give the same receipt again.
+
+    Args:
+        signer: The election's reference key; secret.
+        ballot: From `verify_ballot`.
+        publication_time: One of `election.publication_times`; by default the last.
+
+    Spec: REF-1
+    """
+    verify_type("ballot", ballot, Ballot)
+    leaf = leaf_hash(Entry.of(Kind.BALLOT, ballot.to_bytes()).to_bytes())
+    due = election.timetable.grace_ends if publication_time is None else publication_time
+    reference = sign_reference(
+        election, signer, ballot.contest, leaf, due + election.manifest.publication.delay
+    )
+    return Receipt(reference, short_code(election.id, leaf))

@@ -15,7 +15,7 @@ from typing import Self
 from evote.crypto.transcript import framed_digest
 from evote.errors import ParameterError
 from evote.manifest import Election, RollCommitment
-from evote.record.attendance import MAX_VOTER, AttendanceLine, unit_trees
+from evote.record.attendance import MAX_VOTER_ID_LENGTH, AttendanceLine, unit_trees
 from evote.record.ballot import Slot
 
 
@@ -53,7 +53,10 @@ class Roll:
         """
         pairs = list(voters.items()) if isinstance(voters, Mapping) else [(voter, 1) for voter in voters]
         is_valid = not isinstance(voters, str) and all(
-            isinstance(voter, str) and 0 < len(voter) <= MAX_VOTER and type(weight) is int and weight > 0
+            isinstance(voter, str)
+            and 0 < len(voter) <= MAX_VOTER_ID_LENGTH
+            and type(weight) is int
+            and weight > 0
             for voter, weight in pairs
         )
         if not is_valid or len(dict(pairs)) < len(pairs):

@@ -10,8 +10,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final, TypeVar
 
-from evote.crypto.signed_notes import NamedSigner
-from evote.crypto.signing import SigningKey, decode_base64, encode_base64, key_id
+from evote.crypto.signed_notes import NamedSigner, decode_base64, encode_base64, key_id
+from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, WrongFile, storage_error
 from evote.storage.files import exists, write_durably
 from evote.storage.folder import create_file, sync_folder

@@ -6,11 +6,9 @@ Spec: SUM, SHR, RES
 
 from __future__ import annotations
 
-from evote.protocol.tally import TallyResult, VerifiedSums
-from evote.tally.add import add_ballots
+from evote.protocol.tally import TallyResult, VerifiedSums, add_ballots
 from evote.tally.combine import open_sums
-from evote.tally.decrypt import decrypt_sums
-from evote.tally.usage_log import MemoryUsageLog, ShareUsageLog
+from evote.tally.decrypt import MemoryUsageLog, ShareUsageLog, decrypt_sums
 
 __all__ = [
     "MemoryUsageLog",

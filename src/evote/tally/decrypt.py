@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee's part of the tally: decrypting only the sums that the trustee has recomputed.
+"""A trustee's part of the tally: decrypting only the sums that the trustee has recomputed, for one set of ballots.
 
-No function here accepts an outside ciphertext: the sums come from ballots that this process has verified.
+No function here accepts an outside ciphertext: the sums come from ballots that this process has verified. A usage
+log refuses a second set of ballots, because subtracting two results would reveal the votes in which the sets differ.
 
 Spec: SHR
 """
@@ -9,6 +10,7 @@ Spec: SHR
 from __future__ import annotations
 
 from functools import partial
+from typing import Protocol
 
 from evote.crypto.thread_pool import parallel_map
 from evote.errors import ParameterError, StateError, verify_type
@@ -17,7 +19,32 @@ from evote.protocol.sums import VerifiedClosing, needs_opening, sum_context
 from evote.protocol.tally import VerifiedSums
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.tally import DecryptionShare, Machine
-from evote.tally.usage_log import ShareUsageLog
+
+
+class ShareUsageLog(Protocol):
+    """Remembers what a key share has decrypted. For a real election, it must outlast the process."""
+
+    def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
+        """Record that the key with this digest is used for this election id and root, before anything is computed.
+
+        Raises:
+            StateError: The key was used for another election or root (SHR-5).
+        """
+
+
+class MemoryUsageLog:
+    """A `ShareUsageLog` that lasts as long as this object, for tests and notebooks."""
+
+    def __init__(self) -> None:
+        self._used: dict[bytes, tuple[bytes, bytes]] = {}
+
+    def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
+        """Record the first use of a key; raise `StateError` for any other use (SHR-5)."""
+        if self._used.setdefault(keys, (election, closing_root)) != (election, closing_root):
+            raise StateError(
+                "This key share has decrypted the sums of other ballots; it opens one box only.",
+                check="SHR-5",
+            )
 
 
 def decrypt_sums(

@@ -12,22 +12,22 @@ from collections.abc import Iterator, Sequence
 
 from evote.board.record_folder import RecordFolder
 from evote.errors import BoardInconsistency, VerificationError
-from evote.record import layout
+from evote.record import file_names
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
-from evote.record.log_tiles import CHECKPOINT, is_log_name
+from evote.record.log_tiles import CHECKPOINT, is_tile_path
 from evote.storage.files import walk_files
 from evote.storage.location import name_below
 from evote.verify.report import Step
 
 _SINGLE_FILES = {
-    Kind.SEAL: layout.SEAL,
-    Kind.OPEN: layout.OPEN,
-    Kind.CLOSE: layout.CLOSE,
-    Kind.END: layout.END,
+    Kind.SEAL: file_names.SEAL,
+    Kind.OPEN: file_names.OPEN,
+    Kind.CLOSE: file_names.CLOSE,
+    Kind.END: file_names.END,
 }
 _TALLY_FOLDERS = {Kind.SUM: "sums", Kind.SHARE: "shares", Kind.RESULT: "results"}
-_FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: layout.EVENTS, Kind.AMEND: layout.AMENDMENTS}
+_FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: file_names.EVENTS, Kind.AMEND: file_names.AMENDMENTS}
 
 
 def file_digest(folder: RecordFolder, name: str) -> bytes:
@@ -44,7 +44,7 @@ def verify_known_files(folder: RecordFolder, election: PublicElection, step: Ste
     for entry in walk_files(folder.path):
         name = name_below(folder.path, entry.path)
         of_log = name.startswith(("tile/", "ballots/"))
-        possible = of_log or name in known or layout.is_numbered_path(name)
+        possible = of_log or name in known or file_names.is_numbered_path(name)
         if not possible or entry.kind != "file":
             with step.finding(name):
                 raise VerificationError(
@@ -58,25 +58,36 @@ def is_known_file(election: PublicElection, name: str) -> bool:
 
     Spec: REC-1
     """
-    known = name == CHECKPOINT or is_log_name(name) or layout.is_numbered_path(name)
+    known = name == CHECKPOINT or is_tile_path(name) or file_names.is_numbered_path(name)
     return known or name in _possible_files(election)
 
 
 def _possible_files(election: PublicElection) -> Iterator[str]:
     """Yield the names that this election's record may hold, apart from log files and numbered files."""
     manifest = election.manifest
-    yield from (layout.SEAL, *layout.SET_UP_FILES, layout.README, layout.OPEN, layout.CLOSE, layout.END)
-    yield from (layout.CLOSING_CHECKPOINT, layout.MINUTES, *[layout.CIRCLE] * election.keys.is_distributed)
-    yield from (layout.destruction_path(trustee.id) for trustee in election.keys.trustees)
+    yield from (
+        file_names.SEAL,
+        *file_names.SET_UP_FILES,
+        file_names.README,
+        file_names.OPEN,
+        file_names.CLOSE,
+        file_names.END,
+    )
+    yield from (
+        file_names.CLOSING_CHECKPOINT,
+        file_names.MINUTES,
+        *[file_names.CIRCLE] * election.keys.is_distributed,
+    )
+    yield from (file_names.destruction_path(trustee.id) for trustee in election.keys.trustees)
     for contest in manifest.contests:
-        yield layout.seats_path(contest.id)
-        yield layout.minutes_path(contest.id)
-    yield from map(layout.lots_path, manifest.questions)
-    yield from (layout.profession_path(file.file) for file in manifest.attachments)
+        yield file_names.seats_path(contest.id)
+        yield file_names.minutes_path(contest.id)
+    yield from map(file_names.lots_path, manifest.questions)
+    yield from (file_names.profession_path(file.file) for file in manifest.attachments)
     for name in election.sum_names:
-        yield layout.sum_path(name)
-        yield layout.result_path(name)
-        yield from (layout.share_path(name, trustee.id) for trustee in election.keys.trustees)
+        yield file_names.sum_path(name)
+        yield file_names.result_path(name)
+        yield from (file_names.share_path(name, trustee.id) for trustee in election.keys.trustees)
 
 
 def verify_entries(
@@ -118,13 +129,13 @@ def verify_attachments(folder: RecordFolder, election: PublicElection, step: Ste
     Spec: REC-4, REC-5
     """
     professions = {
-        layout.profession_path(profession.file): profession.digest
+        file_names.profession_path(profession.file): profession.digest
         for profession in election.manifest.attachments
     }
     for name, digest in professions.items():
         with step.finding(name):
             if file_digest(folder, name) != digest:
                 raise VerificationError("The file is not the one that was sealed.", check="REC-4")
-    with step.finding(layout.README):
-        if folder.bytes_of(layout.README) != layout.README_TEXT:
+    with step.finding(file_names.README):
+        if folder.bytes_of(file_names.README) != file_names.README_TEXT:
             raise VerificationError("The note to the reader was altered.", check="REC-5")

@@ -13,8 +13,8 @@ from typing import Final
 from evote.board.record_folder import RecordFolder
 from evote.errors import CouldNotCheck, VerificationError
 from evote.phrases import Phrase
-from evote.record import layout
-from evote.record.log_tiles import is_log_name
+from evote.record import file_names
+from evote.record.log_tiles import is_tile_path
 from evote.storage.files import holds, is_link
 from evote.verify.report import Finding, Report
 
@@ -33,7 +33,9 @@ def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) 
             check="ANS-1",
         )
     causes = [
-        finding for finding in report.failures if (finding.check, finding.subject) != ("EVT-1", layout.EVENTS)
+        finding
+        for finding in report.failures
+        if (finding.check, finding.subject) != ("EVT-1", file_names.EVENTS)
     ]
     if causes and all(_is_from_unfinished_publication(folder, finding) for finding in causes):
         raise folder.unfinished()
@@ -44,10 +46,10 @@ def _is_from_unfinished_publication(folder: RecordFolder, finding: Finding) -> b
     private, name = folder.office_private, finding.subject
     if finding.check not in ("BRD-14", "REC-3") or private is None or not folder.has(name):
         return False
-    if name.startswith(f"{layout.EVENTS}/"):
+    if name.startswith(f"{file_names.EVENTS}/"):
         with suppress(VerificationError):
             return holds(private / name, folder.bytes_of(name))
-    return is_log_name(name) and not is_link(folder.path / name)
+    return is_tile_path(name) and not is_link(folder.path / name)
 
 
 def report_empty_files(folder: RecordFolder, report: Report) -> None:

@@ -18,17 +18,14 @@ from evote.errors import BoardInconsistency, TallyMismatch, VerificationError
 from evote.manifest import Manifest, Timetable
 from evote.plurals import ballots_in_words, marks_in_words
 from evote.protocol.sums import ClosingPoint
-from evote.protocol.unit_tally import UnitTally
-from evote.protocol.voter_totals import verify_marks
-from evote.record import layout
-from evote.record.acts import BallotsHead, Closing, Opening, RegisterAct
-from evote.record.amendment_changes import BEFORE_CLOSING
-from evote.record.amendments import Amendment
+from evote.protocol.unit_tally import UnitTally, verify_marks
+from evote.record import file_names
+from evote.record.acts import BallotsHead, Closing, ContestTurnout, Opening, RegisterAct, turnout_span
+from evote.record.amendments import BEFORE_CLOSING, Amendment
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.signatures import SignedAct, verify_signed_act
-from evote.record.turnout import ContestTurnout, turnout_span
 from evote.verify.report import Report, Step
 
 
@@ -204,7 +201,7 @@ def audit_amendments(
             before.setdefault(digest, set(seen))
     checks, valid = election.course(), 0
     for number, act in enumerate(election.amendments, 1):
-        with step.finding(layout.amendment_path(number)):
+        with step.finding(file_names.amendment_path(number)):
             next(checks)
             verify_amendment_in_time(act, before.get(act.digest(), ()))
             valid = number
@@ -286,13 +283,13 @@ def audit_closing_checkpoint(
 
     Spec: ACT-5, ACT-6, WIT-3
     """
-    with step.finding(layout.CLOSING_CHECKPOINT, "ACT-5"):
+    with step.finding(file_names.CLOSING_CHECKPOINT, "ACT-5"):
         saved = folder.closing_checkpoint(election)
         if (saved.size, saved.root) != (point.size, point.root):
             raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
-    with step.finding(layout.CLOSING_CHECKPOINT, "ACT-6"):
+    with step.finding(file_names.CLOSING_CHECKPOINT, "ACT-6"):
         # An invalid cosignature is refused at any stage.
-        found = count_cosignatures(folder, election.manifest, layout.CLOSING_CHECKPOINT)
+        found = count_cosignatures(folder, election.manifest, file_names.CLOSING_CHECKPOINT)
         if report.until in ("closed", "end"):
             verify_cosigned(folder, election.manifest)
             if election.manifest.witnesses and not step.failures:
@@ -308,7 +305,7 @@ def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: R
         found = count_cosignatures(folder, election.manifest, CHECKPOINT)
         if election.manifest.witnesses and report.until in ("sealed", "open"):
             report.note("Witnesses: {found}.", found=found.phrase)
-            if not found.complete and folder.has(layout.OPEN):
+            if not found.complete and folder.has(file_names.OPEN):
                 report.note(
                     "Too few witnesses vouch for this log: others may be shown another history. Ask them."
                 )

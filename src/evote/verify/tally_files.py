@@ -12,16 +12,23 @@ from evote.board.record_folder import RecordFolder
 from evote.errors import TallyMismatch, VerificationError
 from evote.manifest import Drawing
 from evote.manifest.contests import AnyContest
-from evote.protocol.counts import ContestCount, count_contests, opened_in_full, verify_counters
 from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
-from evote.protocol.sums import find_invalid_shares, verify_quorum, verify_result
-from evote.record import layout
+from evote.protocol.sums import (
+    ContestCount,
+    count_contests,
+    find_invalid_shares,
+    opened_group_sums,
+    verify_counters,
+    verify_quorum,
+    verify_result,
+)
+from evote.record import file_names
 from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
 from evote.record.election import PublicElection
+from evote.record.key_share import ShareDestruction, verify_statement
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.minutes import KeyHolder, minutes_kind
-from evote.record.share_statements import ShareDestruction, verify_statement
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum
 from evote.verify.file_inventory import file_digest
 from evote.verify.report import Step
@@ -31,7 +38,7 @@ from evote.verify.signed_acts import verify_bureau_signatures
 def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> None:
     """Compare the published encrypted sums with those recomputed from the ballots (SUM-3)."""
     published = folder.names_in("sums")
-    expected = {layout.sum_path(unit): total for unit, total in sums.items()}
+    expected = {file_names.sum_path(unit): total for unit, total in sums.items()}
     for name in sorted({*published, *expected}):
         with step.finding(name):
             if name not in expected:
@@ -53,7 +60,7 @@ def audit_shares(
     for name in folder.names_in("shares"):
         with step.finding(name):
             share = folder.read(name, DecryptionShare)
-            if layout.share_path(share.unit, share.trustee) != name:
+            if file_names.share_path(share.unit, share.trustee) != name:
                 raise VerificationError("The share is filed under another name.", check="SHR-1")
             shares.append(share)
     invalid = find_invalid_shares(election, sums, shares)
@@ -61,7 +68,7 @@ def audit_shares(
         step.fail(error)
     valid = [share for share in shares if (share.unit, share.trustee) not in invalid]
     for unit, total in sums.items():
-        with step.finding(layout.sum_path(unit)):
+        with step.finding(file_names.sum_path(unit)):
             verify_quorum(election, total, valid)
     return key_holders(election, valid)
 
@@ -75,17 +82,17 @@ def audit_results(
     """
     results = {}
     for unit, total in sums.items():
-        name = layout.result_path(unit)
+        name = file_names.result_path(unit)
         with step.finding(name):
             result = folder.read(name, Result)
             verify_result(election, total, result)
             results[unit] = result
     for group in (
-        candidate for candidate in opened_in_full(election, sums, results) if candidate.version > 1
+        candidate for candidate in opened_group_sums(election, sums, results) if candidate.version > 1
     ):
-        with step.finding(layout.result_path(group.unit)):
+        with step.finding(file_names.result_path(group.unit)):
             verify_counters(election, group, results)
-    for name in set(folder.names_in("results")) - {layout.result_path(unit) for unit in sums}:
+    for name in set(folder.names_in("results")) - {file_names.result_path(unit) for unit in sums}:
         with step.finding(name):
             raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")
     return count_contests(election, sums, results)
@@ -93,7 +100,7 @@ def audit_results(
 
 def read_ties(folder: RecordFolder, contest: AnyContest) -> dict[str, Drawing]:
     """Return the untrusted drawings of lots that broke a contest's ties, by the name of their question."""
-    paths = {name: layout.lots_path(name) for name in contest.by_name}
+    paths = {name: file_names.lots_path(name) for name in contest.by_name}
     return {name: folder.read(path, Drawing) for name, path in paths.items() if folder.has(path)}
 
 
@@ -112,14 +119,14 @@ def audit_outcomes(
     outcomes: dict[str, AnyOutcome] = {}
     for counted in counting_order(counts, outcomes):
         contest, seats = counted.contest, None
-        with step.finding(layout.seats_path(contest.id)):
+        with step.finding(file_names.seats_path(contest.id)):
             drawings = read_ties(folder, contest)
             seats = outcomes[contest.id] = derive_outcome(election, counted, drawings, outcomes)
             ties |= drawings
-            if folder.read(layout.seats_path(contest.id), type(seats)) != seats:
+            if folder.read(file_names.seats_path(contest.id), type(seats)) != seats:
                 raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
-        with step.finding(layout.minutes_path(contest.id)):
-            minutes = folder.read(layout.minutes_path(contest.id), minutes_kind(contest))
+        with step.finding(file_names.minutes_path(contest.id)):
+            minutes = folder.read(file_names.minutes_path(contest.id), minutes_kind(contest))
             if seats is not None and minutes != derive_minutes(election, contest, course, seats):
                 raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
     # The digest that was read aloud for several drawings has them in the order of the contests (LOT-8).
@@ -132,7 +139,9 @@ def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[Co
     Spec: MIN-2
     """
     return tuple(
-        ContestMinutes.make(contest=contest.id, digest=file_digest(folder, layout.minutes_path(contest.id)))
+        ContestMinutes.make(
+            contest=contest.id, digest=file_digest(folder, file_names.minutes_path(contest.id))
+        )
         for contest in election.manifest.contests
     )
 
@@ -158,7 +167,7 @@ def verify_minutes_act(
 
 
 def _is_exempt_from_end(name: str) -> bool:
-    return name in (CHECKPOINT, layout.END) or name.startswith(("tile/", "ballots/"))
+    return name in (CHECKPOINT, file_names.END) or name.startswith(("tile/", "ballots/"))
 
 
 def committed_files(folder: RecordFolder) -> tuple[FileDigest, ...]:
@@ -175,8 +184,8 @@ def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> Non
 
     Spec: END-2
     """
-    with step.finding(layout.END):
-        end = folder.read(layout.END, End)
+    with step.finding(file_names.END):
+        end = folder.read(file_names.END, End)
         if end.election != election.id:
             raise VerificationError("The record's end belongs to another election.", check="END-2")
         if end.files != (found := committed_files(folder)):
@@ -194,11 +203,11 @@ def audit_destructions(folder: RecordFolder, election: PublicElection, step: Ste
     Spec: KEY-12
     """
     names = []
-    for name in folder.names_in(layout.DESTROYED):
+    for name in folder.names_in(file_names.DESTROYED):
         with step.finding(name):
             statement = folder.read(name, ShareDestruction)
             verify_statement(election.keys, election.id, statement, check="KEY-12")
-            if layout.destruction_path(statement.trustee) != name:
+            if file_names.destruction_path(statement.trustee) != name:
                 raise VerificationError("The statement is filed under another name.", check="KEY-12")
             names.append(election.keys.trustee(statement.trustee)[1].name)
     return tuple(names)

@@ -13,7 +13,7 @@ from fastapi import FastAPI
 from fastapi.exceptions import RequestValidationError
 from starlette.exceptions import HTTPException
 
-from evote.ballot.qr import verify_host
+from evote.ballot.qr import verify_site_host
 from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.record.ballot import Ballot
@@ -72,7 +72,7 @@ def create_app(
 
     Spec: WEB
     """
-    verify_host(host)
+    verify_site_host(host)
 
     app = FastAPI(
         title="evote",

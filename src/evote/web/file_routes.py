@@ -19,9 +19,9 @@ from starlette.types import Receive, Scope, Send
 from evote.board.record_folder import RecordFolder
 from evote.encoding import Document, encode_base64url
 from evote.errors import WrongFile
-from evote.record import layout
+from evote.record import file_names
 from evote.record.checkpoint import Checkpoint
-from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrowed, widened
+from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrow_tile, widen_path
 from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web.errors import NotFound
@@ -31,7 +31,9 @@ from evote.web.service import CurrentService
 router = APIRouter(tags=["files"])
 RecordName = Annotated[str, Path(max_length=200, examples=["checkpoint", "tile/0/000"])]
 _CHUNK: Final = 1 << 16
-_SEALED_FILES: Final = frozenset({layout.SEAL, *layout.SET_UP_FILES, layout.CIRCLE, layout.README})
+_SEALED_FILES: Final = frozenset(
+    {file_names.SEAL, *file_names.SET_UP_FILES, file_names.CIRCLE, file_names.README}
+)
 _CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
 _REVALIDATE: Final = "public, no-cache"
 _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
@@ -101,14 +103,14 @@ async def record_file(service: CurrentService, request: Request, name: RecordNam
     election = await service.election()
     if not is_known_file(election, name):
         raise NotFound
-    always_public = name in _SEALED_FILES or name.startswith(("professions/", f"{layout.AMENDMENTS}/"))
+    always_public = name in _SEALED_FILES or name.startswith(("professions/", f"{file_names.AMENDMENTS}/"))
     public = always_public or await service.is_public(record=True)
     if not public:
         await service.verify_bureau(request)
     file, size = await service.read_log(_open, service.folder(), name)
     headers = {"Content-Length": str(size), "Cache-Control": _caching(name) if public else "no-store"}
     kind = "application/json" if name.endswith(".json") else "application/octet-stream"
-    if name in (CHECKPOINT, layout.CLOSING_CHECKPOINT):
+    if name in (CHECKPOINT, file_names.CLOSING_CHECKPOINT):
         kind = "text/plain; charset=utf-8"
     return _OpenFileResponse(file, kind, headers)
 
@@ -129,8 +131,8 @@ def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
 
 def _earlier_tile(record: RecordFolder, name: str) -> bytes:
     """Rebuild a partial tile of an earlier checkpoint, as C2SP tlog-tiles requires; empty if there is none."""
-    wide = widened(name, Checkpoint.from_text(record.head().decode() + "\n").size)
-    return b"" if wide == name else narrowed(record.bytes_of(wide, MAX_ENTRY_BUNDLE_BYTES), wide, name)
+    wide = widen_path(name, Checkpoint.from_text(record.head().decode() + "\n").size)
+    return b"" if wide == name else narrow_tile(record.bytes_of(wide, MAX_ENTRY_BUNDLE_BYTES), wide, name)
 
 
 class _OpenFileResponse(StreamingResponse):

@@ -28,7 +28,7 @@ from evote.office.ceremony.share_files import destroy_share_file
 from evote.office.ceremony.share_handover import read_share_files, write_share
 from evote.params import ParameterSet
 from evote.phrases import Phrase, printable
-from evote.record import layout
+from evote.record import file_names
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord
 from evote.storage.files import exists, is_file, paths_in, read_document, write_durably
@@ -182,7 +182,7 @@ def _show_attempt_fingerprint(party: TranscriptVerifier) -> None:
 
 def _store_result(directory: Path, result: DkgResult, actor: str) -> None:
     """Save the public key and the participants' signatures, and the encrypted subshares if a trustee is absent."""
-    beside = {layout.CIRCLE: result.circle.to_bytes()}
+    beside = {file_names.CIRCLE: result.circle.to_bytes()}
     beside |= {SENT_FILE: result.sent.to_bytes()} if result.sent.invitation.absent else {}
     save_deal(directory, result.keys, actor=actor, beside=beside)
 

@@ -15,7 +15,7 @@ from evote.office.count.remarks import Remarks
 from evote.office.trustee import Proposal
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
-from evote.record.quorum import is_wanted
+from evote.record.quorum import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose, tell
 from evote.wizard.runner import LATER, quit_session, run_with_retry
@@ -111,7 +111,9 @@ class _SignatureRound:
             tell("Refused: {sentence}", sentence=sentence)
         tell("Signatures still needed: {need}.", need=collected.need)
         return [
-            trustee for trustee in self.keys.trustees if is_wanted(self.keys, trustee, collected.act.signers)
+            trustee
+            for trustee in self.keys.trustees
+            if advances_quorum(self.keys, trustee, collected.act.signers)
         ]
 
     def _verify_unchanged(self) -> None:

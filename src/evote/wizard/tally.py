@@ -21,10 +21,10 @@ from evote.office.count.decryption_shares import trustees_with_valid_shares
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.protocol.sums import needs_opening
-from evote.record import layout
+from evote.record import file_names
 from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
-from evote.record.quorum import describe_need, describe_replacements, is_wanted
+from evote.record.quorum import advances_quorum, describe_need, describe_replacements
 from evote.verify import VerifiedClosing
 from evote.wizard.prompts import (
     BACK,
@@ -150,7 +150,7 @@ class TallySession:
             (LATER, quit_session),
         ]
         found = count_cosignatures(
-            RecordFolder(self.office.record), self.election.manifest, layout.CLOSING_CHECKPOINT
+            RecordFolder(self.office.record), self.election.manifest, file_names.CLOSING_CHECKPOINT
         )
         return GuidedStep(
             title=Phrase("The witnesses of the closing"),
@@ -212,7 +212,9 @@ class TallySession:
     def _next_trustee(self, given: Sequence[str]) -> None:
         keys = self.election.keys
         left = [trustee for trustee in keys.trustees if trustee.id not in given]
-        due = sorted(left, key=lambda trustee: not is_wanted(keys, trustee, given)) if self.common else []
+        due = (
+            sorted(left, key=lambda trustee: not advances_quorum(keys, trustee, given)) if self.common else []
+        )
         here = Phrase("Trustees work at this machine: a common machine, which the minutes will record")
         lost = Phrase("A share or a code is lost or faulty: who can act instead?")
         entries: list[MenuEntry] = [

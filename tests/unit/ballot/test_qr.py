@@ -12,7 +12,7 @@ import pytest
 import zxingcpp
 from PIL import Image
 
-from evote.ballot.qr import draw_qr, qr_png, qr_svg, reference_url, verify_drawable, verify_host
+from evote.ballot.qr import draw_qr, qr_png, qr_svg, reference_url, verify_qr_options, verify_site_host
 from evote.errors import ParameterError, StateError
 from evote.record.reference import Reference
 
@@ -89,7 +89,7 @@ def test_partly_erased_qr_code_still_decodes() -> None:
 )
 def test_reference_url_accepts_bare_host_or_base_url(host) -> None:
     for written in (host, f"https://{host}", f"https://{host}/"):
-        verify_host(written)
+        verify_site_host(written)
         assert reference_url(REFERENCE, written) == f"https://{host}/r#{REFERENCE}"
     assert reference_url(REFERENCE, f"http://{host}") == f"http://{host}/r#{REFERENCE}"
 
@@ -120,12 +120,12 @@ def test_qr_png_rejects_scale_out_of_range(scale) -> None:
 
 def test_file_extension_selects_qr_image_format() -> None:
     for name in ("code.svg", "CODE.PNG"):
-        verify_drawable(name, HOST)
+        verify_qr_options(name, HOST)
     assert draw_qr("code.svg", REFERENCE, HOST) == qr_svg(REFERENCE, HOST)
     assert draw_qr("CODE.PNG", REFERENCE, HOST) == qr_png(REFERENCE, HOST)
     for name in ("code", "code.pdf", "svg"):
         with pytest.raises(ParameterError) as caught:
-            verify_drawable(name, HOST)
+            verify_qr_options(name, HOST)
         assert caught.value.check == "REF-8"
 
 

@@ -2,8 +2,15 @@
 from __future__ import annotations
 
 from evote.board.pending_acts import CLOSE, MINUTES, ActsFolder
-from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, UnitMarks
-from evote.record.turnout import ContestTurnout, TurnoutCell
+from evote.record.acts import (
+    BallotsHead,
+    Closing,
+    ContestMinutes,
+    ContestTurnout,
+    MinutesAct,
+    TurnoutCell,
+    UnitMarks,
+)
 from support.simulator import in_memory
 
 HOUR = 3600

@@ -18,8 +18,8 @@ from evote.board.witness.protocol import MAX_REQUEST_BYTES, SIZE_TYPE, Submissio
 from evote.board.witness.server import CONFLICTS, KEY_FILE, WITNESS_STATE, Witness, WitnessApp, WitnessState
 from evote.crypto.cosignatures import read_cosignatures
 from evote.crypto.merkle import EMPTY_ROOT
-from evote.crypto.signed_notes import NoteSigner, sign_note
-from evote.crypto.signing import SigningKey, encode_base64
+from evote.crypto.signed_notes import NoteSigner, encode_base64, sign_note
+from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, StorageError
 from evote.record.checkpoint import Checkpoint
 from evote.storage import files

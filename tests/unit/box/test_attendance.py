@@ -17,7 +17,7 @@ from evote.errors import EvoteError, NotEligible, ParameterError, StateError, Ve
 from evote.office.setup import folder
 from evote.office.setup.roll_import import parse_roll
 from evote.record.acts import Closing
-from evote.record.attendance_list import read_attendance_list
+from evote.record.attendance import read_attendance_list
 from evote.verify.claims.attendance import (
     read_closing,
     verify_attendance,

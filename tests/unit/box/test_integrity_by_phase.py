@@ -15,7 +15,7 @@ from evote.office.amendments import apply_amendment, propose_change
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
-from evote.record.amendment_changes import ResumeChange, SuspendChange
+from evote.record.amendments import ResumeChange, SuspendChange
 from evote.verify import verify_closing
 from support.simulator import LAWFUL, dealt
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, World, encrypt, make_draft

@@ -19,8 +19,8 @@ from evote.crypto.cosignatures import (
     read_cosignatures,
     select_cosignatures,
 )
-from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
-from evote.crypto.signing import SigningKey, encode_base64
+from evote.crypto.signed_notes import NoteKey, NoteSigner, encode_base64, open_note, sign_note
+from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError
 from evote.storage.key_files import load_key, save_key
 

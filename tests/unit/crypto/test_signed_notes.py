@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
-from evote.crypto.signing import SigningKey, encode_base64
+from evote.crypto.signed_notes import NoteKey, NoteSigner, encode_base64, open_note, sign_note
+from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, InvalidSignature, ParameterError
 from evote.storage.key_files import load_key, save_key
 

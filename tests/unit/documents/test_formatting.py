@@ -20,9 +20,9 @@ from evote.manifest import Method
 from evote.manifest.key_policy import Role
 from evote.manifest.questions import TieRule
 from evote.phrases import Phrase
-from evote.record.amendment_changes import What
+from evote.record.amendments import What
 from evote.record.events import Operation
-from evote.record.share_statements import ShareDestruction
+from evote.record.key_share import ShareDestruction
 from evote.record.tally import Machine
 from support.forgery import refused
 

@@ -8,20 +8,23 @@ import pytest
 from evote.crypto.transcript import framed_digest
 from evote.errors import EncodingError
 from evote.record.acts import (
+    HOUR,
+    MAX_CELLS,
     BallotsHead,
     Closing,
     ContestMinutes,
+    ContestTurnout,
     End,
     FileDigest,
     MinutesAct,
     Opening,
     Seal,
+    TurnoutCell,
     UnitMarks,
 )
 from evote.record.keys import ProvenShare
 from evote.record.signatures import ActSignature, TrusteeSignature
 from evote.record.tally import DecryptionShare, Result, Sum
-from evote.record.turnout import HOUR, MAX_CELLS, ContestTurnout, TurnoutCell
 from support.forgery import refused
 
 FIELDS = {"election": b"e" * 32, "time": 7, "early": False, "signatures": (), "register_signature": b""}

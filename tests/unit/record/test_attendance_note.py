@@ -9,7 +9,7 @@ import pytest
 
 from evote.crypto.signed_notes import sign_note
 from evote.errors import InvalidSignature, VerificationError
-from evote.record.attendance_note import AttendanceNote
+from evote.record.attendance import AttendanceNote
 from support.forgery import refused
 from support.simulator import OPENS, World, small_world
 

@@ -9,8 +9,7 @@ import pytest
 
 from evote.errors import EncodingError, VerificationError
 from evote.manifest import Software
-from evote.record.amendment_changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.record.amendments import Amendment
+from evote.record.amendments import Amendment, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.election import PublicElection
 from evote.record.incidents import incidents, incidents_of, suspensions
 from support.forgery import refused

@@ -56,11 +56,11 @@ def test_is_log_path_rejects_malformed_or_out_of_range_path(path: str) -> None:
 
 
 def test_tile_path_is_parsed_into_level_index_and_width() -> None:
-    assert log_tiles.place_of("tile/1/x001/002.p/7") == (1, 1002, 7)
-    assert log_tiles.place_of("/copy.p/of/tile/0/003") == (0, 3, 256)
+    assert log_tiles.parse_tile_path("tile/1/x001/002.p/7") == (1, 1002, 7)
+    assert log_tiles.parse_tile_path("/copy.p/of/tile/0/003") == (0, 3, 256)
     for path in ("tile/0/003\n", "tile/0/03", "subtile/0/003"):
         with pytest.raises(ParameterError) as caught:
-            log_tiles.place_of(path)
+            log_tiles.parse_tile_path(path)
         assert caught.value.check == "BRD-14"
 
 

@@ -12,7 +12,7 @@ import pytest
 from jsonschema import Draft202012Validator, ValidationError
 from scripts.make.schemas import main as make_schemas
 
-from evote.record.amendment_changes import HoursChange
+from evote.record.amendments import HoursChange
 from records.honest import questions
 from support.simulator import CLOSES, World, small_world
 

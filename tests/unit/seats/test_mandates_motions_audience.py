@@ -15,8 +15,8 @@ from evote.errors import ParameterError
 from evote.manifest import MostVotesRule, Option, Partner, Threshold
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.questions import HALF, NOTHING
-from evote.protocol.counts import ContestCount
 from evote.protocol.outcome import counting_order, derive_outcome
+from evote.protocol.sums import ContestCount
 from evote.seats.audience import union_audience
 from evote.seats.majority import majority_of
 from evote.seats.mandates import double_mandates, elected_places, passed_over_places

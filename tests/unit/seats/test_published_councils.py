@@ -16,8 +16,8 @@ import pytest
 from evote.manifest import SeatsRule
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.questions import HALF
-from evote.protocol.counts import ContestCount
 from evote.protocol.outcome import derive_outcome
+from evote.protocol.sums import ContestCount
 from support.questions import contest, question
 
 ELECTION = SimpleNamespace(id=bytes(32), manifest=SimpleNamespace(origin="example.org/council", version=2))

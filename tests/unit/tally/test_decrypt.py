@@ -8,8 +8,7 @@ import pytest
 from evote.errors import StateError
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import find_invalid_shares
-from evote.record.amendment_changes import HoursChange
-from evote.record.amendments import Amendment
+from evote.record.amendments import Amendment, HoursChange
 from evote.record.election import PublicElection
 from evote.tally.decrypt import decrypt_sums
 from evote.verify import VerifiedClosing, verify_closing

@@ -9,16 +9,15 @@ from typing import Any
 
 from evote.crypto.signed_notes import NoteSigner
 from evote.record.acts import ContestMinutes, MinutesAct
-from evote.record.amendment_changes import (
+from evote.record.amendments import (
+    Amendment,
     HoursChange,
     ReferenceKeyChange,
     ResumeChange,
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.amendments import Amendment
-from evote.record.attendance import unit_trees
-from evote.record.attendance_list import write_attendance_list
+from evote.record.attendance import unit_trees, write_attendance_list
 from evote.record.ballot import Slot
 from evote.record.events import Event
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, ROLL_SALT, TOY

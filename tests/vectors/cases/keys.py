@@ -14,7 +14,7 @@ from evote.keys.share_encryption import seal_key_share
 from evote.manifest import drawn_by_hand
 from evote.params import parameter_set
 from evote.proofs.modulus import prove_modulus
-from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
+from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from vectors.cases import format_version_3
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, STAGES, TOY
 from vectors.cases.file import VectorFile

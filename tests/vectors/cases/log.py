@@ -9,8 +9,7 @@ from typing import Any
 from evote.board.witness.protocol import Submission
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.merkle import EMPTY_ROOT, consistency_proof, inclusion_proof, leaf_hash, root_of
-from evote.crypto.signed_notes import NoteSigner, sign_note
-from evote.crypto.signing import encode_base64
+from evote.crypto.signed_notes import NoteSigner, encode_base64, sign_note
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import pack_ballot, pack_entries, unpack_entries
 from vectors.cases.elections import OPENS, ORIGIN, TOY

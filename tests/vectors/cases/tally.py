@@ -75,7 +75,7 @@ def _closing(stage: Stage) -> dict[str, Any]:
 
 
 def _base64(text: str) -> bytes:
-    from evote.crypto.signing import decode_base64
+    from evote.crypto.signed_notes import decode_base64
 
     return decode_base64(text)
 

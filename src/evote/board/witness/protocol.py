@@ -11,8 +11,14 @@ from dataclasses import dataclass
 from typing import Final, Self
 
 from evote.crypto.merkle import EMPTY_ROOT, HASH_BYTES, verify_consistency
-from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey, parse_signature, split_note
-from evote.crypto.signing import decode_base64, encode_base64
+from evote.crypto.signed_notes import (
+    MAX_NOTE_BYTES,
+    NoteKey,
+    decode_base64,
+    encode_base64,
+    parse_signature,
+    split_note,
+)
 from evote.errors import BoardInconsistency, EncodingError
 from evote.record.checkpoint import Checkpoint
 

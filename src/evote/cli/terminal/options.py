@@ -20,7 +20,7 @@ from evote.cli.terminal.i18n import Misuse
 from evote.cli.terminal.keyboard import keyboard
 from evote.errors import NoRecord, StateError, TooEarly
 from evote.phrases import printable
-from evote.record import layout
+from evote.record import file_names
 from evote.storage.files import exists
 
 FILE_PATH = click.Path(dir_okay=False, path_type=Path)
@@ -143,8 +143,8 @@ def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
     """Raise `Misuse` unless `directory` is an election folder or a copy; with `sealed`, a sealed one."""
     verify_exist(directory)
     folder = ElectionFolder(directory)
-    is_record = exists(directory / layout.SEAL)
-    if is_record or not (folder.is_office or folder.is_sealed or exists(directory / layout.MANIFEST)):
+    is_record = exists(directory / file_names.SEAL)
+    if is_record or not (folder.is_office or folder.is_sealed or exists(directory / file_names.MANIFEST)):
         error = StateError(
             "{directory} is not an election folder.", directory=printable(directory), check="BOX-12"
         )

@@ -26,7 +26,7 @@ from evote.record.log_tiles import (
     CHECKPOINT,
     MAX_BALLOT_BUNDLE_BYTES,
     TILE_WIDTH,
-    place_of,
+    parse_tile_path,
     split_hashes,
     unpack_entries,
 )
@@ -166,7 +166,7 @@ def _format_checkpoint(_file: Path, data: bytes, _most: int) -> Iterator[str]:
 
 def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
     """Format a tile of the log's Merkle tree, one hash per line."""
-    level, number, width = place_of(file.as_posix())
+    level, number, width = parse_tile_path(file.as_posix())
     yield translated(
         "A tile: {number} hash of level {level} of the log's tree (BRD-10).",
         "A tile: {number} hashes of level {level} of the log's tree (BRD-10).",
@@ -180,7 +180,7 @@ def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
     """Format a bundle of log entries, with one entry's kind and digest per line."""
-    _, number, width = place_of(file.as_posix())
+    _, number, width = parse_tile_path(file.as_posix())
     yield translated("A bundle of {entries} of the log (BRD-11).", entries=entries_in_words(width))
     for place, line in enumerate(unpack_entries(data, width)[:most], number * TILE_WIDTH):
         entry = Entry.from_bytes(line)
@@ -190,7 +190,7 @@ def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 def _format_ballot_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
     """Format the first `most` ballots of a ballot bundle."""
-    _, number, width = place_of(file.as_posix())
+    _, number, width = parse_tile_path(file.as_posix())
     yield translated(
         "A bundle of the ballots named in {entries} of the log (BRD-12).", entries=entries_in_words(width)
     )

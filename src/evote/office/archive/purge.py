@@ -20,7 +20,7 @@ from evote.errors import ParameterError, StateError
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
-from evote.record import layout
+from evote.record import file_names
 from evote.record.acts import Closing, Seal
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
 from evote.storage.files import (
@@ -41,9 +41,9 @@ from evote.verify.parallel.cache import certificates_folder
 YEARS: Final = 2
 _CERTIFICATES: Final = "certificates"
 _KEPT: Final = (
-    f"record/{layout.SEAL}",
-    f"record/{layout.MANIFEST}",
-    f"record/{layout.README}",
+    f"record/{file_names.SEAL}",
+    f"record/{file_names.MANIFEST}",
+    f"record/{file_names.README}",
     "record/professions/",
     "record/lots/",
     "record/seats/",
@@ -80,7 +80,7 @@ _LOCAL_ITEMS: Final = (
     PurgeItem(
         "ballots",
         Phrase("ballots, log and proof of the count, in this folder"),
-        ("record", layout.OPENED),
+        ("record", file_names.OPENED),
     ),
     PurgeItem("published", Phrase("the archive of the record that the voting site offers"), ("published",)),
     PurgeItem("roll", Phrase("roll and attendance, sealed"), ("sealed",)),
@@ -155,13 +155,16 @@ def read_purge(folder: Location) -> Purge:
         election, closed = archive.election, archive.closed
     else:
         record = ElectionFolder(folder).record
-        if not record.has(layout.CLOSE):
+        if not record.has(file_names.CLOSE):
             raise StateError(
                 "{folder} is neither an archive bundle nor an election whose vote is closed.",
                 folder=printable(folder),
                 check="ARC-5",
             )
-        election, closed = record.read(layout.SEAL, Seal).digest(), record.read(layout.CLOSE, Closing).time
+        election, closed = (
+            record.read(file_names.SEAL, Seal).digest(),
+            record.read(file_names.CLOSE, Closing).time,
+        )
     return Purge.make(election=election, closed=closed, due=two_years_after(closed), hold="", done=())
 
 

@@ -18,10 +18,10 @@ from evote.crypto.signing import verify_signature
 from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
 from evote.notices import leave_alone
 from evote.phrases import printable
-from evote.record import layout
+from evote.record import file_names
 from evote.record.acts import Seal
 from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
-from evote.record.attendance_list import MAX_LIST_BYTES
+from evote.record.attendance import MAX_LIST_BYTES
 from evote.storage.files import is_folder, is_leftover, open_plain, unreadable, walk_files
 from evote.storage.location import Location, name_below
 
@@ -186,7 +186,7 @@ def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
 
 def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
     """Check that the list of contents names the archived election and, if signed, has a valid signature (ARC-3)."""
-    seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{layout.SEAL}", Seal.max_bytes))
+    seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{file_names.SEAL}", Seal.max_bytes))
     if seal.digest() != archive.election:
         raise VerificationError("The bundle and its record are from different elections.", check="ARC-3")
     if archive.signer == "nobody":

@@ -28,8 +28,7 @@ from evote.errors import (
 )
 from evote.notices import notice
 from evote.phrases import printable
-from evote.record.key_share import KeyShareFile, SealedSecret
-from evote.record.share_statements import ShareDestruction
+from evote.record.key_share import KeyShareFile, SealedSecret, ShareDestruction
 from evote.storage.files import (
     exists,
     is_file,

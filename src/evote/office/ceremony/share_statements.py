@@ -15,11 +15,17 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.errors import REFUSALS, StateError
 from evote.phrases import Phrase
-from evote.record import layout
+from evote.record import file_names
 from evote.record.acts import MinutesAct
 from evote.record.election import PublicElection
-from evote.record.key_share import KeyShare, verify_own_share
-from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement, verify_statement
+from evote.record.key_share import (
+    KeyShare,
+    ShareCheck,
+    ShareDestruction,
+    sign_statement,
+    verify_own_share,
+    verify_statement,
+)
 from evote.record.signatures import verify_trustee_signature
 from evote.storage.files import is_file, read_document
 from evote.storage.location import Location
@@ -56,7 +62,7 @@ def verify_share_not_needed(
     record = ElectionFolder(directory).record
     if _has_adopted_minutes(ActsFolder(directory), election, share):
         return
-    if record.has(layout.END) and audit_record(record.path, progress=progress, means=means).verified:
+    if record.has(file_names.END) and audit_record(record.path, progress=progress, means=means).verified:
         return
     raise StateError(
         "This share is still needed: the count is not finished, or the record here is not verified. Destroy "
@@ -96,8 +102,8 @@ def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> I
 def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
     """Yield the recorded and the pending act adopting the minutes, where readable."""
     with suppress(*REFUSALS):
-        if folder.record.has(layout.MINUTES):
-            yield folder.record.read(layout.MINUTES, MinutesAct)
+        if folder.record.has(file_names.MINUTES):
+            yield folder.record.read(file_names.MINUTES, MinutesAct)
     with suppress(*REFUSALS):
         if folder.has(MINUTES):
             yield folder.read(MINUTES, MinutesAct)

@@ -15,14 +15,13 @@ from evote.board.trustee_inbox import inbox_folder, post, share_name
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Joined, Phrase
 from evote.protocol.sums import VerifiedClosing, find_invalid_shares, needs_opening
-from evote.record import layout
+from evote.record import file_names
 from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need
 from evote.record.tally import DecryptionShare, Machine
 from evote.storage.files import exists, is_file, read_document
 from evote.storage.location import Location
-from evote.tally.decrypt import decrypt_sums
-from evote.tally.usage_log import ShareUsageLog
+from evote.tally.decrypt import ShareUsageLog, decrypt_sums
 
 PostedShares = tuple[list[DecryptionShare], list[Phrase]]
 """The valid decryption shares in the inbox, and a message for each invalid one."""
@@ -151,7 +150,7 @@ def logged_shares(
     found, damaged_path = list[DecryptionShare](), record / "shares"
     for unit in sorted(closing.sums):
         for trustee in sorted(trustee.id for trustee in closing.election.keys.trustees):
-            published = record / layout.share_path(unit, trustee)
+            published = record / file_names.share_path(unit, trustee)
             for path in (published, inbox_folder(directory, trustee) / share_name(unit)):
                 with suppress(*REFUSALS):
                     share = read_document(path, DecryptionShare)

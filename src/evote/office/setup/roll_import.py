@@ -16,7 +16,7 @@ from evote.errors import ParameterError
 from evote.manifest import Election
 from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
-from evote.record.attendance import MAX_VOTER
+from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
@@ -89,7 +89,7 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
 
 def read_voter(row: Mapping[str, str], election: Election) -> RegisteredVoter:
     """Parse one row of the roll, given by column name, into a voter; raise `BadLine` if it is invalid."""
-    voter = read_id(row["voter_id"], "voter_id", MAX_VOTER)
+    voter = read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)
     name = f"{row['first_name']} {row['name']}".strip()
     if len(name) > _MAX_NAME:
         raise BadLine("the name has more than {most} characters", most=_MAX_NAME)

@@ -16,10 +16,9 @@ from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, Verificati
 from evote.phrases import Phrase
 from evote.proofs.selection import verify_selection
 from evote.record.checkpoint import Checkpoint
-from evote.record.dispute import Dispute
 from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
-from evote.record.reference import Reference
+from evote.record.reference import Dispute, Reference
 
 Ruling = Literal["unfounded", "early", "altered", "forged", "undecided"]
 SENTENCES: Final[dict[Ruling, Phrase]] = {
