@@ -72,7 +72,7 @@ class WizardUI(ABC):
         """Show a list of items, which may be empty."""
 
     @abstractmethod
-    def show_digest(self, digest: bytes) -> None:
+    def show_digest(self, digest: bytes, /) -> None:
         """Show a fingerprint to read aloud."""
 
     @abstractmethod
