@@ -179,7 +179,9 @@ def test_inspect_truncates_lists_to_six_items_without_all_flag(tmp_path, length:
 
 
 def test_bench_reports_time_per_ballot_and_speedup_over_naive(monkeypatch) -> None:
-    monkeypatch.setattr(bench, "in_turns", lambda tasks, *_: {name: SECONDS.get(name, 2.0) for name in tasks})
+    monkeypatch.setattr(
+        bench, "time_interleaved", lambda tasks, *_: {name: SECONDS.get(name, 2.0) for name in tasks}
+    )
     found = json.loads(succeed("bench", "--parameters", "toy-512", "--lists", 2, "--ballots", 2, "--json"))
     assert found["naive"] == {"prove_ms": 8000, "verify_ms": 4000}
     assert {name: (one["ms"], one["times"]) for name, one in found["figures"].items()} == {

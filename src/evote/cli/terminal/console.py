@@ -49,7 +49,7 @@ def format_digest(digest: bytes) -> str:
     return digest.hex(" ", -2)
 
 
-def say_digest(digest: bytes, title: LiteralString = "", /, **values: object) -> None:
+def say_digest(digest: bytes, title: LiteralString = "", **values: object) -> None:
     """Print a title, if given, and a digest for reading aloud, in lines of four groups of four hexadecimal digits."""
     if title:
         say(title, **values)
