@@ -35,7 +35,7 @@ from evote.wizard.runner import GuidedStep, QuitSession
 from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
 from evote.wizard.tally import TallySession
 from evote.wizard.trustee import run_trustee_session
-from evote.wizard.ui import GoBack
+from evote.wizard.ui import GoBack, current_ui
 from support.honest_server import ROLL
 from support.simulator import contest, draft
 
@@ -274,12 +274,12 @@ def test_trustee_wizard_destroys_key_share_only_after_two_confirmations(at, stic
     succeed("export", folder, stick)
     file, before = share(folder), contents(stick)
     with answering(file, "no"), pytest.raises(QuitSession):
-        run_trustee_session(stick)
+        run_trustee_session(stick, current_ui())
     with answering(file, "yes", code_of("moreau"), "no"):
-        run_trustee_session(stick)
+        run_trustee_session(stick, current_ui())
     assert (file.exists(), contents(stick)) == (True, before)
     with answering(file, "yes", code_of("moreau"), "yes"):
-        run_trustee_session(stick)
+        run_trustee_session(stick, current_ui())
     statement = ShareDestruction.from_bytes((inbox_folder(stick, "moreau") / "destroyed.json").read_bytes())
     assert (file.exists(), statement.method) == (False, "overwritten")
 
@@ -289,15 +289,15 @@ def test_trustee_wizard_requires_exactly_one_key_share_in_folder(at, stick, tmp_
     succeed("export", folder, stick)
     own.mkdir()
     with answering(own, "Later") as seen, pytest.raises(QuitSession):
-        run_trustee_session(stick)
+        run_trustee_session(stick, current_ui())
     assert "holds no share of this election" in seen.text
     shutil.copy(share(folder), own)
     with answering(own) as seen:
-        run_trustee_session(stick)
+        run_trustee_session(stick, current_ui())
     assert "Nothing for Philippe Moreau (delegate) to do now." in seen.text
     shutil.copy(share(folder, "petit"), own)
     with answering(own, "Later") as seen, pytest.raises(QuitSession):
-        run_trustee_session(stick)
+        run_trustee_session(stick, current_ui())
     assert "holds 2 share files" in seen.text
 
 
