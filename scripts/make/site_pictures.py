@@ -75,8 +75,7 @@ def busy_election(folder: Path) -> None:
 def election_of_questions(folder: Path) -> None:
     """Make an election for a works council and a board, with a crowd that has voted."""
     from evote.demo.scripted_bureau import plan_answers
-    from evote.manifest.question_templates import board, works_council
-    from evote.manifest.templates import bureau_policy, template_draft
+    from evote.manifest.templates import board, bureau_policy, template_draft, works_council
     from voting_site.demo import make_from_draft
 
     contests = (works_council(0).contests[0], *board(0).contests)

@@ -158,7 +158,7 @@ def hour_in_words(seconds: int) -> Phrase:
     )
 
 
-def odd_offset(written: datetime) -> Phrase | None:
+def utc_offset_warning(written: datetime) -> Phrase | None:
     """Return a warning if a time's UTC offset differs from the local one on that day."""
     local = written.astimezone(display_zone())
     if local.utcoffset() == written.utcoffset():

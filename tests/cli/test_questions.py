@@ -16,8 +16,7 @@ import pytest
 from evote import Office
 from evote.board.draft_file import read_draft, write_draft
 from evote.encoding import canonical_json
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import QUESTION_TEMPLATES, bureau_policy
 from evote.office.count.pipeline import Outcome
 from evote.storage.files import write_durably
 from support.rolls import voter_ids
@@ -294,7 +293,7 @@ def test_candidate_tie_is_drawn_and_second_round_excludes_elected(
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize("template", sorted(KINDS))
+@pytest.mark.parametrize("template", sorted(QUESTION_TEMPLATES))
 def test_demo_of_every_template_ends_verified(tmp_path: Path, template: str) -> None:
     said = succeed("demo", tmp_path / "e", "--template", template, "--parameters", "toy-512", "--voters", 8)
     assert re.search(r"counts? match(es)? what the synthetic voters chose", said)

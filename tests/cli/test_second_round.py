@@ -13,8 +13,7 @@ import pytest
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from evote.errors import NotOpen
 from evote.manifest import Draft
-from evote.manifest.question_templates import works_council
-from evote.manifest.templates import bureau_policy, template_draft
+from evote.manifest.templates import bureau_policy, template_draft, works_council
 from support.forgery import refused
 from support.rolls import voter_ids
 from support.shared import built_once

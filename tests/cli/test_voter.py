@@ -16,7 +16,7 @@ from click.testing import CliRunner
 from evote.ballot import Choice
 from evote.cli import main
 from evote.cli import voter as voter_commands
-from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import QUESTION_TEMPLATES
 from support.simulator import OPENS
 
 from .conftest import DAY, contents, on_both_terminals, run, succeed
@@ -190,7 +190,7 @@ def test_check_exits_1_for_unpublished_tracking_code_and_3_for_overdue_reference
 
 
 def test_vote_repeats_each_question_until_answer_is_valid(monkeypatch) -> None:
-    contest = KINDS["referendum"](OPENS).contests[0]
+    contest = QUESTION_TEMPLATES["referendum"](OPENS).contests[0]
     answers = [one.ids[-1] for one in contest.questions]
     typed = iter(["no-such-option", *answers])
     monkeypatch.setattr(voter_commands, "ask_without_echo", lambda *_: next(typed))

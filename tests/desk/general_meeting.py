@@ -9,7 +9,7 @@ from pathlib import Path
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from evote.demo.scripted_bureau import hold_ceremony
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from support.desk_client import NOW, Desk, Laptop
 from support.desk_data import STICKS, electors_table
 from support.desk_wizard import Room
@@ -80,7 +80,7 @@ def votes_in(office: Office) -> list[tuple[int, ...]]:
 
 def deal_by_command(at: Laptop) -> None:
     """Make another, small election, whose key a command has dealt: its share files are all in one folder."""
-    office = at.open("dealt", small(NOW).replace(parameters="toy-512", event="dealt"))
+    office = at.open("dealt", small_list_election(NOW).replace(parameters="toy-512", event="dealt"))
     office.import_roll([{"voter_id": "1", "name": "A"}])
     hold_ceremony(office.folder)
 

@@ -9,8 +9,7 @@ import pytest
 
 from evote.errors import EvoteError
 from evote.manifest import Draft
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import made_up, small
+from evote.manifest.templates import QUESTION_TEMPLATES, invent_candidates, small_list_election
 from support.desk_client import NOW
 from voting_site.desk import ballot_form
 from voting_site.desk.attachments import save_pdf
@@ -29,7 +28,7 @@ def page_of(draft: Draft) -> list[BallotForm]:
 
 def read(ballots: list[BallotForm], *rows: str) -> int:
     """Read a table into a template's page, whose candidates give way."""
-    invented = {one.name for one in made_up(1, 30)}
+    invented = {one.name for one in invent_candidates(1, 30)}
     return len(fill_from_table(ballots, "\n".join(rows).encode(), invented).names)
 
 
@@ -38,20 +37,20 @@ def lists_of(ballot: BallotForm) -> list[tuple[str, list[str]]]:
 
 
 def test_imported_candidates_are_ordered_by_position_column() -> None:
-    page = page_of(small(NOW))
+    page = page_of(small_list_election(NOW))
     rows = ("Z;Abel;10", "A;Duc;2", "Z;Roy;1", "Z;Lys;2", "A;Val;1")
     assert read(page, "Liste;Nom;Position", *rows) == 5
     assert lists_of(page[0]) == [("Z", ["Roy", "Lys", "Abel"]), ("A", ["Val", "Duc"])]
 
 
 def test_imported_candidates_keep_row_order_without_position_column() -> None:
-    page = page_of(small(NOW))
+    page = page_of(small_list_election(NOW))
     read(page, "Liste;Nom;Prénom;Rang d'âge", "Z;Roy;Zoé;2", "z;Abel;Ada;1")
     assert lists_of(page[0]) == [("Z", ["Zoé Roy ; 2", "Ada Abel ; 1"])]
 
 
 def test_reimported_candidate_list_keeps_id_and_statement() -> None:
-    page = page_of(small(NOW))
+    page = page_of(small_list_election(NOW))
     page[0].parts[0].parts[1].statement = "b.pdf"
     read(page, "Liste;Nom de la liste;Nom", "b;LISTE B;Roy", "c;Liste C;Duc")
     assert page[0].parts[0].parts == [
@@ -61,7 +60,7 @@ def test_reimported_candidate_list_keeps_id_and_statement() -> None:
 
 
 def test_imported_candidates_are_grouped_only_by_list_column() -> None:
-    page = page_of(KINDS["order"](NOW))
+    page = page_of(QUESTION_TEMPLATES["order"](NOW))
     read(page, "Nom;Prénom", "Roy;Ada", "Duc;Bo")
     assert page[0].parts[0].lines == "Ada Roy\nBo Duc"
     page[0].parts[0].lines = ""
@@ -70,14 +69,14 @@ def test_imported_candidates_are_grouped_only_by_list_column() -> None:
 
 
 def test_candidate_import_changes_only_named_contest() -> None:
-    page, before = page_of(draft := KINDS["works-council"](NOW)), page_of(draft)
+    page, before = page_of(draft := QUESTION_TEMPLATES["works-council"](NOW)), page_of(draft)
     read(page, "Scrutin;Liste;Nom", "suppléants;A;Roy")
     assert (page[0], lists_of(page[1])) == (before[0], [("A", ["Roy"])])
 
 
 @pytest.mark.parametrize("contest", ["Membres", "Trésorier", "Titulaires cadres"])
 def test_candidate_import_with_ambiguous_or_unknown_contest_changes_nothing(contest: str) -> None:
-    page = page_of(draft := KINDS["works-council"](NOW))
+    page = page_of(draft := QUESTION_TEMPLATES["works-council"](NOW))
     with pytest.raises(EvoteError, match="line 3"):
         read(page, "Scrutin;Liste;Nom", "Titulaires;A;Roy", f"{contest};A;Duc")
     assert page == page_of(draft)
@@ -91,7 +90,7 @@ def test_candidate_import_prefers_exact_contest_title_match() -> None:
 
 def test_candidate_import_into_referendum_is_rejected() -> None:
     with pytest.raises(FormError, match="No question here has candidates"):
-        read(page_of(KINDS["referendum"](NOW)), "Liste;Nom", "A;Roy")
+        read(page_of(QUESTION_TEMPLATES["referendum"](NOW)), "Liste;Nom", "A;Roy")
 
 
 @pytest.mark.parametrize(
@@ -110,7 +109,7 @@ def test_candidate_line_is_parsed_into_names_and_ages(line: str, people: list[tu
 
 
 def test_ballot_form_never_removes_last_contest_question_or_list() -> None:
-    page = page_of(KINDS["works-council"](NOW))
+    page = page_of(QUESTION_TEMPLATES["works-council"](NOW))
     assert ballot_form.rearrange(page, "remove b1-0-1") == "b1-0"
     assert [len(lists_of(one)) for one in page] == [3, 2]
     for key in ("b0", "b1", "b1-0", "b1-0-0", "b1-0-2"):
@@ -121,7 +120,7 @@ def test_ballot_form_never_removes_last_contest_question_or_list() -> None:
 
 
 def test_only_added_motion_defaults_to_majority_requirement() -> None:
-    page = page_of(KINDS["board"](NOW))
+    page = page_of(QUESTION_TEMPLATES["board"](NOW))
     assert [ballot_form.rearrange(page, f"{one} b0") for one in ("answers", "names")] == ["b0-1", "b0-2"]
     assert [(one.majority, one.quorum) for one in page[0].parts[1:]] == [("1/2", "0/1"), ("0/1", "0/1")]
 
@@ -137,7 +136,7 @@ def test_default_tie_rule_is_age_only_for_works_council() -> None:
 
 
 def test_renaming_contest_or_list_keeps_ids_and_updates_derived_names(tmp_path: Path) -> None:
-    page = page_of(draft := small(NOW))
+    page = page_of(draft := small_list_election(NOW))
     page[0].title, page[0].college, page[0].parts[0].parts[0].name = "Conseil", "Cadres", "Avenir"
     page[0].parts[0].parts += [
         OptionForm(name="Liste A", people="Ada Roy"),
@@ -159,7 +158,7 @@ def test_renaming_contest_or_list_keeps_ids_and_updates_derived_names(tmp_path: 
 
 
 def test_renaming_contest_keeps_custom_name_of_elected_body(tmp_path: Path) -> None:
-    page = page_of(draft := KINDS["works-council"](NOW))
+    page = page_of(draft := QUESTION_TEMPLATES["works-council"](NOW))
     page[0].title = "Cadres"
     contest = with_ballots(tmp_path, draft, page).contests[0]
     assert (contest.body, contest.questions[0].title) == ("Comité social et économique", "Cadres")
@@ -171,7 +170,7 @@ def test_renaming_contest_keeps_custom_name_of_elected_body(tmp_path: Path) -> N
 def test_selection_limit_defaults_to_number_of_seats(
     tmp_path: Path, seats: str, typed: str, most: int
 ) -> None:
-    page = page_of(draft := KINDS["association"](NOW))
+    page = page_of(draft := QUESTION_TEMPLATES["association"](NOW))
     page[0].parts[2].seats, page[0].parts[2].most = seats, typed
     question = with_ballots(tmp_path, draft, page).contests[0].questions[2]
     assert (question.seats, question.least, question.most) == (int(seats), 1, most)
@@ -179,21 +178,21 @@ def test_selection_limit_defaults_to_number_of_seats(
 
 
 def test_invalid_birth_date_error_names_first_affected_candidate(tmp_path: Path) -> None:
-    page = page_of(draft := KINDS["board"](NOW))
+    page = page_of(draft := QUESTION_TEMPLATES["board"](NOW))
     page[0].parts[0].lines = "Ada ; 13/1/1970\nBo ; 31/02/1964\nCy ; 32/01/1964"
     with pytest.raises(FormError, match=r"^Bo: "):
         with_ballots(tmp_path, draft, page)
 
 
 def test_ballot_form_with_changed_question_kind_is_rejected(tmp_path: Path) -> None:
-    page = page_of(draft := KINDS["referendum"](NOW))
+    page = page_of(draft := QUESTION_TEMPLATES["referendum"](NOW))
     page[0].parts[0].kind = "grades"
     with pytest.raises(FormError, match="changed elsewhere"):
         with_ballots(tmp_path, draft, page)
 
 
 def test_new_list_statement_replaces_previous_statement(tmp_path: Path) -> None:
-    draft = small(NOW)
+    draft = small_list_election(NOW)
     (tmp_path / "professions").mkdir()
     for data in (b"%PDF-1", b"\n%PDF-2"):
         page = page_of(draft)

@@ -12,8 +12,7 @@ from bs4 import BeautifulSoup
 
 from evote import Office
 from evote.manifest import Draft
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import small
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop
 from support.desk_data import PDF, candidates_table
 
@@ -27,7 +26,7 @@ EXAMPLES = {
 }
 """The result rules of each ballot of a new election."""
 ADDED = {"answers": "answer", "names": "most-votes", "grades": "counts"}
-TEMPLATES = KINDS | {"lists": small}
+TEMPLATES = QUESTION_TEMPLATES | {"lists": small_list_election}
 OPTIONAL = ("most", "other_majority", "other_quorum", "details", "affiliation", "unions")
 Shape = list[list[tuple[str, int]]]
 """For each question of each ballot, its rule and its number of options."""
@@ -121,7 +120,7 @@ def test_every_ballot_form_button_leads_to_a_savable_draft(
 
 
 def test_added_questions_are_saved_and_existing_questions_unchanged(at: Laptop) -> None:
-    office = at.open("added", draft := KINDS["referendum"](NOW))
+    office = at.open("added", draft := QUESTION_TEMPLATES["referendum"](NOW))
     at.step("ballots/").press("Add a yes-or-no question")
     at.fill({"b0-3-title": "Horaires", "b0-3-majority": "2/3", "b0-3-quorum": "1/2"})
     at.press("Add an election of people")
@@ -147,7 +146,7 @@ def test_added_questions_are_saved_and_existing_questions_unchanged(at: Laptop) 
 
 def test_sole_remaining_question_takes_contest_title(at: Laptop) -> None:
     """The page has no field for its own title then."""
-    office = at.open("alone", KINDS["board"](NOW))
+    office = at.open("alone", QUESTION_TEMPLATES["board"](NOW))
     complete(do(at.step("ballots/").press("Add an election of people"), "remove b0-0"))
     assert not at.save().alert
     (question,) = office.draft.questions.values()
@@ -199,12 +198,12 @@ def test_rejected_ballot_form_marks_field_and_keeps_input(at: Laptop, kind: str)
 
 
 def test_ballot_form_saves_seat_allocation_rules(at: Laptop) -> None:
-    council = at.open("council", KINDS["works-council"](NOW))
+    council = at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     at.step("ballots/").save({"b0-0-struck": "by-votes", "b0-0-quorum": "0/1", "b0-0-tie": "lot"})
     rule, other = (one.result for one in council.draft.questions.values())
     assert (rule.struck, rule.quorum.numerator, rule.tie_rule) == ("by-votes", 0, ("most-votes", "lot"))
     assert (other.struck, other.quorum.numerator) == ("behind", 1)
-    lists = at.open("lists", small(NOW))
+    lists = at.open("lists", small_list_election(NOW))
     at.step("ballots/").save({"b0-0-method": "largest-remainder", "b0-0-seats": 2})
     assert (lists.draft.contests[0].method, lists.draft.contests[0].seats) == ("largest-remainder", 2)
 
@@ -252,7 +251,7 @@ def test_list_statement_pdf_can_be_attached_previewed_and_removed(at: Laptop, ki
 
 
 def test_rejected_statement_upload_keeps_other_uploads(at: Laptop) -> None:
-    office = at.open("statements", small(NOW))
+    office = at.open("statements", small_list_election(NOW))
     at.step("ballots/").save({"b0-0-0-file": ("a.gif", b"GIF89a"), "b0-0-1-file": ("b.pdf", PDF)})
     assert "not a PDF" in at.alert
     at.save()
@@ -260,7 +259,7 @@ def test_rejected_statement_upload_keeps_other_uploads(at: Laptop) -> None:
 
 
 def test_uploaded_manifest_requires_missing_statement_file_before_saving(at: Laptop, tmp_path: Path) -> None:
-    office = Office.create(tmp_path / "made", small(NOW).replace(event="Ouvert"))
+    office = Office.create(tmp_path / "made", small_list_election(NOW).replace(event="Ouvert"))
     (tmp_path / "a.pdf").write_bytes(PDF)
     office.add_profession("comite", "liste-a", tmp_path / "a.pdf")
     assert "not JSON" in at.go("new/").fill(manifest=("a.json", b"[")).press("Open this file").alert

@@ -10,17 +10,16 @@ import pytest
 import time_machine
 
 from desk import general_meeting
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import cspm_2024, small
+from evote.manifest.templates import QUESTION_TEMPLATES, cspm_2024, small_list_election
 from evote.params import DEFAULT_PARAMETERS
 from support.desk_client import NOW, Laptop, laptop
 from support.desk_data import HOLDERS
 from support.form_client import text_of
 
 
-@pytest.mark.parametrize("kind", [*KINDS, pytest.param("cspm", marks=pytest.mark.e2e), "small"])
+@pytest.mark.parametrize("kind", [*QUESTION_TEMPLATES, pytest.param("cspm", marks=pytest.mark.e2e), "small"])
 def test_saving_unchanged_forms_leaves_draft_unchanged(at: Laptop, kind: str) -> None:
-    draft = (KINDS | {"cspm": cspm_2024, "small": small})[kind](NOW)
+    draft = (QUESTION_TEMPLATES | {"cspm": cspm_2024, "small": small_list_election})[kind](NOW)
     office = at.open("same", draft)
     for name in ("ballots/", "hours/", "bureau/"):
         assert at.step(name).save().path.endswith("/review/"), at.text
@@ -151,14 +150,14 @@ def test_prepared_election_can_be_listed_reviewed_previewed_and_downloaded(stage
 
 
 def test_ballot_preview_shows_selected_contest(at: Laptop) -> None:
-    at.open("council", KINDS["works-council"](NOW))
+    at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     assert text_of(at.step("preview/").page.h1) == "Membres titulaires"
     assert text_of(at.follow("Membres suppléants").page.h1) == "Membres suppléants"
 
 
 def test_unreadable_election_does_not_hide_other_elections(at: Laptop) -> None:
     at.begin("board", "Lisible")
-    (at.open("broken", small(NOW)).folder / "manifest.json").write_text("{")
+    (at.open("broken", small_list_election(NOW)).folder / "manifest.json").write_text("{")
     assert at.step().response.status_code == 409
     assert "The folder “broken” cannot be read." in at.go().text
     assert at.follow("Continue preparing").path.endswith("/lisible/ballots/")
@@ -204,7 +203,7 @@ def test_saving_a_form_redirects_to_first_unfinished_step(at: Laptop) -> None:
 
 
 def test_renaming_election_keeps_custom_manifest_title(at: Laptop) -> None:
-    office = at.open("council", KINDS["works-council"](NOW))
+    office = at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     at.step("name/").save({"title": "Autre", "organiser": "Club"})
     assert (office.draft.event, office.draft.title) == ("Autre", "CSE")
     assert at.step("name/").field("organiser")["value"] == "Club"
@@ -217,7 +216,7 @@ def test_new_election_does_not_replace_untouched_draft_with_other_name(at: Lapto
 
 
 def test_draft_cannot_be_renamed_or_deleted_while_wizard_runs(at: Laptop) -> None:
-    office = at.open("small", draft := small(NOW))
+    office = at.open("small", draft := small_list_election(NOW))
     at.press("Start the session")
     assert "Pause it before" in at.post("name/", title="Autre").alert
     assert (at.post("delete/").elections, office.draft) == (["small"], draft)

@@ -11,7 +11,7 @@ import pytest
 from django.test import override_settings
 
 from evote.errors import WrongFile
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from evote.storage.files import try_lock
 from support.desk_client import NOW, Laptop
 from voting_site.desk import elections, local_test_site, transfer_file
@@ -20,7 +20,7 @@ from voting_site.desk.form_errors import FormError
 from voting_site.desk.usb_drives import mounted_drives
 
 pytestmark = pytest.mark.usefixtures("english")
-DRAFT = small(NOW).replace(parameters="toy-512")
+DRAFT = small_list_election(NOW).replace(parameters="toy-512")
 
 
 def noted(at: Laptop, name: str, **notes: object) -> DeskElection:

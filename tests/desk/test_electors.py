@@ -7,8 +7,7 @@ import re
 
 import pytest
 
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import small
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
 from support.form_client import text_of
@@ -19,7 +18,7 @@ from voting_site.desk.elections import DeskElection
 
 
 def colleges(at: Laptop, name: str, *ballots: tuple[str, str]) -> Laptop:
-    draft = small(NOW)
+    draft = small_list_election(NOW)
     contests = [
         draft.contests[0].replace(id="-".join(title.lower().split()), title=title, college=college)
         for title, college in ballots
@@ -119,7 +118,7 @@ def test_roll_template_has_one_voter_per_college(at: Laptop) -> None:
 
 
 def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
-    at.open("again", KINDS["referendum"](NOW))
+    at.open("again", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read(b"Nom;Mail\nA;a@example.org\n").step("ballots/").press("Add another ballot")
     at.fill({f"b1-{number}-title": f"Question {number}" for number in range(3)}).save({"b1-title": "Second"})
     assert at.path.endswith("/review/")
@@ -148,7 +147,7 @@ def table_of(*rows: str) -> voter_table.VoterTable:
 def test_roll_rows_are_invalid_only_beyond_each_limit(
     english, rows: list[str], wrong: dict[str, str]
 ) -> None:
-    found = voter_table.row_errors(table_of("Matricule;Nom;Mail", *rows), small(NOW))
+    found = voter_table.row_errors(table_of("Matricule;Nom;Mail", *rows), small_list_election(NOW))
     assert {one.line: one.column for one in found} == wrong
 
 
@@ -156,7 +155,10 @@ def test_roll_corrections_change_only_submitted_rows(english) -> None:
     table = table_of("Matricule;Nom;Mail", *(f"{one};N{one};{one}@example.org;x" for one in (1, 2, 3)))
     voter_table.apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
     assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
-    assert (list(table.rows), [one.line for one in voter_table.row_errors(table, small(NOW))]) == (
+    assert (
+        list(table.rows),
+        [one.line for one in voter_table.row_errors(table, small_list_election(NOW))],
+    ) == (
         ["2", "4"],
         ["4"],
     )

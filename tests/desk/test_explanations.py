@@ -5,15 +5,14 @@ from __future__ import annotations
 
 import pytest
 
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import small
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop
 
 OLDEST = {"b0-0-seats": 1, "b0-0-tie": "oldest-candidate"}
 
 
 def test_desk_explains_full_tie_break_rule(at: Laptop) -> None:
-    at.open("council", KINDS["works-council"](NOW))
+    at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     assert "the list with the most votes, then to the oldest candidate." in at.step("review/").text
     assert "first to the list with the most votes, and if" in at.step("ballots/").press("Add a list").text
 
@@ -22,7 +21,7 @@ def test_desk_explains_full_tie_break_rule(at: Laptop) -> None:
 def test_review_page_warns_when_joint_list_split_is_not_100_percent(
     at: Laptop, one: int, other: int, odd: bool
 ) -> None:
-    at.open("joint", small(NOW))
+    at.open("joint", small_list_election(NOW))
     at.step("ballots/").save({"b0-0-0-unions": f"Alpha ; {one}\nBeta ; {other}"})
     assert "Beta" in at.text
     assert ("not 100" in at.text) == odd
@@ -94,7 +93,7 @@ def test_review_page_shows_barred_winner_as_error_instead_of_warning(
     monkeypatch.setattr(
         "voting_site.desk.review.already_elected", lambda *_: ["Ada is elected", "Bo is elected"]
     )
-    at.open("again", small(NOW))
+    at.open("again", small_list_election(NOW))
     notices = at.step("review/").page.select(".notice")
     assert [(one["class"][1], one.text.split()[0]) for one in notices if "is elected" in one.text] == [
         ("bad", "Ada"),

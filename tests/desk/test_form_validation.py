@@ -10,7 +10,7 @@ import pytest
 import time_machine
 
 from evote.languages import using_zone
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from evote.params import MAX_GROUP_SIZE
 from evote.tables import BadLine
 from support.desk_client import NOW
@@ -19,7 +19,7 @@ from voting_site.desk.form_errors import FormError
 from voting_site.desk.trustees_page import BureauForm
 
 pytestmark = pytest.mark.usefixtures("english")
-POLICY = small(NOW).policy
+POLICY = small_list_election(NOW).policy
 
 
 def test_text_field_normalises_spaces_and_rejects_long_empty_or_invisible_text() -> None:
@@ -82,15 +82,15 @@ def test_timetable_form_accepts_times_only_within_limits(
 ) -> None:
     if refusal:
         with pytest.raises(FormError, match=refusal[1]) as wrong:
-            timetable.with_hours(small(NOW), form)
+            timetable.with_hours(small_list_election(NOW), form)
         assert wrong.value.field_id == refusal[0]
     else:
         with using_zone("UTC"):
-            assert timetable.to_fields(timetable.with_hours(small(NOW), form)) == form
+            assert timetable.to_fields(timetable.with_hours(small_list_election(NOW), form)) == form
 
 
 def test_timetable_form_keeps_seconds_of_unchanged_time() -> None:
-    draft = small(NOW + 7)
+    draft = small_list_election(NOW + 7)
     with using_zone("Asia/Tokyo"):
         form = timetable.to_fields(draft)
     assert form == hours("2099-01-01 18:00", "2099-01-02 02:00", "Asia/Tokyo")

@@ -8,8 +8,7 @@ from datetime import UTC, datetime
 import pytest
 import time_machine
 
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import small
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop
 from support.desk_data import workbook
 from support.form_client import text_of
@@ -52,7 +51,7 @@ def test_substitute_contest_is_paired_with_full_members_of_same_college(at: Lapt
 
 
 def test_review_rejects_two_spellings_of_a_candidate_in_one_college(at: Laptop) -> None:
-    at.open("council", KINDS["works-council"](NOW))
+    at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     at.step("ballots/").press("Remove list 3").press("Remove list 2").press("Remove list 3").press(
         "Remove list 2"
     )
@@ -107,14 +106,14 @@ def test_works_council_list_with_more_candidates_than_seats_is_rejected(at: Lapt
 
 
 def test_review_rejects_stored_draft_with_more_list_candidates_than_seats(at: Laptop) -> None:
-    name, question = (draft := KINDS["works-council"](NOW)).question("titulaires")
+    name, question = (draft := QUESTION_TEMPLATES["works-council"](NOW)).question("titulaires")
     at.open("long", draft.with_question(name, question.replace(result=question.result.replace(seats=3))))
     assert "Syndicat A of Membres titulaires has 4 names for 3 seats" in at.step("review/").text
     assert at.press("This is correct").alert
 
 
 def test_example_candidates_are_rejected_in_real_election(at: Laptop) -> None:
-    at.open("made-up", KINDS["board"](NOW).replace(mode="REAL"))
+    at.open("made-up", QUESTION_TEMPLATES["board"](NOW).replace(mode="REAL"))
     assert "invented candidates" in at.step("review/").press("This is correct").text
     assert "made-up name" in at.step("ballots/").save().alert
     at.begin("lists", trial=False)
@@ -195,7 +194,7 @@ def test_damaged_spreadsheet_cell_is_offered_for_correction(at: Laptop, cell: st
 def test_stale_tab_overwrites_newer_save_only_after_warning(
     at: Laptop, page: str, newer: dict, stale: dict
 ) -> None:
-    office = at.open("tabs", small(NOW))
+    office = at.open("tabs", small_list_election(NOW))
     tab = at.step(page).response
     draft = at.save(newer).office.draft
     assert not at._show(tab).save(newer).alert  # a double click
@@ -209,7 +208,7 @@ def test_stale_tab_overwrites_newer_save_only_after_warning(
 
 
 def test_roll_correction_and_approval_from_stale_tab_are_rejected(at: Laptop) -> None:
-    at.open("tabs", small(NOW))
+    at.open("tabs", small_list_election(NOW))
     review, tab = at.step("review/").response, at.step("electors/").read(b"Nom;Mail\nA;x\n").response
     at.read(b"Nom;Mail\nB;b@example.org\n")
     assert (
@@ -228,7 +227,7 @@ def chosen(at: Laptop) -> str:
 
 
 def test_withholding_small_counts_requires_ten_voters_on_roll(at: Laptop) -> None:
-    office = at.open("meeting", KINDS["referendum"](NOW))
+    office = at.open("meeting", QUESTION_TEMPLATES["referendum"](NOW))
     assert chosen(at.step("electors/").read(roll(*9 * [1])).press("Continue")) == "publish"
     assert "could never have a result" in at.fill(small="withhold").press("This is correct").alert
     at.step("electors/").read(roll(*10 * [1])).press("Continue").fill(small="withhold").press(
@@ -238,7 +237,7 @@ def test_withholding_small_counts_requires_ten_voters_on_roll(at: Laptop) -> Non
 
 
 def test_revealing_vote_weights_require_organiser_consent_to_publish(at: Laptop) -> None:
-    office = at.open("weights", KINDS["referendum"](NOW))
+    office = at.open("weights", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read(roll(*(2**power for power in range(8))))
     assert not office.draft.contests[0].accept_small
     assert "In preparation" in at.step().text
@@ -249,7 +248,7 @@ def test_revealing_vote_weights_require_organiser_consent_to_publish(at: Laptop)
 
 
 def test_desk_warns_before_sealing_when_voters_cannot_sign_in(at: Laptop) -> None:
-    at.open("terminal", small(NOW)).import_roll([{"voter_id": "1", "name": "Ada"}])
+    at.open("terminal", small_list_election(NOW)).import_roll([{"voter_id": "1", "name": "Ada"}])
     for page in ("electors/", "review/", ""):
         assert "Nobody can sign in" in at.step(page).text
     assert "Nobody can sign in" in text_of(

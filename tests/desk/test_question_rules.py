@@ -7,9 +7,8 @@ import hashlib
 
 import pytest
 
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import small
-from evote.seats.motions import motion_result
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.seats.majority import motion_result
 from support.desk_client import NOW, Laptop
 from support.desk_data import PDF
 from support.form_client import text_of
@@ -105,7 +104,7 @@ def test_answer_named_blank_is_rejected(at: Laptop) -> None:
 @pytest.mark.parametrize("stored", [False, True])
 def test_majority_election_replaces_empty_selection_with_blank_option(at: Laptop, stored: bool) -> None:
     if stored:
-        name, question = (draft := KINDS["board"](NOW)).question("conseil")
+        name, question = (draft := QUESTION_TEMPLATES["board"](NOW)).question("conseil")
         at.open("old", draft.with_question(name, question.replace(least=0, blank=False)))
         at.step("ballots/").save()
     else:
@@ -118,7 +117,7 @@ def test_majority_election_replaces_empty_selection_with_blank_option(at: Laptop
 
 
 def test_list_affiliation_and_union_split_survive_later_saves(at: Laptop) -> None:
-    office = at.open("joint", small(NOW))
+    office = at.open("joint", small_list_election(NOW))
     assert "each union and its share" in at.step("ballots/").save({"b0-0-0-unions": "Alpha 70"}).alert
     assert "two unions or more" in at.save({"b0-0-0-unions": "Alpha ; 70"}).alert
     at.save({"b0-0-0-unions": "Alpha ; 70 %\nBeta ; 30", "b0-0-0-affiliation": "Gamma"})

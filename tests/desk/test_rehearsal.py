@@ -10,7 +10,7 @@ import time_machine
 
 from desk import general_meeting
 from evote.board.ceremony_folder import is_key_dealt
-from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.wizard.runner import QuitSession
 from support.desk_client import NOW, Laptop, laptop
 from support.django_in_process import configured, site_application
@@ -19,7 +19,7 @@ from voting_site.desk.rehearsal import _rehearsal_draft
 
 
 def test_rehearsal_is_tallied_in_a_copy_and_deleted_with_draft(at: Laptop) -> None:
-    office = at.open("licences", draft := KINDS["board"](NOW).replace(mode="REAL"))
+    office = at.open("licences", draft := QUESTION_TEMPLATES["board"](NOW).replace(mode="REAL"))
     at.step("electors/").read("N° de licence;Nom;Courriel\n71;Ada;a@example.org\n".encode())
     rehearsal = at.step().press("Start a rehearsal").office
     assert (at.name, rehearsal.election.manifest.mode) == ("licences-rehearsal", "TEST")
@@ -47,7 +47,7 @@ def test_rehearsal_key_generation_message_gives_no_duration(at: Laptop, monkeypa
         raise QuitSession
 
     monkeypatch.setattr(WizardThread, "working", note)
-    at.open("board", KINDS["board"](NOW))
+    at.open("board", QUESTION_TEMPLATES["board"](NOW))
     at.press("Start a rehearsal")
     assert titles == ["Creating a key"]
 
@@ -90,7 +90,7 @@ def test_trial_site_prints_sign_in_code_for_desk(stage, tmp_path, capsys) -> Non
 
 
 def test_rehearsal_copies_contests_and_bureau_and_lasts_a_week(at: Laptop) -> None:
-    draft = KINDS["works-council"](NOW)
+    draft = QUESTION_TEMPLATES["works-council"](NOW)
     real = draft.replace(mode="REAL", contests=[one.replace(accept_small=False) for one in draft.contests])
     with time_machine.travel(now := NOW - 10**6, tick=False):
         made = _rehearsal_draft(real)
@@ -106,5 +106,5 @@ def test_rehearsal_copies_contests_and_bureau_and_lasts_a_week(at: Laptop) -> No
 
 def test_deleting_draft_keeps_unrelated_election_named_like_its_rehearsal(at: Laptop) -> None:
     for name in ("club-rehearsal", "club"):
-        at.open(name, KINDS["board"](NOW))
+        at.open(name, QUESTION_TEMPLATES["board"](NOW))
     assert at.post("delete/").elections == ["club-rehearsal"]

@@ -16,7 +16,7 @@ from django.core import mail
 
 from desk import general_meeting
 from evote import NotOpen
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from support.desk_client import NOW, Desk, laptop, server
 from support.desk_data import PDF
 from support.form_client import Tab
@@ -84,7 +84,7 @@ def test_election_prepared_on_server_can_be_transferred_to_laptop(tmp_path: Path
 
 def test_server_draft_can_be_renamed_previewed_downloaded_and_deleted(tmp_path: Path) -> None:
     with server(tmp_path) as office:
-        made = office.open("small", small(NOW))
+        made = office.open("small", small_list_election(NOW))
         assert office.step("name/").save({"title": "Autre"}).office.draft.event == "Autre"
         office.step("ballots/").save(
             {"b0-0-0-file": ("a.pdf", PDF + bytes(2 << 20))}
@@ -146,7 +146,7 @@ def test_only_failed_invitations_are_resent(office: Desk) -> None:
 
 def test_untallied_real_election_cannot_be_replaced_online(office: Desk) -> None:
     page = office.path
-    office.open("real", small(NOW).replace(mode="REAL"))
+    office.open("real", small_list_election(NOW).replace(mode="REAL"))
     (office.folder / ONLINE_FILE).write_text(shown := json.dumps({"folder": "real"}))
     assert "The site still shows “Élection du comité”" in office.visit(page).press("Put it online").alert
     assert ((office.folder / ONLINE_FILE).read_text(), voters()) == (shown, [])
@@ -198,7 +198,7 @@ def test_putting_new_election_online_closes_previous_voter_accounts(office: Desk
     from django.contrib.auth.models import User
 
     page = office.path
-    office.open("trial", small(NOW))
+    office.open("trial", small_list_election(NOW))
     office.visit(page).press("Put it online")
     shown = json.loads((office.folder / ONLINE_FILE).read_text())
     assert (shown["folder"], shown["zone"], shown["number_name"]) == (office.name, "UTC", STAFF)

@@ -11,12 +11,12 @@ import time_machine
 from django.test import override_settings
 
 from evote.box import Phase
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from support.desk_client import NOW
 from voting_site.desk import status, wizard_views
 from voting_site.desk.elections import DeskNotes
 
-DRAFT = small(NOW)
+DRAFT = small_list_election(NOW)
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from desk import general_meeting
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from support.desk_client import NOW, Laptop, laptop
 from support.rolls import voter_ids
 from voting_site.desk.elections import DeskElection
@@ -62,7 +62,7 @@ def test_transfer_file_with_forbidden_path_is_rejected(tmp_path: Path, name: str
     with laptop(tmp_path / "one") as at, pytest.MonkeyPatch.context() as patch:
         name = name if name[0] != "/" else f"{tmp_path}{name}"
         patch.setattr("voting_site.desk.transfer_file._chunks", lambda _: [f"{name}\0data".encode(), b""])
-        at.open("small", small(NOW).replace(parameters="toy-512"))
+        at.open("small", small_list_election(NOW).replace(parameters="toy-512"))
         at.post("do/hand-over/")
         parcel, password = at.download("Download the file"), at.page.find(id="password").text
     with laptop(tmp_path / "two") as other:
@@ -72,7 +72,7 @@ def test_transfer_file_with_forbidden_path_is_rejected(tmp_path: Path, name: str
 
 
 def test_hand_over_is_undone_only_once_and_after_confirmation(at: Laptop) -> None:
-    dossier = DeskElection(at.open("small", small(NOW)).folder)
+    dossier = DeskElection(at.open("small", small_list_election(NOW)).folder)
     at.post("do/hand-over/").step("take-back/")
     assert (dossier.notes.away, dossier.notes.journey) == (True, 1)
     at.press("Take it back").post("take-back/")

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from evote.errors import StateError
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from evote.phrases import Phrase
 from evote.wizard.runner import QuitSession
 from evote.wizard.ui import GoBack
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.usefixtures("english")
 
 @pytest.fixture
 def talk(at: Laptop) -> WizardThread:
-    return WizardThread(DeskElection(at.folder / "one"), "en", "Title", small(NOW))
+    return WizardThread(DeskElection(at.folder / "one"), "en", "Title", small_list_election(NOW))
 
 
 def answering(talk: WizardThread, *answers: dict[str, object]) -> list[str]:

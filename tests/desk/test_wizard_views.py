@@ -12,8 +12,7 @@ from desk import general_meeting
 from evote import Office
 from evote.board.ceremony_folder import is_key_dealt
 from evote.errors import StateError
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import small
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop, laptop
 from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, text_of_pdf
 from support.desk_disk_checks import achieved, verify_nothing_in_clear
@@ -23,7 +22,9 @@ from support.waiting import DEADLINE
 
 def start_ceremony(at: Laptop, **changed: str) -> Office:
     """Go to the first question about a small election."""
-    office = at.open("small", renamed(small(NOW)).replace(**changed or {"parameters": "toy-512"}))
+    office = at.open(
+        "small", renamed(small_list_election(NOW)).replace(**changed or {"parameters": "toy-512"})
+    )
     office.import_roll([{"voter_id": "1", "name": "Ada"}])
     at.press("Start the session")
     return office
@@ -121,13 +122,13 @@ def test_declining_election_summary_ends_ceremony_without_key(at: Laptop) -> Non
 
 
 def test_desk_ignores_action_that_is_not_due(at: Laptop) -> None:
-    at.open("early", small(NOW))
+    at.open("early", small_list_election(NOW))
     for deed in ("tally", "minutes", "trustee", "count-rehearsal", "serve", "put-online", "unknown"):
         assert at.post(f"do/{deed}/").path.endswith("/early/")
 
 
 def test_ceremony_without_roll_redirects_to_electors_page(at: Laptop) -> None:
-    at.open("nobody", small(NOW))
+    at.open("nobody", small_list_election(NOW))
     assert at.press("Start the session").press("Yes").path.endswith("/electors/")
 
 
@@ -286,7 +287,7 @@ def test_desk_serves_only_listed_documents_and_no_unoffered_key_share(stage) -> 
 
 
 def test_one_drawing_orders_lists_of_both_works_council_contests(at: Laptop) -> None:
-    office = at.open("council", renamed(KINDS["works-council"](NOW)).replace(mode="REAL"))
+    office = at.open("council", renamed(QUESTION_TEMPLATES["works-council"](NOW)).replace(mode="REAL"))
     office.import_roll([{"voter_id": "1", "name": "Ada", "contests": "titulaires;suppleants"}])
     at.press("Start the session").press("Yes")
     assert "Syndicat A, Syndicat B, Syndicat C, in Membres titulaires, Membres suppléants." in at.text

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from desk import works_council
 from evote import Office
-from evote.manifest.candidate_checks import PLACEHOLDER
-from evote.manifest.question_templates import KINDS
+from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID
+from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.office.setup.second_round import create_second_round
 from support.desk_client import NOW, Laptop, laptop
 from support.rolls import voter_ids
@@ -65,7 +65,9 @@ def test_second_round_created_outside_desk_inherits_voter_emails(stage) -> None:
 def test_origin_suffix_alone_does_not_make_a_second_round(stage) -> None:
     with laptop(stage("council")) as at:
         origin = at.go(works_council.PAGE).office.draft.origin
-        other = Office.create(at.folder / "other", KINDS["board"](NOW).replace(origin=f"{origin}/2"))
+        other = Office.create(
+            at.folder / "other", QUESTION_TEMPLATES["board"](NOW).replace(origin=f"{origin}/2")
+        )
         other.import_roll([{"voter_id": "2", "name": "Ada"}])
         assert "first round" not in at.go("elections/other/ballots/").text
         assert voter_import.imported_table(DeskElection(other.folder)) is None
@@ -79,7 +81,7 @@ def test_rehearsal_completes_with_contest_without_candidates(at: Laptop) -> None
 
 
 def test_review_page_asks_to_replace_placeholder_candidate(at: Laptop) -> None:
-    name, question = (draft := KINDS["board"](NOW)).question("conseil")
-    options = [question.options[0].replace(id=PLACEHOLDER)]
+    name, question = (draft := QUESTION_TEMPLATES["board"](NOW)).question("conseil")
+    options = [question.options[0].replace(id=PLACEHOLDER_OPTION_ID)]
     at.open("empty", draft.with_question(name, question.replace(options=options, most=1)))
     assert "has no candidates yet. Enter them" in at.step("review/").text

@@ -24,7 +24,7 @@ from evote.cli import main
 from evote.errors import REFUSALS
 from evote.keys.dkg.invitation import Invitation
 from evote.manifest import Publication, Timetable
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from evote.office.ceremony.dealing import save_deal
 from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
@@ -33,8 +33,10 @@ from support.simulator import PROFESSION, contest, draft
 from support.witnesses import name_witnesses
 
 NOW = 1_900_000_800
-_BUREAU = small(NOW).policy.groups[0]
-POLICY = small(NOW).policy.replace(groups=(_BUREAU.replace(threshold=2, members=_BUREAU.members[:3]),))
+_BUREAU = small_list_election(NOW).policy.groups[0]
+POLICY = small_list_election(NOW).policy.replace(
+    groups=(_BUREAU.replace(threshold=2, members=_BUREAU.members[:3]),)
+)
 TRUSTEES = [member.id for _, member in POLICY.members]
 
 
@@ -100,7 +102,7 @@ def working_in(folder: Path) -> Iterator[None]:
 def _write_draft_and_inputs(_: StepResult) -> None:
     plan = draft(
         (contest("one", 2, seats=1).replace(tie_rule=("lot",)),),
-        origin=small(NOW).origin,
+        origin=small_list_election(NOW).origin,
         policy=POLICY,
         timetable=Timetable.make(opens=NOW - 60, closes=NOW + 7200, grace_ends=NOW + 7800),
         publication=Publication.make(times=(NOW + 3600,), audience="bureau", delay=600),

@@ -44,8 +44,7 @@ from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.participant import DealMessages
 from evote.keys.share_encryption import open_key_share
 from evote.manifest import Draft, verify_election
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import small
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.office.archive.reader import audit_bundle, open_bundle
 from evote.office.setup.list_import import import_lists
 from evote.office.setup.roll_import import parse_roll
@@ -388,7 +387,12 @@ def all_documents() -> list[bytes]:
     found = chain.from_iterable(documents_in(vectors(name)) for name in ANSWERS)
     published = [data for name, data in record().items() if name.endswith(".json")]
     signature = ActSignature.make(act=bytes(32), trustee="moreau", signature=bytes(64))
-    others = (small(OPENS), signature, site().complaint(), circle().participants[0].result.circle)
+    others = (
+        small_list_election(OPENS),
+        signature,
+        site().complaint(),
+        circle().participants[0].result.circle,
+    )
     published += [path.read_bytes() for path in sorted(asked().record.path.glob("*/*.json"))]
     return [*published, *as_bytes(found), *(one.to_bytes() for one in others)]
 
@@ -453,7 +457,12 @@ def base64url(data: bytes) -> None:
 # What people write and export
 
 
-@target(lambda: [office_draft(), *(make(OPENS).to_bytes() for make in (small, *KINDS.values()))])
+@target(
+    lambda: [
+        office_draft(),
+        *(make(OPENS).to_bytes() for make in (small_list_election, *QUESTION_TEMPLATES.values())),
+    ]
+)
 def drafts(data: bytes) -> None:
     """A manifest as edited."""
     draft = Draft.from_edited_text(data)

@@ -22,7 +22,7 @@ from evote.ballot import Choice
 from evote.encoding import canonical_json
 from evote.manifest import Draft, Drawing, Manifest, drawn_by_hand, verify_manifest
 from evote.manifest.ballot_plan import QuestionCount
-from evote.manifest.candidate_checks import PLACEHOLDER, without_candidates
+from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, without_candidates
 from evote.manifest.draft_completion import complete_draft, format_version
 from evote.manifest.substitute_pairs import find_pairs
 from evote.office.setup.second_round import second_draft
@@ -30,7 +30,7 @@ from evote.protocol.outcome import counting_order, derive_outcome, tie_subject
 from evote.protocol.sums import ContestCount
 from evote.record import file_names
 from evote.record.tally import AnyOutcome
-from evote.seats.audience import union_audience
+from evote.seats.unions import union_audience
 from evote.verify import audit_record
 from evote.verify.report_notes import outdated_rule_notes
 from records import reference_council
@@ -147,7 +147,7 @@ def ballot_of(draft: Draft | None) -> dict[str, tuple[int, dict[str, list[str]]]
             {
                 one.id: [each.name for each in one.candidates]
                 for one in asked.options
-                if one.id != PLACEHOLDER
+                if one.id != PLACEHOLDER_OPTION_ID
             },
         )
         for contest in (draft.contests if draft else ())
@@ -158,7 +158,8 @@ def ballot_of(draft: Draft | None) -> dict[str, tuple[int, dict[str, list[str]]]
 def sealed_again(first: Json, draft: Draft) -> Json:
     """Return the second round's manifest, as it is sealed if nobody new stands."""
     contests = [
-        without_candidates(one) if one.questions[0].ids == (PLACEHOLDER,) else one for one in draft.contests
+        without_candidates(one) if one.questions[0].ids == (PLACEHOLDER_OPTION_ID,) else one
+        for one in draft.contests
     ]
     draft = complete_draft(draft.replace(contests=contests))
     roll = [one for one in first["roll"] if one["unit"] in {each.id for each in contests}]

@@ -17,7 +17,7 @@ import pytest
 import time_machine
 
 from evote.manifest import Election
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from evote.software import client_folder
 from released import commands, names, routes, visiting
 from released.visiting import evote
@@ -71,7 +71,9 @@ def test_released_http_routes_still_exist(tmp_path: Path) -> None:
 
 
 def test_election_base_class_defaults_to_version_1_as_in_release_025168e() -> None:
-    fields = {name: value for name, value in small(1_800_000_000) if name not in ("type", "version")}
+    fields = {
+        name: value for name, value in small_list_election(1_800_000_000) if name not in ("type", "version")
+    }
     assert Election.make(**fields).version == 1
 
 

@@ -17,7 +17,7 @@ from tests.site.test_accessibility import ALWAYS, DEVICES, axe, barriers  # noqa
 from evote.board.record_folder import RecordFolder
 from evote.demo.synthetic_voters import Plan, cast_all
 from evote.documents.record_data import read_contest_result
-from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.record.file_names import minutes_path
 from evote.verify.local_workers import local_engine
 from support.all_question_kinds import (
@@ -313,7 +313,7 @@ def test_question_results_name_winners_and_withhold_small_counts(
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("template", KINDS)
+@pytest.mark.parametrize("template", QUESTION_TEMPLATES)
 def test_site_demo_serves_and_tallies_every_template(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, template: str
 ) -> None:
@@ -326,5 +326,7 @@ def test_site_demo_serves_and_tallies_every_template(
         assert httpx.get(f"{site.url}{contest}.pdf", timeout=PATIENCE).content.startswith(b"%PDF")
         site.count()
         page = httpx.get(f"{site.url}/results/").text
-    assert page.count('class="decided') == sum(len(one.questions) for one in KINDS[template](0).contests)
+    assert page.count('class="decided') == sum(
+        len(one.questions) for one in QUESTION_TEMPLATES[template](0).contests
+    )
     assert ("cerfa.csv" in page) == (template == "works-council")

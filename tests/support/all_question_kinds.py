@@ -6,11 +6,10 @@ from __future__ import annotations
 from evote.demo.synthetic_voters import Plan
 from evote.manifest import Draft, MostVotesRule, Option, Question
 from evote.manifest.contests import QuestionContest
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import bureau_policy, template_draft
+from evote.manifest.templates import QUESTION_TEMPLATES, bureau_policy, template_draft
 
 MARKUP = "<img src=x> & %(chosen)s"
-DRAFTS = [kind(0) for kind in KINDS.values()]
+DRAFTS = [kind(0) for kind in QUESTION_TEMPLATES.values()]
 OWN = QuestionContest.make(
     id="delegues",
     title="Délégués",

@@ -15,7 +15,7 @@ from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
 from evote.keys.dkg.messages import RoundItems, decode_body, encode_body, sign_message
 from evote.keys.dkg.participant import DkgParticipant
 from evote.manifest import Draft, Group, KeyPolicy, Member
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 
 Lie = Callable[[str, RoundItems], object]
 """Is given a round's name and everybody's items before they are posted, and changes the liar's."""
@@ -35,7 +35,7 @@ def bureau_of(size: int, parameters: str = "toy-512") -> Draft:
         Group.make(id="delegates", name="Delegates", threshold=size // 2, members=people[2:]),
     ]
     policy = KeyPolicy.make(groups=groups, shape_rules=())
-    return small(1_800_000_000).replace(mode="TEST", parameters=parameters, policy=policy)
+    return small_list_election(1_800_000_000).replace(mode="TEST", parameters=parameters, policy=policy)
 
 
 def invited(

@@ -6,8 +6,14 @@ from __future__ import annotations
 from evote.demo.synthetic_voters import Plan
 from evote.manifest import AnswerRule, Draft, Option, Partner, Question, QuestionContest, Threshold
 from evote.manifest.candidate_checks import without_candidates
-from evote.manifest.question_templates import association, order, works_council
-from evote.manifest.templates import bureau_policy, small, template_draft
+from evote.manifest.templates import (
+    association,
+    bureau_policy,
+    order,
+    small_list_election,
+    template_draft,
+    works_council,
+)
 
 TEXT = ("Le siège est transféré à Lyon.", "Les articles 2 et 7 sont modifiés <en conséquence>.")
 _JOINT = {"affiliation": "Gamma", "unions": [Partner(name="Alpha", parts=70), Partner(name="Beta", parts=30)]}
@@ -46,7 +52,7 @@ CONTESTS = (
     _changed(_SUBSTITUTES, candidates=[TWICE, NEXT]),
     without_candidates(_FULL.replace(id="cadres", college="Cadres")),
     _MEETING,
-    _changed(small(0).contests[0], **_JOINT),
+    _changed(small_list_election(0).contests[0], **_JOINT),
     *order(0).contests,
 )
 

@@ -25,9 +25,9 @@ from evote.manifest import (
     Unit,
 )
 from evote.manifest.ballot_plan import QuestionCount
-from evote.manifest.question_templates import KINDS
 from evote.manifest.questions import HALF
 from evote.manifest.roll_commitment import RollCommitment
+from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.protocol.minutes import MinutesContext, derive_minutes
 from evote.protocol.outcome import derive_outcome
 from evote.protocol.sums import ClosingPoint, ContestCount
@@ -78,7 +78,7 @@ def college(
 ) -> Held:
     """Return the first round for «titulaires» or «suppléants» of a college; `lists` has each list's ballots."""
     title = f"Membres {kind}"
-    rule = KINDS["works-council"](0, seats=seats).contests[0].questions[0].result
+    rule = QUESTION_TEMPLATES["works-council"](0, seats=seats).contests[0].questions[0].result
     ranks = count(1)
     options = [
         one.replace(candidates=[each.replace(age_rank=next(ranks)) for each in one.candidates])

@@ -22,7 +22,7 @@ from openpyxl import Workbook
 from evote import BallotBox, Choice, RecordFolder, encrypt_ballot, verify_record
 from evote.board.ceremony_folder import read_keys
 from evote.manifest import Timetable
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from evote.office.setup.folder import create_election_folder
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from support.real_mode_drafts import renamed
@@ -95,7 +95,7 @@ def _choosing(bureau: Bureau, *ways: str) -> Iterator[None]:
 
 def _prepare(story: Story, folder: Path) -> dict[str, str]:
     opens = int(time.time()) - 60
-    draft = renamed(small(opens))
+    draft = renamed(small_list_election(opens))
     draft = draft.replace(
         mode="REAL" if story.real else "TEST",
         parameters="evote-3072" if story.real else "toy-512",

@@ -101,7 +101,7 @@ from evote.record.reference import Receipt, Reference, parse_code, short_code, v
 from evote.record.roll import voter_salt
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.seats import ListTally, allocate_seats, votes_of_unions
-from evote.seats.audience import union_audience
+from evote.seats.unions import union_audience
 from evote.tally.combine import open_sum
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
 from evote.verify.dkg import verify_sealed_circle

@@ -10,9 +10,9 @@ import json
 from datetime import datetime
 from typing import Any, Final
 
-from evote.encoding.text import decode_text, text_of
+from evote.encoding.text import decode_text, decode_text_file
 from evote.errors import EncodingError, StateError, WrongFile
-from evote.languages import display_zone, odd_offset
+from evote.languages import display_zone, utc_offset_warning
 from evote.manifest import Draft, Manifest, verify_election
 from evote.phrases import Phrase, printable
 from evote.storage.files import is_file, read_bounded, write_durably
@@ -46,7 +46,9 @@ def odd_hours(directory: Location) -> list[Phrase]:
     Spec: BOX-17
     """
     return [
-        warning for moment in dict.fromkeys(_times_as_written(directory)) if (warning := odd_offset(moment))
+        warning
+        for moment in dict.fromkeys(_times_as_written(directory))
+        if (warning := utc_offset_warning(moment))
     ]
 
 
@@ -92,7 +94,7 @@ def read_draft(directory: LocationLike) -> Draft:
             check="BOX-12",
             subject=DRAFT_FILE,
         )
-    data = text_of(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5").encode()
+    data = decode_text_file(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5").encode()
     try:
         draft = Draft.from_edited_text(data)
     except EncodingError as error:

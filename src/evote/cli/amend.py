@@ -14,7 +14,7 @@ from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import OrderedGroup, actor_option, folder_argument, signed_option
 from evote.documents.act_text import describe_act, local_and_utc_time, name_contests
-from evote.languages import display_zone, odd_offset
+from evote.languages import display_zone, utc_offset_warning
 from evote.notices import notice
 from evote.office.office import Office
 from evote.record.amendments import (
@@ -52,7 +52,7 @@ class TimeParameter(click.ParamType[int]):
         if found is None or ":" not in str(value):
             self.fail(translated("Write the date and time as in 2024-06-18 18:00."), param, ctx)
         if found.tzinfo is not None:
-            if 1 < found.year < 9999 and (doubt := odd_offset(found)):
+            if 1 < found.year < 9999 and (doubt := utc_offset_warning(found)):
                 notice("{doubt}.", doubt=doubt)
             return int(found.timestamp())
         found = found.replace(tzinfo=display_zone())

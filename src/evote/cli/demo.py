@@ -38,8 +38,13 @@ from evote.manifest import Draft, Manifest, Question
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.contests import AnyContest
 from evote.manifest.june_2024_figures import COLLEGES, College
-from evote.manifest.question_templates import KINDS, works_council
-from evote.manifest.templates import bureau_policy, demonstration, replay_2024
+from evote.manifest.templates import (
+    QUESTION_TEMPLATES,
+    bureau_policy,
+    demonstration,
+    replay_2024,
+    works_council,
+)
 from evote.office.count.pipeline import Outcome
 from evote.office.office import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
@@ -72,7 +77,9 @@ def _timed_section(title: LiteralString | Phrase, **values: object) -> Iterator[
 @click.command()
 @click.argument("directory", metavar="[DIR]", required=False, type=FOLDER_PATH)
 @click.option("--replay", type=click.Choice(REPLAYS), help="Replay a real election, at its real size.")
-@click.option("--template", type=click.Choice(sorted(KINDS)), help="Hold an election of another kind.")
+@click.option(
+    "--template", type=click.Choice(sorted(QUESTION_TEMPLATES)), help="Hold an election of another kind."
+)
 @click.option(
     "--voters",
     type=click.IntRange(1, 100_000),
@@ -122,7 +129,9 @@ def demo(
         say(REPLAY_DISCLAIMER)
     elif template:
         draft = (
-            works_council(opens, lists=5, seats=12) if template == "works-council" else KINDS[template](opens)
+            works_council(opens, lists=5, seats=12)
+            if template == "works-council"
+            else QUESTION_TEMPLATES[template](opens)
         )
         draft = draft.replace(parameters=parameters, policy=bureau_policy())
         plan = plan_answers(draft, voters or 60, source)

@@ -34,10 +34,9 @@ from evote.documents.act_text import (
 from evote.documents.question_text import seats_in_words
 from evote.errors import StateError
 from evote.manifest import roll_digest
-from evote.manifest.anonymity import ballots_to_cast, name_unsure
+from evote.manifest.anonymity import ballots_to_cast, describe_turnout_risks
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
-from evote.manifest.question_templates import KINDS
-from evote.manifest.templates import cspm_2024, small
+from evote.manifest.templates import QUESTION_TEMPLATES, cspm_2024, small_list_election
 from evote.office.office import Office
 from evote.office.setup.checklist import candidate_warnings
 from evote.office.setup.folder import create_from_rehearsal
@@ -48,7 +47,7 @@ from evote.wizard.sealing import show_check_list
 
 _HOUR = 3600
 _EARLY = Phrase(" (before the sealed time, mode TEST)")
-_TEMPLATES = {"cspm-2024": cspm_2024, "small": small, **KINDS}
+_TEMPLATES = {"cspm-2024": cspm_2024, "small": small_list_election, **QUESTION_TEMPLATES}
 
 
 @click.command()
@@ -178,7 +177,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     show_lines(describe_hours(manifest))
     show_lines(describe_minimum(manifest))
     minimum = manifest.counting.minimum
-    if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):
+    if unsure := describe_turnout_risks(manifest, manifest.roll, 4 * minimum):
         say("POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)
     say_digest(roll_digest(manifest.roll), "Digest of the roll:")
     say_digest(election.id, "Election id, to compare aloud:")

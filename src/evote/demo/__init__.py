@@ -23,8 +23,7 @@ if TYPE_CHECKING:
     from evote.manifest.june_2024_figures import Turnout, apportion, turnout_2024
     from evote.manifest.templates import bureau_policy as sample_key_policy
     from evote.manifest.templates import demonstration as demonstration_draft
-    from evote.manifest.templates import made_up as invent_candidates
-    from evote.manifest.templates import replay_2024
+    from evote.manifest.templates import invent_candidates, replay_2024
 
 
 __all__ = [

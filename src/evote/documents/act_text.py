@@ -18,8 +18,8 @@ from evote.documents.record_data import ContestResult, read_contest_result
 from evote.documents.works_council import describe_mandates
 from evote.languages import hour_in_words
 from evote.manifest import CandidateList, Contest, Manifest, QuestionContest
-from evote.manifest.anonymity import name_exposed
-from evote.manifest.candidate_checks import namesakes
+from evote.manifest.anonymity import describe_exposed_voters
+from evote.manifest.candidate_checks import namesake_warnings
 from evote.manifest.contests import AnyContest
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
@@ -121,7 +121,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
                 voters=voters,
             )
             yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
-    yield from describe_warnings(namesakes(manifest.questions))
+    yield from describe_warnings(namesake_warnings(manifest.questions))
     yield from describe_minimum(manifest)
     yield from describe_drawings(manifest.drawings, manifest)
     if election.keys.is_distributed:
@@ -163,7 +163,7 @@ def describe_minimum(manifest: Manifest) -> Lines:
             "No minimum number of ballots, so the result may reveal how people voted: {contests}.",
             contests="; ".join(small),
         )
-    if few := name_exposed(manifest):
+    if few := describe_exposed_voters(manifest):
         yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
 
 

@@ -38,7 +38,7 @@ from evote.documents.question_text import (
 )
 from evote.manifest import Contest, Option, Question
 from evote.manifest.contests import AnyContest
-from evote.manifest.substitute_pairs import shares_seats
+from evote.manifest.substitute_pairs import is_proportional
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 
@@ -103,7 +103,7 @@ def _seats_cell(question: Question) -> Cell:
 def _chapter(contest: AnyContest) -> Chapter:
     first, *others = contest.questions
     lead: list[Block] = []
-    if shares_seats(contest):
+    if is_proportional(contest):
         lead += [] if first.title == contest.title else [Paragraph(first.title, kind="strong")]
         lead += [*text_blocks(first), _rules_paragraph(contest, first)]
         sections = [Section(option.name, tuple(_candidate_blocks(option))) for option in first.options]

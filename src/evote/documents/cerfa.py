@@ -28,8 +28,8 @@ from evote.languages import display_zone, translate, zone_in_words
 from evote.manifest import Option, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
-from evote.seats.audience import union_audience
 from evote.seats.mandates import passed_over_places
+from evote.seats.unions import union_audience
 from evote.tables import write_table
 
 _Row = tuple[object, ...]

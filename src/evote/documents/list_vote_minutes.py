@@ -32,7 +32,7 @@ from evote.documents.record_data import QuestionResult
 from evote.documents.seat_allocation import seat_blocks
 from evote.manifest import SeatsRule
 from evote.phrases import Phrase
-from evote.seats.strike_outs import is_demoted
+from evote.seats.mandates import is_demoted
 from evote.seats.unions import union_parts, votes_of_unions
 
 

@@ -42,7 +42,7 @@ from evote.documents.works_council import (
 )
 from evote.manifest import Question
 from evote.phrases import Phrase
-from evote.seats.audience import UnionAudience, union_audience
+from evote.seats.unions import UnionAudience, union_audience
 
 
 def minutes_printout(

@@ -15,11 +15,10 @@ from math import ceil
 from evote.documents.labels import DECISIONS, display_name
 from evote.documents.question_text import describe_seats, elects_pairs, seats_in_words
 from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule
-from evote.manifest.motions import abstentions
+from evote.manifest.motions import abstention_options
 from evote.phrases import Joined, Phrase
 from evote.record.tally import QuestionOutcome
-from evote.seats.majority import counted_apart, majority_of
-from evote.seats.motions import MotionResult, motion_result
+from evote.seats.majority import MotionResult, abstention_votes, majority_of, motion_result
 
 
 def decision_thresholds(question: Question) -> tuple[Fraction, ...]:
@@ -49,11 +48,11 @@ def votes_to_win(question: Question, outcome: QuestionOutcome, registered: int) 
 
 def winning_options(question: Question, outcome: QuestionOutcome) -> tuple[str, ...]:
     """Return the ids of a question's winning options, leaving out an abstention that an old record may name."""
-    return tuple(option_id for option_id in outcome.winners if option_id not in abstentions(question))
+    return tuple(option_id for option_id in outcome.winners if option_id not in abstention_options(question))
 
 
 def _counts_abstentions(question: Question) -> bool:
-    return not question.abstentions and bool(abstentions(question))
+    return not question.abstentions and bool(abstention_options(question))
 
 
 def valid_votes_label(question: Question) -> Phrase:
@@ -151,7 +150,7 @@ def _describe_missed_quorum(question: Question, outcome: QuestionOutcome, regist
         return Phrase("The quorum is not reached: {valid}, {needed} needed.", valid=valid, needed=needed)
     return Phrase(
         "Nothing is decided, as the quorum is not reached: a turnout of {votes}, {needed}.",
-        votes=_votes(outcome.blank + outcome.votes_cast + counted_apart(question, outcome.votes)),
+        votes=_votes(outcome.blank + outcome.votes_cast + abstention_votes(question, outcome.votes)),
         needed=_needed(needed),
     )
 
@@ -169,7 +168,7 @@ def _describe_winning_answer(question: Question, outcome: QuestionOutcome, regis
     votes = {
         option_id: number
         for option_id, number in zip(question.ids, outcome.votes, strict=True)
-        if option_id not in abstentions(question)
+        if option_id not in abstention_options(question)
     }
     for option_id in winning_options(question, outcome):
         return Phrase(

@@ -41,7 +41,7 @@ from evote.documents.seat_allocation import lots_blocks
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
 from evote.record import file_names
-from evote.seats.majority import counted_apart, majority_of
+from evote.seats.majority import abstention_votes, majority_of
 
 _OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
 
@@ -83,7 +83,7 @@ def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block
 
 def _threshold_rows(result: QuestionResult, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
     question, outcome = result.question, result.outcome
-    rule, apart = question.result, counted_apart(question, outcome.votes)
+    rule, apart = question.result, abstention_votes(question, outcome.votes)
     base = rule.of if isinstance(rule, AnswerRule | MostVotesRule) and result.needed else ""
     quorum = quorum_needed(question, result.registered)
     if quorum or base == "registered":

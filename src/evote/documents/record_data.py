@@ -23,8 +23,7 @@ from evote.record.events import Event
 from evote.record.key_share import ShareDestruction
 from evote.record.minutes import AnyMinutes, minutes_kind
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
-from evote.seats.mandates import elected_places
-from evote.seats.strike_outs import order_names
+from evote.seats.mandates import elected_places, order_names
 from evote.storage.location import Location
 from evote.verify import VerifyOptions, audit_record
 from evote.verify.audit import audit_count, run_audit

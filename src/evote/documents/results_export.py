@@ -14,8 +14,8 @@ from typing import Any, Final
 from evote.documents.outcome_text import winning_options
 from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
 from evote.manifest import Contest
-from evote.seats.audience import union_audience
-from evote.seats.motions import motion_result
+from evote.seats.majority import motion_result
+from evote.seats.unions import union_audience
 from evote.tables import write_table
 
 COLUMNS: Final = (

@@ -29,7 +29,7 @@ from evote.documents.works_council import (
 )
 from evote.languages import Language, translate
 from evote.phrases import Joined, Phrase
-from evote.seats.audience import union_audience
+from evote.seats.unions import union_audience
 from evote.tables import write_table
 
 _HEADINGS: Final = {

@@ -28,9 +28,13 @@ from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.encoding.characters import is_visible
-    from evote.encoding.text import decode_text, name_key, plain_words
-    from evote.encoding.text import text_of as decode_text_file
-    from evote.encoding.text import without_marks as strip_invisible_marks
+    from evote.encoding.text import (
+        decode_text,
+        decode_text_file,
+        name_key,
+        plain_words,
+        strip_invisible_marks,
+    )
 
 
 __all__ = [

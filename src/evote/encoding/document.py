@@ -78,12 +78,12 @@ _COUNTLESS: Final = 10_000
 
 
 def tagged(kind: str) -> Tag:
-    """Mark one of several kinds of part; see `told_apart_by`."""
+    """Mark one of several kinds of part; see `discriminated_by`."""
     _TAGS.add(f"<{kind}>")
     return Tag(f"<{kind}>")
 
 
-def told_apart_by(key: str, *kinds: str) -> Discriminator:
+def discriminated_by(key: str, *kinds: str) -> Discriminator:
     """Choose among `tagged` parts by one field, so that errors speak only of the kind that was meant."""
 
     def kind_of(value: Any) -> str:

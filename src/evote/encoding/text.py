@@ -33,7 +33,7 @@ def decode_text(data: bytes) -> str:
     return text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace("\r", "\n")
 
 
-def text_of(data: bytes, name: str, check: str) -> str:
+def decode_text_file(data: bytes, name: str, check: str) -> str:
     """Decode the untrusted file `name`; raise ParameterError citing `check` if its encoding is unknown."""
     try:
         return decode_text(data)
@@ -82,7 +82,7 @@ def _likelihood(piece: str) -> int:
     return min(2 if one in _USUAL else int(one.lower() in _USUAL + _RARER) for one in signs)
 
 
-def without_marks(text: str) -> str:
+def strip_invisible_marks(text: str) -> str:
     """Compose accents and remove the invisible marks left by copying and pasting."""
     return text if text.isascii() else unicodedata.normalize("NFC", _MARKS.sub("", text))
 
@@ -100,6 +100,6 @@ def name_key(name: str) -> tuple[str, ...]:
 
 def _plain(text: str) -> str:
     letters = unicodedata.normalize(
-        "NFKD", without_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
+        "NFKD", strip_invisible_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
     )
     return "".join(one for one in letters if not unicodedata.combining(one))

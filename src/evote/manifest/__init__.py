@@ -11,19 +11,22 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.manifest.candidate_checks import PLACEHOLDER as PLACEHOLDER_OPTION_ID
-    from evote.manifest.candidate_checks import SECOND_ROUND as SECOND_ROUND_SUFFIX
-    from evote.manifest.candidate_checks import candidate_faults as candidate_errors
-    from evote.manifest.candidate_checks import is_invented, is_second_round, without_candidates
-    from evote.manifest.candidate_checks import namesakes as namesake_warnings
-    from evote.manifest.candidate_checks import say_too_long as describe_overlong_list
-    from evote.manifest.candidate_checks import too_long as overlong_lists
+    from evote.manifest.candidate_checks import (
+        PLACEHOLDER_OPTION_ID,
+        SECOND_ROUND_SUFFIX,
+        candidate_errors,
+        describe_overlong_list,
+        is_invented,
+        is_second_round,
+        namesake_warnings,
+        overlong_lists,
+        without_candidates,
+    )
     from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
     from evote.manifest.counting_plan import merge_small_units
     from evote.manifest.draft_completion import complete_draft
     from evote.manifest.key_policy import Group, KeyPolicy, Member
-    from evote.manifest.lists import MAX_PARTS as MAX_UNION_PARTS
-    from evote.manifest.lists import Candidate, CandidateList, Option, Partner, Profession
+    from evote.manifest.lists import MAX_UNION_PARTS, Candidate, CandidateList, Option, Partner, Profession
     from evote.manifest.lots import (
         Attempt,
         Drawing,
@@ -45,9 +48,7 @@ if TYPE_CHECKING:
         Unit,
         Witness,
     )
-    from evote.manifest.motions import MotionAnswers, motion_answers
-    from evote.manifest.motions import abstentions as abstention_options
-    from evote.manifest.question_templates import KINDS as QUESTION_TEMPLATES
+    from evote.manifest.motions import MotionAnswers, abstention_options, motion_answers
     from evote.manifest.questions import (
         Answer,
         AnswerRule,
@@ -66,13 +67,18 @@ if TYPE_CHECKING:
         count_weights,
         roll_digest,
     )
-    from evote.manifest.substitute_pairs import double_candidates as candidates_in_both
-    from evote.manifest.substitute_pairs import is_named_substitutes as is_titled_substitutes
-    from evote.manifest.substitute_pairs import shares_seats as is_proportional
-    from evote.manifest.substitute_pairs import spelled_differently as spelling_variants
-    from evote.manifest.templates import daily_times as daily_publication_times
-    from evote.manifest.templates import small as small_list_election
-    from evote.manifest.templates import toy_draft
+    from evote.manifest.substitute_pairs import (
+        candidates_in_both,
+        is_proportional,
+        is_titled_substitutes,
+        spelling_variants,
+    )
+    from evote.manifest.templates import (
+        QUESTION_TEMPLATES,
+        daily_publication_times,
+        small_list_election,
+        toy_draft,
+    )
     from evote.manifest.validation import check_capacity, verify_drawn, verify_election, verify_manifest
     from evote.params import DEFAULT_PARAMETERS, MAX_GROUP_SIZE, ParameterSet
 

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from evote.manifest.key_policy_validation import refuse
+from evote.manifest.key_policy import refuse
 from evote.manifest.model import Election, Manifest, Unit
 from evote.manifest.roll_commitment import RollCommitment
 from evote.phrases import Joined, Phrase
@@ -20,7 +20,7 @@ FEW: Final = 5
 _NAMED: Final = 10
 
 
-def verify_company(manifest: Manifest) -> None:
+def verify_anonymity_sets(manifest: Manifest) -> None:
     """Check that a version 2 manifest singles out no voter, unless the bureau has explicitly accepted that.
 
     Raises `ParameterError` for a rare weight (WGT-1), a small unit among several (WGT-7) or too low a minimum (WGT-8).
@@ -67,7 +67,7 @@ def verify_company(manifest: Manifest) -> None:
             )
 
 
-def name_few(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int = FEW) -> Phrase:
+def describe_small_groups(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int = FEW) -> Phrase:
     """List any small units, and weights held by fewer than `enough` voters of a unit. `units` is in plan order.
 
     Spec: WGT
@@ -75,11 +75,11 @@ def name_few(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int 
     return _named(_find_few(units, roll, enough))
 
 
-def name_exposed(manifest: Manifest) -> Phrase:
-    """Return `name_few` for the units of a manifest in which ballots can be cast."""
+def describe_exposed_voters(manifest: Manifest) -> Phrase:
+    """Return `describe_small_groups` for the units of a manifest in which ballots can be cast."""
     idle = idle_units(manifest)
     units = [one for one in manifest.counting.units if one.id not in idle]
-    return name_few(units, (one for one in manifest.roll if one.unit not in idle))
+    return describe_small_groups(units, (one for one in manifest.roll if one.unit not in idle))
 
 
 def idle_units(election: Election) -> set[str]:
@@ -94,7 +94,7 @@ def ballots_to_cast(election: Election, roll: Iterable[RollCommitment]) -> int:
     return sum(one.voters for one in roll if one.unit not in idle)
 
 
-def name_unsure(election: Election, roll: Iterable[RollCommitment], enough: int) -> Phrase:
+def describe_turnout_risks(election: Election, roll: Iterable[RollCommitment], enough: int) -> Phrase:
     """List any contests at risk of being withheld for low turnout, overall or for one weight.
 
     `enough` is the number of registered voters from which turnout is expected to reach the minimum.

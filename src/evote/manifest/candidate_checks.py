@@ -16,20 +16,20 @@ from evote.manifest.contests import AnyContest, QuestionContest
 from evote.manifest.lists import Candidate, Option
 from evote.manifest.model import Election, Mode
 from evote.manifest.questions import Question, SeatsRule
-from evote.manifest.templates import made_up
+from evote.manifest.templates import invent_candidates
 from evote.phrases import Phrase
 
 _LIKE_A_YEAR: Final = 1000
-PLACEHOLDER: Final = "to-be-filled-in"
+PLACEHOLDER_OPTION_ID: Final = "to-be-filled-in"
 """The id of the option that stands in for candidates who are not known yet."""
-SECOND_ROUND: Final = "/2"
+SECOND_ROUND_SUFFIX: Final = "/2"
 """The end of a second round's origin."""
 
 
 def is_second_round(election: Election) -> bool:
     """Tell whether an election has the form of a second round: such an origin, and no quorum for seats (BOX-21)."""
     rules = (one.result for one in election.questions.values())
-    return election.origin.endswith(SECOND_ROUND) and not any(
+    return election.origin.endswith(SECOND_ROUND_SUFFIX) and not any(
         isinstance(rule, SeatsRule) and rule.quorum.numerator for rule in rules
     )
 
@@ -42,21 +42,20 @@ def short_name(election: Election, name: str) -> str:
 
 def awaiting_candidates(election: Election) -> list[str]:
     """Return the short names of the questions whose candidates are still to be filled in."""
-    return [short_name(election, name) for name, one in election.questions.items() if PLACEHOLDER in one.ids]
+    return [
+        short_name(election, name)
+        for name, one in election.questions.items()
+        if PLACEHOLDER_OPTION_ID in one.ids
+    ]
 
 
-def person(name: str) -> tuple[str, ...]:
-    """Return what identifies a name, whatever its accents, letter case and word order."""
-    return name_key(name)
-
-
-def namesakes(questions: Mapping[str, Question]) -> Iterator[Phrase]:
+def namesake_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
     """Yield a warning for each candidate name that appears twice in a question; they are given by name."""
     for name, question in questions.items():
         seen: dict[tuple[str, ...], str] = {}
         for one in question.options:
             for candidate in one.candidates:
-                words = person(candidate.name)
+                words = name_key(candidate.name)
                 if words in seen:
                     yield Phrase(
                         "{name} appears twice in {contest}: on list {first} and on list {second}",
@@ -70,21 +69,21 @@ def namesakes(questions: Mapping[str, Question]) -> Iterator[Phrase]:
 
 def is_invented(candidate: Candidate) -> bool:
     """Tell whether a candidate comes from a template, which derives the name from the age rank."""
-    return made_up(candidate.age_rank, 1) == (candidate,)
+    return invent_candidates(candidate.age_rank, 1) == (candidate,)
 
 
 def is_stand_in(option: Option, *, second_round: bool) -> bool:
     """Tell whether an option only waits to be replaced: the placeholder or, in a first round, a template's list."""
     invented = bool(option.candidates) and all(map(is_invented, option.candidates))
-    return option.id == PLACEHOLDER or (invented and not second_round)
+    return option.id == PLACEHOLDER_OPTION_ID or (invented and not second_round)
 
 
-def too_long(question: Question) -> list[Option]:
+def overlong_lists(question: Question) -> list[Option]:
     """Return a works council's lists that have more names than seats; other bodies may allow such lists."""
     return [one for one in question.options if question.strike and len(one.candidates) > question.seats]
 
 
-def say_too_long(name: str, question: Question, one: Option) -> Phrase:
+def describe_overlong_list(name: str, question: Question, one: Option) -> Phrase:
     """Say that a list of the question with this name is too long."""
     return Phrase(
         "list {list} of {contest} has {names} names for {number} seat; a works council list cannot have more "
@@ -98,16 +97,16 @@ def say_too_long(name: str, question: Question, one: Option) -> Phrase:
     )
 
 
-def taken_off(before: Question, after: Question, *, invented: bool = True) -> tuple[str, ...]:
+def removed_candidates(before: Question, after: Question, *, invented: bool = True) -> tuple[str, ...]:
     """Return who is on the ballot before and not after; an answer without candidates is given by its name.
 
     A template's candidates count only if `invented` is true.
     """
-    staying = Counter(map(person, _names(after, invented=True)))
+    staying = Counter(map(name_key, _names(after, invented=True)))
     gone = []
     for name in _names(before, invented=invented):
-        staying[person(name)] -= 1
-        if staying[person(name)] < 0:
+        staying[name_key(name)] -= 1
+        if staying[name_key(name)] < 0:
             gone.append(name)
     return tuple(gone)
 
@@ -116,7 +115,7 @@ def _names(question: Question, *, invented: bool) -> Iterator[str]:
     for one in question.options:
         if not one.candidates:
             yield one.name
-        elif one.id != PLACEHOLDER:
+        elif one.id != PLACEHOLDER_OPTION_ID:
             yield from (each.name for each in one.candidates if invented or not is_invented(each))
 
 
@@ -155,7 +154,7 @@ def without_candidates(contest: AnyContest) -> QuestionContest:
     return QuestionContest.make(**shared | {"ballot": "questions", "questions": [empty.replace(id="lists")]})
 
 
-def candidate_faults(
+def candidate_errors(
     questions: Mapping[str, Question], mode: Mode, *, second_round: bool = False
 ) -> Iterator[Phrase]:
     """Yield, in whole sentences, what must be corrected in the candidates before the sealing.
@@ -165,7 +164,7 @@ def candidate_faults(
     for name, question in questions.items():
         people = [candidate for one in question.options for candidate in one.candidates]
         invented = [one.name for one in people if mode == "REAL" and is_invented(one)]
-        if PLACEHOLDER in question.ids:
+        if PLACEHOLDER_OPTION_ID in question.ids:
             yield Phrase(
                 "{contest} has no candidates yet. Import them (evote lists import), or record that nobody stands "
                 "(evote lists none).",
@@ -180,8 +179,10 @@ def candidate_faults(
                 contest=name,
                 name=invented[0],
             )
-        for one in () if second_round else too_long(question):
-            yield Phrase("The lists must be corrected: {fault}.", fault=say_too_long(name, question, one))
+        for one in () if second_round else overlong_lists(question):
+            yield Phrase(
+                "The lists must be corrected: {fault}.", fault=describe_overlong_list(name, question, one)
+            )
         for candidate in people:
             if candidate.age_rank > max(len(people), _LIKE_A_YEAR):
                 yield Phrase(
@@ -193,7 +194,7 @@ def candidate_faults(
 
 
 def verify_candidates(election: Election) -> None:
-    """Raise `ParameterError` for the first of the `candidate_faults` (MAN-16)."""
+    """Raise `ParameterError` for the first of the `candidate_errors` (MAN-16)."""
     questions = {short_name(election, name): one for name, one in election.questions.items()}
-    for fault in candidate_faults(questions, election.mode, second_round=is_second_round(election)):
+    for fault in candidate_errors(questions, election.mode, second_round=is_second_round(election)):
         raise ParameterError("{fault}", fault=fault, check="MAN-16")

@@ -7,11 +7,11 @@ Spec: MAN-18
 from __future__ import annotations
 
 from evote.manifest.contests import AnyContest, QuestionContest
-from evote.manifest.key_policy_validation import refuse
+from evote.manifest.key_policy import refuse
 from evote.manifest.model import Draft, Election
-from evote.manifest.motions import abstentions
+from evote.manifest.motions import abstention_options
 from evote.manifest.questions import Question
-from evote.manifest.substitute_pairs import double_candidates, spelled_differently
+from evote.manifest.substitute_pairs import candidates_in_both, spelling_variants
 
 
 def complete_draft(draft: Draft) -> Draft:
@@ -28,7 +28,7 @@ def complete_draft(draft: Draft) -> Draft:
     contests = {one.id: _with_questions_completed(one) for one in draft.contests}
     for substitutes_id, full_id in draft.pairs.items():
         full, substitutes = draft.contest(full_id), contests[substitutes_id]
-        for one, other in spelled_differently(full, substitutes):
+        for one, other in spelling_variants(full, substitutes):
             raise refuse(
                 "MAN-18",
                 substitutes_id,
@@ -39,7 +39,7 @@ def complete_draft(draft: Draft) -> Draft:
                 other=other,
                 contest=substitutes_id,
             )
-        if double_candidates(full, substitutes):
+        if candidates_in_both(full, substitutes):
             contests[substitutes_id] = substitutes.replace(substitutes_of=full_id)
     return draft.replace(contests=list(contests.values()))
 
@@ -53,7 +53,7 @@ def _with_questions_completed(contest: AnyContest) -> AnyContest:
 def _completed(question: Question) -> Question:
     if question.empty_ballots_raise_majority:
         return question.replace(least=1, blank=True)
-    found = abstentions(question)
+    found = abstention_options(question)
     if not 0 < len(found) < len(question.ids):
         return question
     return question.replace(result=question.result.replace(abstentions=found))

@@ -12,7 +12,7 @@ from typing import Annotated, Any
 from evote.encoding import Count, Digest, Field, Identifier, Part, Text
 
 Positive = Annotated[Count, Field(ge=1)]
-MAX_PARTS = 1_000_000
+MAX_UNION_PARTS = 1_000_000
 """The largest number of parts that one union can have in a joint list."""
 FileName = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9._-]{0,99}$")]
 
@@ -35,7 +35,7 @@ class Partner(Part):
     """A union on a joint list, credited with a share of the list's votes in proportion to `parts`."""
 
     name: Text
-    parts: Annotated[Count, Field(ge=1, le=MAX_PARTS)]
+    parts: Annotated[Count, Field(ge=1, le=MAX_UNION_PARTS)]
 
 
 class Option(Part):

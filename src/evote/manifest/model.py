@@ -13,7 +13,7 @@ from typing import Annotated, Any, ClassVar, Literal, Self
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
-from evote.encoding.document import tagged, told_apart_by
+from evote.encoding.document import discriminated_by, tagged
 from evote.errors import ParameterError
 from evote.manifest.ballot_plan import BallotPlan, plan_ballot
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
@@ -30,7 +30,7 @@ MAX_GRACE = 30 * 60
 MAX_WITNESSES = 50
 _Contest = Annotated[
     Annotated[Contest, tagged("list")] | Annotated[QuestionContest, tagged("questions")],
-    told_apart_by("ballot", "list", "questions"),
+    discriminated_by("ballot", "list", "questions"),
 ]
 
 Mode = Literal["REAL", "TEST"]

@@ -33,7 +33,7 @@ class MotionAnswers(NamedTuple):
 
     yes: str
     no: str
-    abstentions: tuple[str, ...]
+    abstention_options: tuple[str, ...]
 
 
 def _named(question: Question, names: frozenset[str]) -> list[str]:
@@ -41,7 +41,7 @@ def _named(question: Question, names: frozenset[str]) -> list[str]:
     return [one.id for one in question.options if " ".join(plain_words(one.name)) in names]
 
 
-def abstentions(question: Question) -> list[str]:
+def abstention_options(question: Question) -> list[str]:
     """Return the options that a question under the rule `answer` declares or names as an abstention."""
     if not isinstance(question.result, AnswerRule):
         return []
@@ -51,7 +51,7 @@ def abstentions(question: Question) -> list[str]:
 
 def motion_answers(question: Question) -> MotionAnswers | None:
     """Return the answers of a motion: a question that offers yes, no, and only abstentions besides."""
-    yes, no, abstaining = _named(question, _FOR), _named(question, _AGAINST), abstentions(question)
+    yes, no, abstaining = _named(question, _FOR), _named(question, _AGAINST), abstention_options(question)
     if not isinstance(question.result, AnswerRule) or len(yes) != 1 or len(no) != 1:
         return None
     if sorted([*yes, *no, *abstaining]) != sorted(question.ids):

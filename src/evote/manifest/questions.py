@@ -13,7 +13,7 @@ from fractions import Fraction
 from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.encoding import Count, Field, Identifier, Part, Text
-from evote.encoding.document import tagged, told_apart_by
+from evote.encoding.document import discriminated_by, tagged
 from evote.encoding.text import plain_words
 from evote.errors import ParameterError, verify_type
 from evote.manifest.lists import Option, Profession
@@ -137,7 +137,7 @@ ResultRule = Annotated[
     | Annotated[MostVotesRule, tagged("most-votes")]
     | Annotated[AnswerRule, tagged("answer")]
     | Annotated[CountsRule, tagged("counts")],
-    told_apart_by("rule", "seats", "most-votes", "answer", "counts"),
+    discriminated_by("rule", "seats", "most-votes", "answer", "counts"),
 ]
 
 

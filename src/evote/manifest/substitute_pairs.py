@@ -12,7 +12,7 @@ from typing import Final
 
 from evote.encoding.text import name_key, plain_words
 from evote.manifest.contests import AnyContest
-from evote.manifest.key_policy_validation import refuse
+from evote.manifest.key_policy import refuse
 from evote.manifest.questions import SeatsRule
 
 _FULL: Final = frozenset({"titulaire", "titulaires", "full"})
@@ -22,7 +22,7 @@ _SUBSTITUTE: Final = frozenset(
 _OF_THE_KIND: Final = _FULL | _SUBSTITUTE | {"membre", "membres", "member", "members"}
 
 
-def shares_seats(contest: AnyContest) -> bool:
+def is_proportional(contest: AnyContest) -> bool:
     """Tell whether a contest's only question shares seats among lists."""
     first, *others = contest.questions
     return not others and isinstance(first.result, SeatsRule)
@@ -35,13 +35,13 @@ def candidate_names(contest: AnyContest) -> list[str]:
     ]
 
 
-def double_candidates(full: AnyContest, substitutes: AnyContest) -> list[str]:
+def candidates_in_both(full: AnyContest, substitutes: AnyContest) -> list[str]:
     """Return the names that stand in both contests."""
     others = set(candidate_names(substitutes))
     return [name for name in dict.fromkeys(candidate_names(full)) if name in others]
 
 
-def spelled_differently(full: AnyContest, substitutes: AnyContest) -> list[tuple[str, str]]:
+def spelling_variants(full: AnyContest, substitutes: AnyContest) -> list[tuple[str, str]]:
     """Return the names in the two contests that differ only in accents, letter case, punctuation or word order."""
     spellings = defaultdict(list)
     for name in candidate_names(full):
@@ -50,7 +50,7 @@ def spelled_differently(full: AnyContest, substitutes: AnyContest) -> list[tuple
     return [(alike[0], name) for name, alike in found if alike and name not in alike]
 
 
-def is_named_substitutes(contest: AnyContest) -> bool:
+def is_titled_substitutes(contest: AnyContest) -> bool:
     """Tell whether a contest's id or title says that it elects substitutes, and not full members too."""
     return _kinds(contest) == (False, True)
 
@@ -73,7 +73,7 @@ def find_pairs(contests: Sequence[AnyContest]) -> dict[str, str]:
     paired = {*pairs, *pairs.values()}
     colleges = defaultdict(list)
     for one in contests:
-        if one.id not in paired and shares_seats(one):
+        if one.id not in paired and is_proportional(one):
             colleges[_without_kind(one.body), _without_kind(one.college)].append(one)
     for college in colleges.values():
         if not (found := _pair_of(college)):
@@ -87,7 +87,7 @@ def find_pairs(contests: Sequence[AnyContest]) -> dict[str, str]:
 
 def _pair_of(contests: Sequence[AnyContest]) -> dict[str, str]:
     full = [one.id for one in contests if _kinds(one) == (True, False)]
-    substitutes = [one.id for one in contests if is_named_substitutes(one)]
+    substitutes = [one.id for one in contests if is_titled_substitutes(one)]
     return {substitutes[0]: full[0]} if len(full) == len(substitutes) == 1 else {}
 
 
@@ -98,7 +98,7 @@ def verify_pairs(contests: Sequence[AnyContest]) -> None:
         if not one.substitutes_of:
             continue
         full = free.pop(one.substitutes_of, None)
-        if full is None or not (shares_seats(full) and shares_seats(one)):
+        if full is None or not (is_proportional(full) and is_proportional(one)):
             raise refuse(
                 "MAN-17",
                 one.id,
@@ -107,7 +107,7 @@ def verify_pairs(contests: Sequence[AnyContest]) -> None:
                 contest=one.id,
             )
         times = Counter(candidate_names(full) + candidate_names(one))
-        for name in double_candidates(full, one):
+        for name in candidates_in_both(full, one):
             if times[name] > 2:
                 raise refuse(
                     "MAN-17",

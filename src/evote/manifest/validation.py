@@ -13,9 +13,9 @@ from math import lcm
 from typing import Final, LiteralString
 
 from evote.errors import EncodingError, ParameterError
-from evote.manifest.anonymity import verify_company
+from evote.manifest.anonymity import verify_anonymity_sets
 from evote.manifest.contests import AnyContest, QuestionContest
-from evote.manifest.key_policy_validation import refuse, verify_policy
+from evote.manifest.key_policy import refuse, verify_policy
 from evote.manifest.lots import verify_drawing
 from evote.manifest.model import MAX_GRACE, Election, Manifest, Unit
 from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
@@ -127,7 +127,7 @@ def verify_manifest(manifest: Manifest) -> None:
             verify_unweighted(contest, manifest.voters_of(contest.id), weight)
         check_capacity(manifest, contest, weight)
     if manifest.version > 1:
-        verify_company(manifest)
+        verify_anonymity_sets(manifest)
 
 
 def verify_drawn(election: Election) -> None:

@@ -37,9 +37,8 @@ from evote.record.tally import (
     UnionVotes,
 )
 from evote.seats import Allocation, ListTally, allocate_seats, votes_of_unions
-from evote.seats.majority import counted_apart, majority_under, median_grade, most_votes, winning_answer
-from evote.seats.mandates import elected_names
-from evote.seats.strike_outs import order_names
+from evote.seats.majority import abstention_votes, majority_under, median_grade, most_votes, winning_answer
+from evote.seats.mandates import elected_names, order_names
 from evote.seats.unions import union_parts
 
 
@@ -201,7 +200,7 @@ def _decide(
 
 
 def _valid(question: Question, count: QuestionCount) -> int:
-    return count.valid - counted_apart(question, count.votes)
+    return count.valid - abstention_votes(question, count.votes)
 
 
 def _by_age(question: Question) -> list[str]:

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Results without lists: majorities, the most votes, and the median grade.
+"""Results of questions without lists: majorities, most votes, the median grade, and whether a motion is adopted.
 
-Spec: SEA-16 to SEA-18
+Spec: SEA-16 to SEA-18, SEA-20
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from fractions import Fraction
 from itertools import accumulate
 from math import ceil
@@ -14,6 +15,7 @@ from typing import NamedTuple
 
 from evote.errors import StateError
 from evote.manifest import AnswerRule, MostVotesRule, Question
+from evote.manifest.motions import motion_answers
 from evote.record.tally import QuestionOutcome
 
 
@@ -43,11 +45,11 @@ def majority_of(question: Question, outcome: QuestionOutcome, registered: int) -
     """
     if not isinstance(question.result, AnswerRule | MostVotesRule):
         return Majority(outcome.votes_cast, 0)
-    voters = outcome.blank + outcome.votes_cast + counted_apart(question, outcome.votes)
+    voters = outcome.blank + outcome.votes_cast + abstention_votes(question, outcome.votes)
     return majority_under(question.result, outcome.votes_cast, voters, registered)
 
 
-def counted_apart(question: Question, votes: Sequence[int]) -> int:
+def abstention_votes(question: Question, votes: Sequence[int]) -> int:
     """Return the votes for the declared abstentions, which are neither blank nor valid; `votes` has each option's."""
     return sum(votes[question.ids.index(one)] for one in question.abstentions)
 
@@ -105,3 +107,58 @@ def median_grade(votes: Mapping[str, int]) -> tuple[str, ...]:
     """
     total, so_far = sum(votes.values()), zip(votes, accumulate(votes.values()), strict=True)
     return tuple(grade for grade, reached in so_far if 2 * reached > total)[:1]
+
+
+@dataclass(frozen=True, slots=True)
+class MotionResult:
+    """The result of a motion; it is true only if the motion is adopted.
+
+    Attributes:
+        quorum: Whether enough people voted. Without the quorum nothing is decided: the motion is neither adopted nor
+            rejected.
+        needed: The fewest votes for the motion that adopt it.
+        base: The number of votes that the majority is a fraction of.
+    """
+
+    adopted: bool
+    quorum: bool
+    votes_for: int
+    votes_against: int
+    abstentions: int
+    needed: int
+    base: int
+
+    def __bool__(self) -> bool:
+        return self.adopted
+
+    @property
+    def rejected(self) -> bool:
+        """Whether the quorum was reached and the majority was not."""
+        return self.quorum and not self.adopted
+
+
+def motion_result(question: Question, outcome: QuestionOutcome, registered: int) -> MotionResult | None:
+    """Return the result of a motion as it was counted, or None for a question whose answers are not yes and no.
+
+    Args:
+        outcome: Of a contest that is not withheld.
+        registered: The total weight of the contest's roll.
+
+    Spec: SEA-20
+    """
+    answers = motion_answers(question)
+    if answers is None:
+        return None
+    votes, majority = (
+        dict(zip(question.ids, outcome.votes, strict=True)),
+        majority_of(question, outcome, registered),
+    )
+    return MotionResult(
+        adopted=answers.yes in outcome.winners,
+        quorum=outcome.quorum,
+        votes_for=votes[answers.yes],
+        votes_against=votes[answers.no],
+        abstentions=sum(votes[one] for one in answers.abstentions),
+        needed=max(majority.needed, votes[answers.no] + 1 if question.minority_wins else 0),
+        base=majority.base,
+    )

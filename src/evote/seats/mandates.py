@@ -1,19 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One mandate for each person: somebody who is elected as a full member takes no substitute's seat.
+"""Which candidates fill a list's seats, given strike-outs and the rule that a full member takes no substitute's seat.
 
-Spec: SEA-19
+Spec: SEA-14, SEA-19
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from evote.manifest import Election, Question, SeatsRule
-from evote.manifest.substitute_pairs import shares_seats
+from evote.manifest.substitute_pairs import is_proportional
 from evote.record.tally import AnyOutcome, QuestionOutcome
-from evote.seats.strike_outs import order_names
 
 
 class DoubleMandate(NamedTuple):
@@ -59,7 +58,7 @@ def double_mandates(election: Election, outcomes: Mapping[str, AnyOutcome]) -> l
         outcomes: By contest id.
     """
     pairs = {frozenset(pair): (pair[1], pair[0]) for pair in election.pairs.items()}
-    college = {one.id: (one.body, one.college) for one in election.contests if shares_seats(one)}
+    college = {one.id: (one.body, one.college) for one in election.contests if is_proportional(one)}
     college |= {substitutes: college[full] for full, substitutes in pairs.values()}
     seats = defaultdict(list)
     for contest in filter(outcomes.__contains__, college):
@@ -70,3 +69,21 @@ def double_mandates(election: Election, outcomes: Mapping[str, AnyOutcome]) -> l
         for (_, name), contests in seats.items()
         if len(contests) > 1
     ]
+
+
+def is_demoted(struck: int, ballots: int) -> bool:
+    """Tell whether a name was struck out on at least a tenth of its list's ballots."""
+    return struck > 0 and 10 * struck >= ballots
+
+
+def order_names(struck: Sequence[int], ballots: int, rule: str) -> tuple[int, ...]:
+    """Return the places of a list's names, from 0, in the order in which they take seats.
+
+    Args:
+        struck: How often each name was struck out.
+        ballots: The list's ballots.
+        rule: "behind" moves only demoted names; "by-votes" ranks all names once one is demoted.
+    """
+    demoted = [is_demoted(one, ballots) for one in struck]
+    counted = [any(demoted)] * len(struck) if rule == "by-votes" else demoted
+    return tuple(sorted(range(len(struck)), key=lambda place: struck[place] * counted[place]))

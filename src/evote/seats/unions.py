@@ -1,15 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Dividing joint lists' votes among their unions by the published split, as exact fractions.
+"""Votes per trade union: splitting joint lists' votes, and each union's share (audience) in a works council election.
 
-Spec: SEA-11
+Spec: SEA-11, SEA-21
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from fractions import Fraction
 
-from evote.manifest import Question
+from evote.manifest import Election, Question, SeatsRule
+from evote.manifest.contests import AnyContest
+from evote.manifest.substitute_pairs import is_proportional, is_titled_substitutes
+from evote.record.tally import AnyOutcome
 
 
 def union_parts(question: Question, *, add_up: bool = False) -> list[dict[str, int]]:
@@ -45,3 +49,94 @@ def votes_of_unions(lists: Sequence[tuple[int, Mapping[str, int]]]) -> dict[str,
         for union, parts in key.items():
             found[union] = found.get(union, Fraction(0)) + Fraction(votes * parts, total)
     return found
+
+
+@dataclass(frozen=True, slots=True)
+class UnionAudience:
+    """One union's votes.
+
+    Attributes:
+        share: Of all valid votes.
+        weight: Of the votes for the unions that reach 10 %, which is what counts for signing an agreement; 0 for a
+            union that does not reach it.
+    """
+
+    union: str
+    votes: Fraction
+    share: Fraction
+    weight: Fraction
+
+    @property
+    def reaches_10(self) -> bool:
+        """Whether its share is at least 10 %, one of the conditions for being representative."""
+        return self.share >= Fraction(1, 10)
+
+    @property
+    def exceeds_30(self) -> bool:
+        """Whether its weight is above 30 %."""
+        return self.weight > Fraction(3, 10)
+
+    @property
+    def exceeds_50(self) -> bool:
+        """Whether its weight is above 50 %."""
+        return self.weight > Fraction(1, 2)
+
+
+@dataclass(frozen=True, slots=True)
+class Audience:
+    """The audience of all unions, by descending votes.
+
+    Attributes:
+        contests: The ids of the full members' contests.
+        withheld: Those of them that have candidates but were not opened. The audience is then unknown, and `unions` is
+            empty.
+        valid: The valid votes in all of them.
+    """
+
+    contests: tuple[str, ...]
+    withheld: tuple[str, ...]
+    valid: int
+    unions: tuple[UnionAudience, ...]
+
+
+def audience_contests(election: Election) -> list[AnyContest]:
+    """Return the full members' contests of a works council's first round; none in any other election."""
+    pairs = election.pairs
+    with_substitutes = set(pairs.values())
+
+    def counts(contest: AnyContest) -> bool:
+        question = contest.questions[0]
+        first_round = isinstance(question.result, SeatsRule) and question.result.quorum.numerator > 0
+        alone = question.strike and contest.id not in pairs and not is_titled_substitutes(contest)
+        return is_proportional(contest) and first_round and (contest.id in with_substitutes or alone)
+
+    return list(filter(counts, election.contests))
+
+
+def union_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Audience | None:
+    """Return the unions' audience, with or without the quorum; None unless this is a works council's first round.
+
+    Args:
+        outcomes: Of all contests, by id.
+
+    Spec: SEA-21
+    """
+    contests = audience_contests(election)
+    if not contests:
+        return None
+    ids = tuple(one.id for one in contests)
+    if withheld := tuple(one.id for one in contests if one.has_candidates and outcomes[one.id].withheld):
+        return Audience(ids, withheld, 0, ())
+    lists = [
+        each
+        for one in contests
+        for each in zip(outcomes[one.id].questions[0].votes, union_parts(one.questions[0]), strict=True)
+    ]
+    votes, valid = votes_of_unions(lists), sum(ballots for ballots, _ in lists)
+    reaching = {union: number for union, number in votes.items() if 10 * number >= valid}
+    among = sum(reaching.values()) or 1
+    unions = (
+        UnionAudience(union, number, Fraction(number, valid or 1), Fraction(reaching.get(union, 0), among))
+        for union, number in sorted(votes.items(), key=lambda one: -one[1])
+    )
+    return Audience(ids, (), valid, tuple(unions))

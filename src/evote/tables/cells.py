@@ -7,7 +7,7 @@ import re
 from typing import Final
 
 from evote.encoding.characters import is_visible
-from evote.encoding.text import without_marks
+from evote.encoding.text import strip_invisible_marks
 from evote.tables.row_errors import BadLine
 
 _AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
@@ -34,7 +34,7 @@ def clean_cell(cell: str) -> str:
     Raises:
         BadLine: The cell has garbled accents, hidden characters or a spreadsheet error such as #REF!.
     """
-    text = " ".join(without_marks(cell).split())
+    text = " ".join(strip_invisible_marks(cell).split())
     if _GARBLED.search(text):
         raise BadLine(
             "the accents of {cell!r} were garbled before this file was saved; type them again", cell=text[:60]

@@ -11,8 +11,8 @@ from itertools import pairwise
 from typing import Final
 
 from evote.manifest import Manifest
-from evote.manifest.anonymity import FEW, name_exposed
-from evote.manifest.motions import abstentions
+from evote.manifest.anonymity import FEW, describe_exposed_voters
+from evote.manifest.motions import abstention_options
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable, utc
 from evote.record import file_names
@@ -82,7 +82,7 @@ def _note_small_groups(report: Report, manifest: Manifest) -> None:
                 manifest.counting.minimum,
             )
         )
-    if few := name_exposed(manifest):
+    if few := describe_exposed_voters(manifest):
         report.note("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
     if not manifest.seals_weights and any(roll.weight > roll.voters for roll in manifest.roll):
         report.note(
@@ -173,7 +173,7 @@ def outdated_rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) 
                 "apart.",
                 question=name,
             )
-        if not question.abstentions and abstentions(question):
+        if not question.abstentions and abstention_options(question):
             yield Phrase(
                 "{question}: abstentions count as valid votes, like any other answer. Today's rule counts them apart, "
                 "and they never win.",

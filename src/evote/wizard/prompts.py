@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final, LiteralString
 
 from evote.encoding.characters import is_visible
-from evote.encoding.text import without_marks
+from evote.encoding.text import strip_invisible_marks
 from evote.errors import EvoteError
 from evote.languages import describe_error
 from evote.phrases import Phrase, printable
@@ -97,7 +97,7 @@ def offer(question: LiteralString | Phrase, entries: Sequence[MenuEntry]) -> obj
 def ask(question: LiteralString | Phrase) -> str:
     """Ask for a line of text, again and again until it is not empty, not too long, and has no hidden characters."""
     while True:
-        found = " ".join(without_marks(current_ui().ask(_phrase(question))).split())
+        found = " ".join(strip_invisible_marks(current_ui().ask(_phrase(question))).split())
         if not found:
             tell(
                 wording_for_ui(

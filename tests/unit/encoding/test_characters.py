@@ -11,8 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote.encoding.characters import HIDDEN, SPACES
-from evote.manifest.key_policy import Member
-from evote.manifest.key_policy_validation import _person
+from evote.manifest.key_policy import Member, _person
 from support.second_verifier import SECOND
 
 ROOT = Path(__file__).parents[3]

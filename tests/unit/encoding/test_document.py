@@ -24,7 +24,7 @@ from evote.encoding import (
 )
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import Draft
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 
 
 class Sample(Document):
@@ -161,7 +161,7 @@ def test_parse_error_names_unknown_key_before_missing_key() -> None:
 
 def test_draft_parse_error_gives_readable_field_location() -> None:
     """ENC-5: and a list of which every item is wrong is not called too short."""
-    text = small(1_718_690_400).to_bytes().replace(b'"id":"liste-b"', b'"id":"Liste B"')
+    text = small_list_election(1_718_690_400).to_bytes().replace(b'"id":"liste-b"', b'"id":"Liste B"')
     with pytest.raises(EncodingError) as caught:
         Draft.from_edited_text(text)
     said = str(caught.value)
@@ -192,7 +192,7 @@ def test_document_constructor_raises_encoding_error_on_unknown_key():
 
 
 def test_parsing_does_not_apply_constructor_defaults():
-    fields = json.loads(small(1_718_690_400).to_bytes())
+    fields = json.loads(small_list_election(1_718_690_400).to_bytes())
     del fields["witnesses"]
     with pytest.raises(EncodingError, match="'witnesses': missing"):
         Draft.from_bytes(canonical_json(fields))

@@ -14,7 +14,7 @@ import pytest
 from evote.encoding import Document, canonical_json, streaming
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from evote.manifest.templates import small
+from evote.manifest.templates import small_list_election
 from evote.record.acts import Closing, End
 from evote.record.amendments import Amendment
 from evote.record.minutes import Minutes
@@ -23,7 +23,9 @@ from support.second_verifier import SECOND
 
 EXAMPLES = Path(__file__).parents[3] / "examples"
 RECORD = EXAMPLES / "record-eventful"
-DRAFT = json.dumps(json.loads(small(1_718_690_400).to_bytes()), indent=2, ensure_ascii=False).encode()
+DRAFT = json.dumps(
+    json.loads(small_list_election(1_718_690_400).to_bytes()), indent=2, ensure_ascii=False
+).encode()
 
 
 def outcome(read: Callable[[bytes], Document], data: bytes) -> Document | None:

@@ -9,7 +9,7 @@ import pytest
 
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import CountingPlan, Manifest, Unit, WeightCount, verify_manifest
-from evote.manifest.anonymity import name_few
+from evote.manifest.anonymity import describe_small_groups
 from evote.manifest.counting_plan import join_small_rolls, keeps_plan
 from support.simulator import contest, draft, drawn, sealed_manifest
 
@@ -137,7 +137,7 @@ def test_altered_counting_plan_is_not_accepted_as_merge_of_original() -> None:
 def test_small_unit_warning_names_ten_units_and_counts_rest() -> None:
     plan = plan_of(*((f"u{number}", "") for number in range(14)))
     roll = sealed_manifest(plan, {f"u{number}": Counter({1: 2}) for number in range(14)}).roll
-    told = str(name_few(plan.counting.units, roll))
+    told = str(describe_small_groups(plan.counting.units, roll))
     assert told.startswith("u0 (2 voters), u1 (2 voters)")
     assert told.endswith("u9 (2 voters), and 4 more")
 
@@ -145,5 +145,5 @@ def test_small_unit_warning_names_ten_units_and_counts_rest() -> None:
 def test_rare_weight_warning_names_only_units_with_mixed_weights() -> None:
     manifest = sealed({"one-x": Counter({1: 9, 4: 3}), "one-y": Counter({2: 5})})
     units = manifest.counting.units
-    assert str(name_few(units, manifest.roll)) == "one-x, weight 4 (3 voters)"
-    assert not name_few(units, manifest.roll, 3)
+    assert str(describe_small_groups(units, manifest.roll)) == "one-x, weight 4 (3 voters)"
+    assert not describe_small_groups(units, manifest.roll, 3)

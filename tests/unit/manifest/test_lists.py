@@ -7,7 +7,7 @@ import pytest
 
 from evote.errors import EncodingError, ParameterError, VerificationError
 from evote.manifest import Contest, Manifest, Partner, drawn_by_hand, verify_election, verify_manifest
-from evote.manifest.lists import MAX_PARTS
+from evote.manifest.lists import MAX_UNION_PARTS
 from evote.manifest.validation import undrawn, verify_drawn
 from support.forgery import refused
 from support.simulator import ORIGIN, contest, draft, sealed_manifest
@@ -87,7 +87,7 @@ def test_joint_list_requires_two_distinct_unions() -> None:
         check(common(("X", 3), ("X", 2)))
 
 
-@pytest.mark.parametrize("parts", [0, -1, MAX_PARTS + 1])
+@pytest.mark.parametrize("parts", [0, -1, MAX_UNION_PARTS + 1])
 def test_joint_list_union_parts_out_of_range_are_rejected(parts: int) -> None:
     with pytest.raises(EncodingError) as caught:
         common(("X", parts), ("Y", 1))

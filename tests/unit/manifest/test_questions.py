@@ -24,8 +24,8 @@ from evote.manifest import (
     verify_election,
     verify_manifest,
 )
-from evote.manifest.question_templates import KINDS as TEMPLATES
 from evote.manifest.questions import Answer
+from evote.manifest.templates import QUESTION_TEMPLATES as TEMPLATES
 from evote.record.ballot import Ballot
 from support import simulator
 from support.forgery import refused

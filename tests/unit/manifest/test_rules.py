@@ -20,7 +20,7 @@ from evote.manifest import (
     verify_election,
     verify_manifest,
 )
-from evote.manifest.key_policy_validation import waived_rules
+from evote.manifest.key_policy import waived_rules
 from evote.manifest.templates import bureau_policy, cspm_2024, demonstration
 from support.simulator import CLOSES, OPENS, ORIGIN, contest, draft, sealed_manifest
 

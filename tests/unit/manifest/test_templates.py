@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.manifest import Draft, verify_election
-from evote.manifest.templates import bureau_policy, cspm_2024, demonstration, small
+from evote.manifest.templates import bureau_policy, cspm_2024, demonstration, small_list_election
 from evote.office.setup.folder import create_election_folder
 from evote.params import DEFAULT_PARAMETERS
 
@@ -47,14 +47,14 @@ def test_default_key_policy_needs_one_officer_and_two_of_four_delegates() -> Non
 
 
 def test_small_template_is_short_enough_to_edit_by_hand(tmp_path) -> None:
-    create_election_folder(tmp_path / "election", small(OPENS))
+    create_election_folder(tmp_path / "election", small_list_election(OPENS))
     assert len((tmp_path / "election" / "manifest.json").read_text().splitlines()) < 200
-    (contest,) = small(OPENS).contests
+    (contest,) = small_list_election(OPENS).contests
     assert len(contest.lists) == 2
-    assert [member.role for _, member in small(OPENS).policy.members].count("substitute") == 1
+    assert [member.role for _, member in small_list_election(OPENS).policy.members].count("substitute") == 1
 
 
 def test_small_template_sets_accept_small_and_cspm_template_does_not() -> None:
     """SUM-2"""
     assert not any(one.accept_small for one in cspm_2024(OPENS).contests)
-    assert all(one.accept_small for one in small(OPENS).contests)
+    assert all(one.accept_small for one in small_list_election(OPENS).contests)

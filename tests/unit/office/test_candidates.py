@@ -12,9 +12,15 @@ import pytest
 from evote import Office
 from evote.demo.scripted_bureau import plan_answers
 from evote.errors import ParameterError
-from evote.manifest.question_templates import KINDS, association, board, referendum, works_council
 from evote.manifest.questions import NOTHING
-from evote.manifest.templates import small
+from evote.manifest.templates import (
+    QUESTION_TEMPLATES,
+    association,
+    board,
+    referendum,
+    small_list_election,
+    works_council,
+)
 from evote.notices import collect_notices
 from evote.office.setup import candidate_lists, list_import
 from evote.office.setup.folder import create_from_rehearsal
@@ -101,14 +107,16 @@ def test_second_round_import_adds_new_candidate_to_existing_list() -> None:
 
 
 def test_origin_ending_in_2_is_not_treated_as_second_round() -> None:
-    office = Office.create(MemoryStorage(), small(OPENS).replace(origin="vote.example.org/college/2"))
+    office = Office.create(
+        MemoryStorage(), small_list_election(OPENS).replace(origin="vote.example.org/college/2")
+    )
     assert office.import_lists(HEAD + "comite,Nord,Ada,1\n", removing=pytest.fail).kept == {}
     assert office.import_lists(HEAD + "comite,Sud,Bea,1\n").removed == {"comite": ("Ada",)}
 
 
 def test_additive_list_import_drops_template_lists() -> None:
     """They would get other age ranks, and so pass for real candidates."""
-    office = Office.create(MemoryStorage(), small(OPENS))
+    office = Office.create(MemoryStorage(), small_list_election(OPENS))
     office.import_lists(HEAD + "comite,Nord,Ada,1\n", add=True)
     office.import_lists(HEAD + "comite,Sud,Bea,1\n", add=True)
     assert [one.name for one in office.draft.options] == ["Nord", "Sud"]
@@ -132,7 +140,7 @@ def test_works_council_list_with_more_candidates_than_seats_is_rejected() -> Non
     five = "".join(f"titulaires,Nord,P{age},{age}\n" for age in range(1, 6))
     with pytest.raises(ParameterError, match=r"line 2.*Nord .* 5 names for 4 seats"):
         office.import_lists(HEAD + five)
-    other = Office.create(MemoryStorage(), small(OPENS))
+    other = Office.create(MemoryStorage(), small_list_election(OPENS))
     other.import_lists(HEAD + five.replace("titulaires", "comite"))
     assert other.check_list()[0].right
 
@@ -150,7 +158,9 @@ def test_checklist_and_sealing_reject_list_with_more_candidates_than_seats(origi
         office.seal()
 
 
-@pytest.mark.parametrize("template", [small, works_council, board, KINDS["order"], association])
+@pytest.mark.parametrize(
+    "template", [small_list_election, works_council, board, QUESTION_TEMPLATES["order"], association]
+)
 def test_template_placeholder_candidates_are_rejected_in_real_election(template) -> None:
     office = Office.create(MemoryStorage(), template(OPENS))
     assert office.check_list()[0].right
@@ -163,13 +173,13 @@ def test_template_placeholder_candidates_are_rejected_in_real_election(template)
 
 
 def test_real_candidate_may_share_name_with_template_placeholder() -> None:
-    office = Office.create(MemoryStorage(), small(OPENS).replace(mode="REAL"))
+    office = Office.create(MemoryStorage(), small_list_election(OPENS).replace(mode="REAL"))
     name = office.draft.options[0].candidates[0].name
     office.import_lists(HEAD + f"comite,a,Ada,1\ncomite,a,{name},2\n")
     assert office.check_list()[0].right
 
 
-@pytest.mark.parametrize(("template", "contest"), [(small, "comite"), (board, "conseil")])
+@pytest.mark.parametrize(("template", "contest"), [(small_list_election, "comite"), (board, "conseil")])
 def test_no_candidates_declaration_empties_contest_until_next_import(template, contest: str) -> None:
     office = Office.create(MemoryStorage(), template(OPENS))
     table = HEAD + f"{contest},a,Ada,1\n"
@@ -214,11 +224,17 @@ def test_motion_attachment_is_bound_to_manifest_by_digest(tmp_path: Path) -> Non
     assert office.check_list()[0].failure.check == "REC-4"
     assert Office(tmp_path / "real").check_list()[0].right
     with refused(ParameterError, "MAN-1"):
-        candidate_lists.attach_text(Office.create(tmp_path / "lists", small(OPENS)).folder, "comite", file)
+        candidate_lists.attach_text(
+            Office.create(tmp_path / "lists", small_list_election(OPENS)).folder, "comite", file
+        )
 
 
 def test_all_templates_require_selection_and_offer_explicit_blank() -> None:
-    assert all(one.least and one.blank for kind in KINDS.values() for one in kind(OPENS).questions.values())
+    assert all(
+        one.least and one.blank
+        for kind in QUESTION_TEMPLATES.values()
+        for one in kind(OPENS).questions.values()
+    )
 
 
 def test_works_council_template_links_substitutes_to_full_members() -> None:
@@ -226,6 +242,6 @@ def test_works_council_template_links_substitutes_to_full_members() -> None:
 
 
 def test_checklist_shows_short_voting_period_in_minutes() -> None:
-    draft = small(OPENS)
+    draft = small_list_election(OPENS)
     short = draft.replace(timetable=draft.timetable.replace(closes=OPENS + 1800, grace_ends=OPENS + 1800))
     assert str(Office.create(MemoryStorage(), short).check_list()[3].found).endswith("30 minutes of voting")

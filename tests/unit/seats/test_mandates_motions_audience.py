@@ -17,10 +17,9 @@ from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.questions import HALF, NOTHING
 from evote.protocol.outcome import counting_order, derive_outcome
 from evote.protocol.sums import ContestCount
-from evote.seats.audience import union_audience
-from evote.seats.majority import majority_of
+from evote.seats.majority import majority_of, motion_result
 from evote.seats.mandates import double_mandates, elected_places, passed_over_places
-from evote.seats.motions import motion_result
+from evote.seats.unions import union_audience
 from evote.verify.report_notes import outdated_rule_notes
 from support.forgery import refused
 from support.questions import contest, named, question

@@ -15,7 +15,7 @@ from evote.board.witness.protocol import Submission, keep_only_signature_of
 from evote.board.witness.quorum import Cosigned, checkpoint_files, count_cosignatures, merge_cosignatures
 from evote.board.witness.server import Witness
 from evote.crypto.signed_notes import MAX_NOTE_BYTES
-from evote.encoding.text import text_of
+from evote.encoding.text import decode_text_file
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, StateError
 from evote.phrases import Joined, Phrase, printable
 from evote.record.checkpoint import Checkpoint
@@ -175,4 +175,4 @@ def _distrusted_witnesses(private: Location) -> set[str]:
     path = private / DISTRUSTED_FILE
     if not exists(path):
         return set()
-    return set(text_of(read_bounded(path, 1 << 16), printable(path), "BRD-18").split())
+    return set(decode_text_file(read_bounded(path, 1 << 16), printable(path), "BRD-18").split())

@@ -11,7 +11,7 @@ import click
 
 from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.keyboard import keyboard
-from evote.encoding.text import text_of
+from evote.encoding.text import decode_text_file
 from evote.errors import ParameterError
 from evote.phrases import Phrase, printable
 from evote.storage.files import read_bounded
@@ -78,4 +78,4 @@ def read_codes(path: Path) -> dict[str, str]:
 
 def read_text(path: Path) -> str:
     """Read a user's text file; raise `ParameterError` if its encoding cannot be detected."""
-    return text_of(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")
+    return decode_text_file(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")

@@ -19,7 +19,7 @@ from evote.crypto.signing import SigningKey, is_public_key, verify_signature
 from evote.encoding import Digest, Document, Field, Identifier, Part, PublicKeyBytes, SignatureBytes, Text
 from evote.errors import InvalidSignature, ParameterError
 from evote.manifest import Election, KeyPolicy, Mode
-from evote.manifest.key_policy_validation import verify_policy
+from evote.manifest.key_policy import verify_policy
 from evote.params import ParameterSet, parameter_set
 from evote.phrases import Phrase
 from evote.protocol.keys import are_names_distinct

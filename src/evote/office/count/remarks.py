@@ -13,7 +13,7 @@ from typing import Final
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.encoding.characters import is_visible
-from evote.encoding.text import text_of, without_marks
+from evote.encoding.text import decode_text_file, strip_invisible_marks
 from evote.errors import EncodingError, StateError
 from evote.phrases import printable
 from evote.record import file_names
@@ -35,7 +35,7 @@ _MAX_BYTES: Final = 16 << 20
 
 def tidy_remarks(text: str) -> tuple[str, list[int]]:
     """Replace unpublishable characters with spaces; return the text and the numbers of the lines affected."""
-    lines = without_marks(text).replace("\t", " ").splitlines()
+    lines = strip_invisible_marks(text).replace("\t", " ").splitlines()
     faulty = [number for number, line in enumerate(lines, 1) if not is_visible(line)]
     for number in faulty:
         lines[number - 1] = "".join(
@@ -162,7 +162,7 @@ class Remarks:
 
 def _read(path: Location) -> str:
     """Read a file of remarks; a missing one is empty."""
-    return text_of(read_bounded(path, _MAX_BYTES), printable(path), "MIN-2") if is_file(path) else ""
+    return decode_text_file(read_bounded(path, _MAX_BYTES), printable(path), "MIN-2") if is_file(path) else ""
 
 
 def _write(path: Location, text: str) -> None:

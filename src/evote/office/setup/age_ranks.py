@@ -11,8 +11,8 @@ from datetime import date
 from itertools import count
 
 from evote.clock import Clock, system_clock
+from evote.encoding.text import name_key
 from evote.manifest import Option, Question
-from evote.manifest.candidate_checks import person
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults, whole_number
@@ -121,7 +121,7 @@ def rank_together(
         Their ranks among all candidates, and the kept lists with their new ranks.
     """
     before = {
-        person(candidate.name): candidate.age_rank
+        name_key(candidate.name): candidate.age_rank
         for option in question.options
         for candidate in option.candidates
     }
@@ -131,9 +131,9 @@ def rank_together(
         # An earlier candidate keeps their relative rank. A new one goes just before the next younger of them, or last.
         place = max(before.values(), default=0) + 1
         for line in sorted(ranks, key=ranks.__getitem__, reverse=True):
-            place = min(place, before.get(person(people[line]), place))
+            place = min(place, before.get(name_key(people[line]), place))
             found[line] = ranks[line] + sum(rank < place for rank in staying)
-    new = [who for who in people.values() if person(who) not in before]
+    new = [who for who in people.values() if name_key(who) not in before]
     if "oldest-candidate" in question.tie_rule and new:
         notice(
             "In {contest} a tie goes to the oldest, but the dates of birth of the lists that stay were not kept. "

@@ -19,16 +19,16 @@ from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, Manifest, SeatsRule, roll_digest, verify_drawn
-from evote.manifest.anonymity import FEW, ballots_to_cast, name_few, name_unsure
+from evote.manifest.anonymity import FEW, ballots_to_cast, describe_small_groups, describe_turnout_risks
 from evote.manifest.candidate_checks import (
+    describe_overlong_list,
     is_second_round,
-    namesakes,
-    say_too_long,
-    too_long,
+    namesake_warnings,
+    overlong_lists,
     verify_candidates,
 )
 from evote.manifest.draft_completion import complete_draft
-from evote.manifest.key_policy_validation import waived_rules
+from evote.manifest.key_policy import waived_rules
 from evote.office.ceremony.dealing import read_circle, verify_same_trustees
 from evote.office.setup.first_round_winners import already_elected, verify_none_barred
 from evote.office.setup.validation import (
@@ -101,11 +101,11 @@ def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
 
     The folder is read only during iteration.
     """
-    yield from namesakes(draft.questions)
+    yield from namesake_warnings(draft.questions)
     yield from already_elected(directory, draft)
     if is_second_round(draft):
         for name, question in draft.questions.items():
-            yield from (say_too_long(name, question, option) for option in too_long(question))
+            yield from (describe_overlong_list(name, question, option) for option in overlong_lists(question))
     for contest in draft.contests:
         if not contest.has_candidates:
             yield Phrase(
@@ -293,14 +293,14 @@ def _describe_small_units(context: BoxContext, draft: Draft) -> Phrase:
     planned, roll = plan_with_roll(context)
     minimum = planned.counting.minimum
     joined = {unit.id for unit in draft.counting.units} - {unit.id for unit in planned.counting.units}
-    unsure = name_unsure(planned, roll, 4 * minimum)
+    unsure = describe_turnout_risks(planned, roll, 4 * minimum)
     opened = [
         (unit, people)
         for unit, people in zip(planned.counting.units, roll, strict=True)
         if (contest := planned.contest(unit.contest)).has_candidates
         and (minimum < FEW or contest.accept_small)
     ]
-    few = name_few([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
+    few = describe_small_groups([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
     parts = (
         Phrase(". Counted with others, as they have few voters: {units}", units=", ".join(sorted(joined)))
         if joined

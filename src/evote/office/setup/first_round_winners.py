@@ -10,10 +10,10 @@ from collections.abc import Iterable, Iterator
 from typing import Final, Literal
 
 from evote.encoding import Document, Part, Text
-from evote.encoding.text import plain_words
+from evote.encoding.text import name_key, plain_words
 from evote.errors import ParameterError
 from evote.manifest import Election
-from evote.manifest.candidate_checks import is_second_round, person
+from evote.manifest.candidate_checks import is_second_round
 from evote.phrases import Joined, Phrase
 from evote.storage.files import is_file, read_document
 from evote.storage.location import Location
@@ -74,7 +74,7 @@ def standing_again(seated: Iterable[FirstRoundWinner], election: Election) -> It
     """Yield a warning for each first-round winner in `seated` who is a candidate in this election."""
     standing = {
         # By contest where it has one question: a contest of lists without candidates changes its question's name.
-        (name if len(contest.questions) > 1 else contest.id, person(candidate.name))
+        (name if len(contest.questions) > 1 else contest.id, name_key(candidate.name))
         for contest in election.contests
         for name, question in contest.by_name.items()
         for option in question.options
@@ -82,7 +82,7 @@ def standing_again(seated: Iterable[FirstRoundWinner], election: Election) -> It
     }
     for winner in seated:
         contest = winner.question.partition(".")[0]
-        if not {(winner.question, person(winner.name)), (contest, person(winner.name))} & standing:
+        if not {(winner.question, name_key(winner.name)), (contest, name_key(winner.name))} & standing:
             continue
         if winner.substitute:
             yield Phrase(

@@ -14,6 +14,7 @@ from typing import Final
 from evote.board.draft_file import read_draft, write_draft
 from evote.clock import Clock, system_clock
 from evote.documents.fonts import missing_fonts, printed_texts
+from evote.encoding.text import name_key
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
     Candidate,
@@ -26,16 +27,15 @@ from evote.manifest import (
     verify_election,
 )
 from evote.manifest.candidate_checks import (
+    describe_overlong_list,
     is_stand_in,
-    namesakes,
-    person,
-    say_too_long,
-    taken_off,
-    too_long,
+    namesake_warnings,
+    overlong_lists,
+    removed_candidates,
     with_options,
     without_candidates,
 )
-from evote.manifest.lists import MAX_PARTS
+from evote.manifest.lists import MAX_UNION_PARTS
 from evote.notices import notice
 from evote.office.setup.age_ranks import Ages, rank_together
 from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_editable
@@ -146,7 +146,7 @@ def import_lists(
     for name, question in contests.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
-    if twice := [namesake for namesake in namesakes(contests) if not two_people(namesake)]:
+    if twice := [namesake for namesake in namesake_warnings(contests) if not two_people(namesake)]:
         named = Joined("; ", twice[:_MAX_NAMESAKES_SHOWN])
         raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
     doubts = [*already_elected(directory, changed), *missing_fonts(printed_texts(changed))]
@@ -190,9 +190,9 @@ def _merge_lists(
         for option in others
     ]
     merged = _replace_lists(question, (*others, *built.values()))
-    for option in too_long(merged):
+    for option in overlong_lists(merged):
         if given := lists.get(growing.get(option.id, option.id)):
-            faults.add(given.line, BadLine("{fault}", fault=say_too_long(name, question, option)))
+            faults.add(given.line, BadLine("{fault}", fault=describe_overlong_list(name, question, option)))
     return merged, untouched
 
 
@@ -234,7 +234,7 @@ def _save_draft(
     removed = {
         name: gone
         for name, question in questions.items()
-        if (gone := taken_off(draft.question(name)[1], question, invented=second_round))
+        if (gone := removed_candidates(draft.question(name)[1], question, invented=second_round))
     }
     who = Joined(
         "; ",
@@ -261,9 +261,9 @@ def _id_in_file(option: Option, lists: Mapping[str, _ParsedList]) -> str:
 
 def _extends_list(question: Question, option: Option, entered: _ParsedList) -> bool:
     """Tell whether the file's lines extend an existing list. If they repeat one of its names, they replace it."""
-    standing = {person(candidate.name) for candidate in option.candidates}
+    standing = {name_key(candidate.name) for candidate in option.candidates}
     return isinstance(question.result, SeatsRule) and standing.isdisjoint(
-        map(person, entered.people.values())
+        map(name_key, entered.people.values())
     )
 
 
@@ -380,7 +380,7 @@ def _parse_unions(text: str) -> tuple[Partner, ...]:
         digits = parts.strip()
         if not colon:
             name, digits = digits, "1"
-        if not (digits.isascii() and digits.isdigit() and 1 <= int(digits[:9]) <= MAX_PARTS):
+        if not (digits.isascii() and digits.isdigit() and 1 <= int(digits[:9]) <= MAX_UNION_PARTS):
             raise BadLine("{item!r} is not in the form union:parts", item=item.strip())
         found.append(Partner.make(name=name.strip(), parts=int(digits)))
     return tuple(found)

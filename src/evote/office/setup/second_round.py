@@ -16,6 +16,7 @@ from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box.context import BoxContext
 from evote.documents.record_data import read_record, verify_so_far
+from evote.encoding.text import name_key
 from evote.errors import StateError
 from evote.languages import display_zone, translate
 from evote.manifest import (
@@ -30,7 +31,7 @@ from evote.manifest import (
     Timetable,
     verify_election,
 )
-from evote.manifest.candidate_checks import PLACEHOLDER, SECOND_ROUND, person, with_options
+from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, SECOND_ROUND_SUFFIX, with_options
 from evote.manifest.contests import AnyContest
 from evote.manifest.questions import NOTHING
 from evote.notices import notice
@@ -46,8 +47,7 @@ from evote.office.setup.first_round_winners import (
 from evote.office.setup.folder import count_roll, create_election_folder, import_roll
 from evote.phrases import Joined, Phrase, printable
 from evote.record.tally import AnyOutcome, QuestionOutcome
-from evote.seats.mandates import double_mandates, elected_names
-from evote.seats.strike_outs import order_names
+from evote.seats.mandates import double_mandates, elected_names, order_names
 from evote.storage.files import exists, write_durably
 from evote.storage.location import Location
 from evote.verify.options import VerifyOptions
@@ -179,7 +179,7 @@ def second_draft(
         return None
     changes = {
         "version": 1,  # of every draft; the sealing chooses that of the manifest
-        "origin": sealed.origin[:198] + SECOND_ROUND,
+        "origin": sealed.origin[:198] + SECOND_ROUND_SUFFIX,
         **{
             name: translate(language, _round_title(getattr(sealed, name), further=further))
             for name in ("event", "title")
@@ -227,7 +227,9 @@ def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:
     question = first.question
     options = tuple(_remaining_options(first)) or (
         Option.make(
-            id=PLACEHOLDER, name=to_fill_in, candidates=[Candidate.make(name=to_fill_in, age_rank=1)]
+            id=PLACEHOLDER_OPTION_ID,
+            name=to_fill_in,
+            candidates=[Candidate.make(name=to_fill_in, age_rank=1)],
         ),
     )
     freed = {SeatsRule: "quorum", MostVotesRule: "majority"}[type(question.result)]
@@ -284,7 +286,7 @@ def fill_seats(sealed: Election, outcomes: Mapping[str, AnyOutcome]) -> dict[str
         for (name, question), outcome in zip(
             contest.by_name.items(), outcomes[contest.id].questions, strict=True
         ):
-            found[name] = _fill_question(question, outcome, set(map(person, members)))
+            found[name] = _fill_question(question, outcome, set(map(name_key, members)))
     return found
 
 
@@ -298,7 +300,7 @@ def _fill_question(
         if option.id in outcome.winners:
             elected += names
             continue
-        leaving[option.id] = {position for position, name in enumerate(names) if person(name) in members}
+        leaving[option.id] = {position for position, name in enumerate(names) if name_key(name) in members}
         if isinstance(rule, SeatsRule):
             struck, won = outcome.struck[index] if outcome.struck else [0] * len(names), outcome.lists[index]
             order = order_names(struck, won.votes, rule.struck)
