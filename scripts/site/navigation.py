@@ -32,7 +32,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/explanation/mutants docs/explanation/unlinkability docs/explanation/performance
             docs/explanation/measurements docs/how-to/witness docs/how-to/cluster docs/how-to/windows docs/bibliography
         """,
-        "Project": "CONTRIBUTING tests/README tests/released/README CHANGELOG SECURITY",
+        "Project": "docs/explanation/architecture CONTRIBUTING tests/README tests/released/README CHANGELOG SECURITY",
     },
     "docs/spec/README": {
         "": """
