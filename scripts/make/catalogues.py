@@ -37,7 +37,6 @@ _HEADERS = ("Language", "Plural-Forms", "MIME-Version", "Content-Type", "Content
 _KEYWORD_ONLY = 99
 _SPOKEN = re.compile(r"[^\W\d_]|[:;!?'%]")
 """Letters, and the punctuation that has its spaces in French."""
-_FILLING = re.compile("refuse|unanswered|storage_error")
 _OF_CLICK = ("UsageError", "BadParameter", "ClickException", "prompt")
 
 Message = str | tuple[str, str]
@@ -119,7 +118,17 @@ def _taker(function: ast.FunctionDef) -> Taker | None:
     if not texts:
         return None
     plural = texts.pop("plural", None)
-    return Taker(texts, plural, forwards=function.args.kwarg is None or bool(_FILLING.search(function.name)))
+    return Taker(texts, plural, forwards=function.args.kwarg is None or _adds_values(function))
+
+
+def _adds_values(function: ast.FunctionDef) -> bool:
+    """Tell whether a function passes its `**values` on together with values of its own."""
+    calls = (
+        {keyword.arg for keyword in node.keywords}
+        for node in ast.walk(function)
+        if isinstance(node, ast.Call)
+    )
+    return any(None in names and names - {None, "check", "subject"} for names in calls)
 
 
 def _is_text(annotation: ast.expr | None) -> bool:

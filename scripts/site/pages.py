@@ -77,7 +77,7 @@ class RepositoryLinks(SphinxTransform):
 def address_of(path: Path) -> str:
     """Return where a file or folder of the repository is on the site: as it is if browsers show it, else as a page."""
     name = path.relative_to(ROOT).as_posix()
-    return name if path.suffix in {".html", ".json", ".png"} else f"{name}.html"
+    return name if path.suffix in {".html", ".json", ".png", ".svg"} else f"{name}.html"
 
 
 def show_files(app: Sphinx, error: Exception | None) -> None:

@@ -68,7 +68,8 @@ def test_public_functions_have_docstrings() -> None:
     for path in SOURCES:
         for node in ast.parse(path.read_text(encoding="utf-8")).body:
             if isinstance(node, ast.FunctionDef | ast.ClassDef) and not node.name.startswith("_"):
-                assert ast.get_docstring(node), f"{path}: {node.name}"
+                is_overload = "overload" in map(ast.unparse, node.decorator_list)
+                assert is_overload or ast.get_docstring(node), f"{path}: {node.name}"
 
 
 def specification() -> tuple[str, str]:

@@ -6,7 +6,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from test_tally_wizard import come
 
 from evote.board.draft_file import read_draft
 from evote.manifest import Draft
@@ -20,6 +19,7 @@ from support.simulator import contest, draft
 from support.terminal import BaseTerminal
 
 from .conftest import code_of, on_both_terminals, present_draft, run, succeed, write_shares
+from .test_tally_wizard import come
 
 
 def test_seal_check_prints_checklist_without_sealing(at) -> None:
