@@ -14,7 +14,7 @@ sys.meta_path.append(MovedModules())
 
 TYPE_CHECKING = False  # import nothing until the command line has set up interrupt handling
 if TYPE_CHECKING:
-    from typing import Any, Final
+    from typing import Any
 
     from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
     from evote.board import Checkpoint, LogReader
@@ -58,25 +58,6 @@ if TYPE_CHECKING:
     from evote.verify import Finding, Report, audit_record, verify_record
 
     __version__: str
-
-_HOMES: Final = {
-    "evote.ballot": ("Choice", "EncryptedBallot", "encrypt_ballot"),
-    "evote.board": ("Checkpoint", "LogReader"),
-    "evote.board.record_folder": ("RecordFolder",),
-    "evote.box": ("BallotBox", "Phase"),
-    "evote.keys.dealer": ("Deal", "deal_keys"),
-    "evote.manifest": ("Draft", "KeyPolicy", "Manifest"),
-    "evote.office.office": ("Office",),
-    "evote.office.trustee": ("Trustee",),
-    "evote.phrases": ("Phrase",),
-    "evote.record.ballot": ("Ballot", "Slot"),
-    "evote.record.election": ("PublicElection",),
-    "evote.record.keys": ("KeyRecord",),
-    "evote.record.reference": ("Receipt", "Reference"),
-    "evote.seats": ("Allocation", "allocate_seats"),
-    "evote.verify": ("Finding", "Report", "audit_record", "verify_record"),
-}
-_HOME_OF: Final = {name: home for home, names in _HOMES.items() for name in names}
 
 __all__ = [
     "Allocation",
@@ -134,15 +115,15 @@ __all__ = [
 
 
 def __getattr__(name: str) -> Any:
-    """Load a public name on first use (PEP 562)."""
-    from importlib import import_module
+    """Load a public name on first use (PEP 562), from the module that the imports above state."""
+    # Imported here, because the top level runs before the command line handles Ctrl-C.
+    from evote.lazy_imports import lazy_exports
 
     if name == "__version__":
-        return import_module("evote.software").release()
-    if name not in __all__:
-        raise AttributeError(f"module 'evote' has no attribute {name!r}")
-    value = getattr(import_module(_HOME_OF.get(name, "evote.errors")), name)
-    globals()[name] = value
+        from evote.software import release
+
+        return release()
+    value = globals()[name] = lazy_exports(__name__)(name)
     return value
 
 

@@ -23,10 +23,10 @@ HOMES = {
 
 
 class MovedModules:
-    """A finder and loader for `sys.meta_path`; Python asks it last."""
+    """An import hook that serves the old module paths in `HOMES`; it comes last in `sys.meta_path`."""
 
     def find_spec(self, name: str, *_: object, **__: object) -> ModuleSpec | None:
-        """Claim an old name."""
+        """Return a module spec if `name` is an old module path, and otherwise None."""
         return ModuleSpec(name, self) if name in HOMES else None  # type: ignore[arg-type]
 
     def create_module(self, _: ModuleSpec) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The number of processor cores: the only question that the core asks the operating system, apart from randomness."""
+"""Counting the processor cores that are available to this process."""
 
 from __future__ import annotations
 

@@ -52,26 +52,26 @@ class EvoteError(Exception):
         self.subject = subject
 
 
-_GONE: Final = Phrase(
+_DEVICE_GONE: Final = Phrase(
     "the medium is not responding; if it was removed, reinsert it and run the command again"
 )
-_SYSTEM: Final = {
+_ERRNO_MESSAGES: Final = {
     errno.EACCES: Phrase("Permission denied"),
     errno.EADDRINUSE: Phrase("Address already in use"),
     errno.EEXIST: Phrase("File exists"),
-    errno.EIO: _GONE,
+    errno.EIO: _DEVICE_GONE,
     errno.EISDIR: Phrase("Is a directory"),
     errno.ELOOP: Phrase("Too many levels of symbolic links"),
     errno.EMFILE: Phrase("Too many open files"),
     errno.ENAMETOOLONG: Phrase("File name too long"),
     errno.ENOENT: Phrase("No such file or directory"),
-    errno.ENODEV: _GONE,
-    errno.ENXIO: _GONE,
+    errno.ENODEV: _DEVICE_GONE,
+    errno.ENXIO: _DEVICE_GONE,
     errno.ENOSPC: Phrase("No space left on device"),
     errno.ENOTDIR: Phrase("Not a directory"),
     errno.EPERM: Phrase("Operation not permitted"),
     errno.EROFS: Phrase("Read-only file system"),
-    errno.ESTALE: _GONE,
+    errno.ESTALE: _DEVICE_GONE,
 }
 """Translatable texts for common system errors; the others keep the system's wording."""
 
@@ -81,7 +81,7 @@ def reason_of(error: OSError) -> Phrase | str:
     if isinstance(error, EvoteError):
         reason = error.phrase.values.get("reason")
         return reason if isinstance(reason, Phrase | str) else error.phrase
-    return _SYSTEM.get(error.errno or 0) or error.strerror or str(error)
+    return _ERRNO_MESSAGES.get(error.errno or 0) or error.strerror or str(error)
 
 
 class ParameterError(EvoteError, ValueError):
@@ -199,7 +199,7 @@ REFUSALS: Final = (
     VerificationError,
 )
 """The errors that amount to a verdict, unlike `CouldNotCheck`. Catch these to draw a conclusion from an error."""
-_ABOUT_THE_FILE: Final = (
+_PATH_ERRNOS: Final = (
     errno.ENOENT,
     errno.ENOTDIR,
     errno.EISDIR,
@@ -210,7 +210,7 @@ _ABOUT_THE_FILE: Final = (
 
 
 def verify_type(name: str, value: object, *kinds: type) -> None:
-    """Raise `ParameterError` for an argument of another type, which would otherwise pass for bad evidence.
+    """Raise `ParameterError` if an argument has the wrong type, so that it is not reported as invalid evidence.
 
     Spec: ANS-7
     """
@@ -224,19 +224,18 @@ def verify_type(name: str, value: object, *kinds: type) -> None:
 
 
 def is_about_the_file(error: OSError) -> bool:
-    """Tell whether a system error concerns the file itself rather than the machine.
+    """Tell whether an `OSError` is caused by the path (missing, a folder…) rather than by a machine failure.
 
     Spec: ANS-1
     """
-    is_bad_name = (
-        getattr(error, "winerror", 0) == 123
-    )  # ERROR_INVALID_NAME: on Windows, no such file can exist
-    return isinstance(error, WrongFile) or error.errno in _ABOUT_THE_FILE or is_bad_name
+    # ERROR_INVALID_NAME: on Windows, no file can have such a name.
+    is_bad_name = getattr(error, "winerror", 0) == 123
+    return isinstance(error, WrongFile) or error.errno in _PATH_ERRNOS or is_bad_name
 
 
 @contextmanager
 def concerning(subject: str, *kinds: type[EvoteError]) -> Iterator[None]:
-    """Set the subject of any error of these kinds that the block raises."""
+    """Context manager that sets `subject` on any error of the given types that the block raises."""
     try:
         yield
     except kinds as error:
@@ -246,7 +245,7 @@ def concerning(subject: str, *kinds: type[EvoteError]) -> Iterator[None]:
 
 @contextmanager
 def proposing() -> Iterator[None]:
-    """Raise `InvalidProposal` if the block, which checks the caller's own values as a verifier would, refuses them."""
+    """Context manager that turns a `VerificationError` into `InvalidProposal`, for checks of the caller's own input."""
     try:
         yield
     except VerificationError as error:

@@ -32,7 +32,7 @@ LANGUAGES: Final[tuple[Language, ...]] = ("fr", "en")
 DOMAIN: Final = "evote"
 CATALOGUES: Final = Path(__file__).parent / "locale"
 DEFAULT_ZONE: Final = "Europe/Paris"
-_ACCENTS: Final = {"Noumea": "Nouméa", "Reunion": "La Réunion"}
+_ACCENTED_PLACES: Final = {"Noumea": "Nouméa", "Reunion": "La Réunion"}
 MONTHS: Final = (
     Phrase("January"),
     Phrase("February"),
@@ -48,7 +48,7 @@ MONTHS: Final = (
     Phrase("December"),
 )
 _zone: Final = ContextVar("zone", default="")
-_VARIABLES: Final = ("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")
+_LOCALE_VARIABLES: Final = ("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")
 
 
 def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
@@ -56,7 +56,7 @@ def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
 
     Spec: LNG-2
     """
-    for name in _VARIABLES:
+    for name in _LOCALE_VARIABLES:
         for wanted in environment.get(name, "").split(":"):
             if not wanted:
                 continue
@@ -137,7 +137,7 @@ def zone_in_words(zone: ZoneInfo) -> Phrase:
     place = place.replace("_", " ")
     if not region:  # such as UTC
         return Phrase("{zone}", zone=place)
-    return Phrase("{place} time", place=_ACCENTS.get(place, place))
+    return Phrase("{place} time", place=_ACCENTED_PLACES.get(place, place))
 
 
 def hour_in_words(seconds: int) -> Phrase:

@@ -20,37 +20,37 @@ __all__ = ["Notices", "collect_notices", "notice"]
 
 @dataclass(slots=True)
 class Notices:
-    """Distinct notices: paths of skipped files in `left_alone`, the rest in `sentences` by English text."""
+    """Collected notices without duplicates: skipped paths in `left_alone`, messages in `sentences` by English text."""
 
     left_alone: set[str] = field(default_factory=set)
     sentences: dict[str, Phrase] = field(default_factory=dict)
 
 
-_gathering: Final = ContextVar[tuple[Notices, ...]]("notices", default=())
+_collectors: Final = ContextVar[tuple[Notices, ...]]("notices", default=())
 
 
 @contextmanager
 def collect_notices(*, alone: bool = False) -> Iterator[Notices]:
     """Collect this thread's notices during the block; `alone` hides them from enclosing collectors."""
-    found = Notices()
-    token = _gathering.set((found,) if alone else (*_gathering.get(), found))
+    collector = Notices()
+    token = _collectors.set((collector,) if alone else (*_collectors.get(), collector))
     try:
-        yield found
+        yield collector
     finally:
-        _gathering.reset(token)
+        _collectors.reset(token)
 
 
 def leave_alone(paths: Iterable[str]) -> None:
-    """Report skipped files."""
+    """Tell the active `collect_notices` blocks that these files were skipped and left untouched."""
     for path in paths:
-        for found in _gathering.get():
-            found.left_alone.add(path)
+        for collector in _collectors.get():
+            collector.left_alone.add(path)
 
 
 def notice(sentence: LiteralString, /, **values: object) -> None:
-    """Report a notice, or log it if nothing is collecting notices."""
+    """Pass a message for the user to the active `collect_notices` blocks, or log a warning if there is none."""
     phrase = Phrase(sentence, **values)
-    for found in _gathering.get():
-        found.sentences[str(phrase)] = phrase
-    if not _gathering.get():
+    for collector in _collectors.get():
+        collector.sentences[str(phrase)] = phrase
+    if not _collectors.get():
         logging.getLogger("evote").warning("%s", phrase)

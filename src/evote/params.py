@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Named, frozen parameter sets: the only place where sizes are defined.
+"""Cryptographic parameter sets (key and proof sizes), and the size limits of an election.
 
 Spec: PAR
 """
@@ -35,17 +35,17 @@ class ParameterSet:
 
     @property
     def number_bytes(self) -> int:
-        """Width of a number modulo n."""
+        """The encoded size of a number modulo n."""
         return self.modulus_bits // 8
 
     @property
     def ciphertext_bytes(self) -> int:
-        """Width of a number modulo n squared."""
+        """The encoded size of a Paillier ciphertext, a number modulo n squared."""
         return self.modulus_bits // 4
 
     @property
     def challenge_bytes(self) -> int:
-        """Width of a challenge."""
+        """The encoded size of a proof's Fiat-Shamir challenge."""
         return self.challenge_bits // 8
 
     @property
@@ -69,7 +69,7 @@ class ParameterSet:
         return self.modulus_bits // 2 - 2
 
     def share_bits(self, ceremony: str) -> int:
-        """Length B of a key share. A circle shares over the integers, which takes more."""
+        """Return the bit length B of a key share; distributed key generation needs longer, integer shares."""
         return self.modulus_bits + (0 if ceremony == "dealer" else 320)
 
     def mask_bits(self, share_bits: int) -> int:
@@ -103,8 +103,8 @@ LEGACY_PARAMETERS: Final = frozenset({"evote-2048"})  # allowed until 2030, with
 MOD_ROOTS: Final = 8  # n-th roots in a modulus certificate
 MOD_SQUARES: Final = 128  # square roots in a modulus certificate
 MOD_TRIAL_BOUND: Final = 1 << 20  # lower bound on the prime factors of a modulus
-DRILL_VALUES: Final = 48  # uniform units that the bureau opens before sealing
-MAX_GROUP_SIZE: Final = 20  # trustees in one group of the key policy
+DRILL_VALUES: Final = 48  # random test ciphertexts that the trustees decrypt before sealing
+MAX_GROUP_SIZE: Final = 20
 """The most trustees in one group of a key policy."""
 MAX_OPTIONS: Final = 256  # lists and blank in one contest
 
@@ -122,7 +122,8 @@ def parameter_set(name: str) -> ParameterSet:
     return found
 
 
-MAX_FORMS: Final = 750  # in a ballot of questions, as are the next two
+# Limits on one ballot of questions (QST-6): linear forms in its proof, ciphertexts, and sums to decrypt.
+MAX_FORMS: Final = 750
 MAX_CIPHERTEXTS: Final = 200
 MAX_SUMS: Final = 8
 

@@ -20,7 +20,7 @@ __all__ = ["Phrase", "printable"]
 
 ENGLISH: Final = NullTranslations()
 _COMMAND: Final = re.compile(r"\bevote(?: (?:[\w.-]+|\{\w+\}))+")
-_OF: Final = re.compile(r"\bde (\{(name|names|who|others|wanted|silent|event)\})")
+_FRENCH_DE: Final = re.compile(r"\bde (\{(name|names|who|others|wanted|silent|event)\})")
 _PATH: Final = re.compile(r"\{(directory|folder|path|record|file)\}")
 
 
@@ -42,23 +42,23 @@ class Phrase:
         self.template = template
         self.plural = plural
         self.number = number
-        self.values = {name: _kept(value) for name, value in values.items()}
+        self.values = {name: _picklable(value) for name, value in values.items()}
 
     def filled(self, **values: object) -> Phrase:
-        """Return the same text with other values."""
+        """Return a copy of the message with other values for its placeholders."""
         return Phrase(self.template, self.plural, self.number, **values)
 
     def reworded(self, change: Callable[[str, str], str]) -> Phrase:
-        """Return the text with `change(name, value)` for each value that is a string, also in the texts within it.
+        """Return a copy in which each string value, also in nested phrases, becomes `change(name, value)`.
 
-        A text that holds a command stays as it is.
+        A message that contains an `evote` command is unchanged, so that the command can still be copied.
         """
         if _COMMAND.search(self.template):
             return self
-        return self.filled(**{name: _reworded(name, one, change) for name, one in self.values.items()})
+        return self.filled(**{name: _reworded(name, value, change) for name, value in self.values.items()})
 
     def render(self, translations: NullTranslations = ENGLISH) -> str:
-        """Return the text in a language."""
+        """Return the message translated by a gettext catalogue, with its placeholders filled in."""
         if not self.template:
             return ""  # gettext would return the catalogue's header
         if self.plural:
@@ -69,7 +69,7 @@ class Phrase:
         if not values:
             return chosen
         filling = {name: _rendered(value, translations) for name, value in values.items()}
-        return _with_quoted_paths(_elided(chosen, filling), filling).format(**filling)
+        return _with_quoted_paths(_with_french_elision(chosen, filling), filling).format(**filling)
 
     def __str__(self) -> str:
         return self.render()
@@ -81,21 +81,20 @@ class Phrase:
         return f"Phrase({str(self)!r})"
 
 
-def _elided(template: str, values: Mapping[str, object]) -> str:
+def _with_french_elision(template: str, values: Mapping[str, object]) -> str:
     """Write the French «de» as «d’» before a name that begins with a vowel."""
 
-    def joined(place: re.Match[str]) -> str:
-        return f"d’{place[1]}" if str(values[place[2]]).startswith(tuple("AÂEÉÈIÎOU")) else place[0]
+    def elide(match: re.Match[str]) -> str:
+        return f"d’{match[1]}" if str(values[match[2]]).startswith(tuple("AÂEÉÈIÎOU")) else match[0]
 
-    return _OF.sub(joined, template)
+    return _FRENCH_DE.sub(elide, template)
 
 
 def quote_argument(text: str) -> str:
     """Quote one argument of a command for this system's shell; on Windows, for both cmd and PowerShell."""
     if sys.platform == "win32":
-        return (
-            text if re.fullmatch(r"[\w.:/\\-]+", text) else f'"{text}"'
-        )  # no file name holds a double quote
+        # No escaping is needed: a Windows file name cannot contain a double quote.
+        return text if re.fullmatch(r"[\w.:/\\-]+", text) else f'"{text}"'
     return shlex.quote(text)
 
 
@@ -105,8 +104,8 @@ def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
     Spec: ANS-6
     """
 
-    def quoted(place: re.Match[str]) -> str:
-        path = str(values[place[1]])
+    def quoted(match: re.Match[str]) -> str:
+        path = str(values[match[1]])
         word = quote_argument(f"./{path}" if path.startswith("-") else path)
         return word.replace("{", "{{").replace("}", "}}")
 
@@ -119,30 +118,31 @@ def utc(seconds: float) -> str:
 
 
 class Joined(Phrase):
-    """Several texts with a separator between them; nothing if there are none."""
+    """A phrase that joins several parts with a translatable separator; it is empty without parts."""
 
     def __init__(self, separator: LiteralString, parts: Iterable[object]) -> None:
         super().__init__("")
         self._separator = separator
-        self._parts = tuple(map(_kept, parts))
+        self._parts = tuple(map(_picklable, parts))
 
     def reworded(self, change: Callable[[str, str], str]) -> Phrase:
-        """Return the texts, each reworded."""
-        return Joined(self._separator, (_reworded("", one, change) for one in self._parts))
+        """Return a copy with `Phrase.reworded` applied to each part."""
+        return Joined(self._separator, (_reworded("", part, change) for part in self._parts))
 
     def render(self, translations: NullTranslations = ENGLISH) -> str:
-        """Return the texts in a language."""
+        """Translate each part and the separator, and join them."""
         separator = Phrase(self._separator).render(translations)
         return separator.join(str(_rendered(part, translations)) for part in self._parts)
 
 
 def _reworded(name: str, value: object, change: Callable[[str, str], str]) -> object:
+    """Apply `change` to a string value, or recursively to a nested phrase; leave other values as they are."""
     if isinstance(value, Phrase):
         return value.reworded(change)
     return change(name, value) if isinstance(value, str) else value
 
 
-def _kept(value: object) -> object:
+def _picklable(value: object) -> object:
     """Reduce an error to its message, which can be passed between processes; keep other values."""
     phrase = getattr(value, "phrase", None)
     if isinstance(phrase, Phrase):
@@ -150,7 +150,7 @@ def _kept(value: object) -> object:
     return str(value) if isinstance(value, BaseException) else value
 
 
-class _Figure:
+class _LocalisedNumber:
     """A number formatted with a language's separators."""
 
     def __init__(self, number: float, translations: NullTranslations) -> None:
@@ -166,10 +166,11 @@ class _Figure:
 
 
 def _rendered(value: object, translations: NullTranslations) -> object:
+    """Prepare a placeholder's value for `str.format`: translate a phrase, localise a number."""
     if isinstance(value, Phrase):
         return value.render(translations)
     if isinstance(value, int | float) and not isinstance(value, bool) and translations is not ENGLISH:
-        return _Figure(value, translations)
+        return _LocalisedNumber(value, translations)
     return value
 
 

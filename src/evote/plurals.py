@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Numbers with their nouns, in the singular or plural, for messages that hold several counts."""
+"""Translatable counts with singular and plural nouns, such as «2 ballots», for messages with several counts."""
 
 from __future__ import annotations
 

@@ -21,7 +21,9 @@ __all__ = ["client_folder", "software"]
 
 _PACKAGE: Final = Path(__file__).parent
 _MAX_SOURCE_BYTES: Final = 16 << 20
-_PAGES: Final = "specification/"  # documentation: inside the package in a wheel, outside it in a clone
+_SPECIFICATION_PAGES: Final = (
+    "specification/"  # documentation: inside the package in a wheel, outside it in a clone
+)
 
 
 def software() -> Software:
@@ -55,12 +57,18 @@ def client_folder() -> Path:
 
 
 def _files(folder: Path, prefix: str = "") -> dict[str, Path]:
+    """Map the relative path of each file below a folder, with `prefix` prepended, to its full path."""
     return {prefix + name_below(folder, found.path): found.path for found in walk_files(folder)}
 
 
 def _sources() -> Iterator[bytes]:
+    """Yield the name and then the SHA-256 of each source file, sorted by name, skipping bytecode and documentation."""
     files = _files(_PACKAGE) | _files(client_folder(), "client/")
     for name in sorted(files):
-        if not name.startswith(_PAGES) and "__pycache__" not in name and not name.endswith((".pyc", ".pyo")):
+        if (
+            not name.startswith(_SPECIFICATION_PAGES)
+            and "__pycache__" not in name
+            and not name.endswith((".pyc", ".pyo"))
+        ):
             yield name.encode()
             yield hashlib.sha256(read_bounded(files[name], _MAX_SOURCE_BYTES)).digest()

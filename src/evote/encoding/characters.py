@@ -17,15 +17,15 @@ HIDDEN: Final = (
 SPACES: Final = "20 A0 1680 2000-200A 202F 205F 3000"
 
 
-def _one_of(table: str) -> re.Pattern[str]:
+def _character_class(table: str) -> re.Pattern[str]:
     """Return a pattern that matches one character in a table's ranges."""
     ranges = (entry.partition("-") for entry in table.split())
     parts = (f"\\U{int(first, 16):08X}-\\U{int(last or first, 16):08X}" for first, _, last in ranges)
     return re.compile(f"[{''.join(parts)}]")
 
 
-_HIDDEN: Final = _one_of(HIDDEN)
-_APART: Final = _one_of(f"{HIDDEN} {SPACES}")
+_HIDDEN: Final = _character_class(HIDDEN)
+_HIDDEN_OR_SPACE: Final = _character_class(f"{HIDDEN} {SPACES}")
 
 
 def is_visible(text: str) -> bool:
@@ -41,4 +41,4 @@ def is_one_word(text: str) -> bool:
 
     Spec: BRD-5
     """
-    return _APART.search(text) is None
+    return _HIDDEN_OR_SPACE.search(text) is None

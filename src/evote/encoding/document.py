@@ -40,7 +40,7 @@ def canonical_json(value: object) -> bytes:
     return canonical_text(value).encode()
 
 
-_WORDS: Final = {
+_ERROR_MESSAGES: Final = {
     "extra_forbidden": Phrase("unknown key"),
     "missing": Phrase("missing"),
     "string_pattern_mismatch": Phrase(
@@ -58,7 +58,7 @@ _WORDS: Final = {
     "unknown_kind": Phrase("'{key}' must be one of {kinds}"),
     "json_invalid": Phrase("not JSON ({error})"),
 }
-_ITEMS: Final = {
+_ITEM_NAMES: Final = {
     "contests": Phrase("contest {number}"),
     "lists": Phrase("list {number}"),
     "questions": Phrase("question {number}"),
@@ -72,29 +72,29 @@ _ITEMS: Final = {
     "witnesses": Phrase("witness {number}"),
 }
 """Key of an editable list -> the name of one item; items of other lists are named by key and number."""
-_TAGS: Final[set[str]] = set()  # they stand in the places that pydantic names, but in no file
-_MOST_PROBLEMS: Final = 5
-_COUNTLESS: Final = 10_000
+_TAGS: Final[set[str]] = set()  # pydantic puts union tags in error locations; users never see them in a file
+_MAX_SHOWN: Final = 5
+_MAX_ERRORS: Final = 10_000
 
 
 def tagged(kind: str) -> Tag:
-    """Mark one of several kinds of part; see `discriminated_by`."""
+    """Return the pydantic tag for one member of a discriminated union; see `discriminated_by`."""
     _TAGS.add(f"<{kind}>")
     return Tag(f"<{kind}>")
 
 
 def discriminated_by(key: str, *kinds: str) -> Discriminator:
-    """Choose among `tagged` parts by one field, so that errors speak only of the kind that was meant."""
+    """Return a pydantic discriminator that picks a `tagged` union member by the value of the field `key`."""
 
     def kind_of(value: Any) -> str:
         kind = value.get(key) if isinstance(value, dict) else getattr(value, key, None)
         return f"<{kind}>" if kind in kinds else ""
 
-    told = {"key": key, "kinds": ", ".join(kinds)}
-    return Discriminator(kind_of, "unknown_kind", "unknown kind", custom_error_context={**told})
+    context = {"key": key, "kinds": ", ".join(kinds)}
+    return Discriminator(kind_of, "unknown_kind", "unknown kind", custom_error_context={**context})
 
 
-def _place(steps: Sequence[int | str]) -> Phrase:
+def _location(steps: Sequence[int | str]) -> Phrase:
     """Describe a location such as "contest 1, list 2, 'name'", counting from 1."""
     parts: list[Phrase] = []
     for key, following in zip(steps, (*steps[1:], ""), strict=True):
@@ -102,36 +102,37 @@ def _place(steps: Sequence[int | str]) -> Phrase:
             continue
         if not isinstance(following, int):
             parts.append(Phrase("'{key}'", key=key))
-        elif key in _ITEMS:
-            parts.append(_ITEMS[key].filled(number=following + 1))
+        elif key in _ITEM_NAMES:
+            parts.append(_ITEM_NAMES[key].filled(number=following + 1))
         else:
             parts.append(Phrase("'{key}' {number}", key=key, number=following + 1))
     return Joined(", ", parts)
 
 
-def _sentence(kind: str, error: ValidationError, within: Place = ()) -> Phrase:
+def _describe(kind: str, error: ValidationError, within: Place = ()) -> Phrase:
     """Describe each validation error and its location; `kind` is "" if the reader knows what is being read."""
-    if error.error_count() > _COUNTLESS:  # listing them would take 100 times the input's memory
+    if error.error_count() > _MAX_ERRORS:  # listing them would take 100 times the input's memory
         return Phrase("{kind}: not a valid object.", kind=kind or error.title)
     problems = error.errors(include_url=False, include_input=False)
-    around = {one["loc"][:length] for one in problems for length in range(len(one["loc"]))}
+    around = {problem["loc"][:length] for problem in problems for length in range(len(problem["loc"]))}
     problems = [  # do not call a list too short because its items are invalid
-        one for one in problems if one["type"] != "too_short" or one["loc"] not in around
+        problem for problem in problems if problem["type"] != "too_short" or problem["loc"] not in around
     ]
     problems.sort(key=lambda problem: problem["type"] != "extra_forbidden")  # a typo explains what is missing
     parts = []
-    for problem in problems[:_MOST_PROBLEMS]:
+    for problem in problems[:_MAX_SHOWN]:
         steps = [step for step in (*within, *problem["loc"]) if step not in _TAGS]
-        known = _WORDS.get(problem["type"])
+        known = _ERROR_MESSAGES.get(problem["type"])
         words = known.filled(**problem.get("ctx", {})) if known else problem["msg"]
-        parts.append(Phrase("{place}: {words}", place=_place(steps), words=words) if steps else words)
-    left = len(problems) - _MOST_PROBLEMS
+        parts.append(Phrase("{place}: {words}", place=_location(steps), words=words) if steps else words)
+    left = len(problems) - _MAX_SHOWN
     more = Phrase("; and {number} more", number=left) if left > 0 else ""
     found = Phrase("{problems}{more}.", problems=Joined("; ", parts), more=more)
     return Phrase("{kind}: {problems}", kind=kind, problems=found) if kind else found
 
 
 def _verify_unique_keys(pairs: list[tuple[str, object]]) -> None:
+    """Raise `EncodingError` if a JSON object repeats a key; an `object_pairs_hook` for `json.loads`."""
     keys = [key for key, _ in pairs]
     for key in keys:
         if keys.count(key) > 1:
@@ -139,13 +140,14 @@ def _verify_unique_keys(pairs: list[tuple[str, object]]) -> None:
 
 
 def _with_tuples(value: Any) -> Any:
+    """Recursively convert lists to tuples, which strict validation requires."""
     if isinstance(value, dict):
-        return {key: _with_tuples(one) for key, one in value.items()}
+        return {key: _with_tuples(item) for key, item in value.items()}
     return tuple(map(_with_tuples, value)) if isinstance(value, list | tuple) else value
 
 
 class Part(BaseModel):
-    """A frozen, strict piece of a published object; unknown keys are refused."""
+    """Base class of immutable, strictly validated JSON objects that are nested in a `Document`."""
 
     model_config = ConfigDict(
         frozen=True, extra="forbid", strict=True, hide_input_in_errors=True, defer_build=_BUILDS_LATE
@@ -160,7 +162,7 @@ class Part(BaseModel):
         try:
             super().__init__(**_with_tuples(self.usual(fields) | fields))
         except ValidationError as error:
-            raise EncodingError(_sentence("", error), check="ENC-5") from None
+            raise EncodingError(_describe("", error), check="ENC-5") from None
 
     # Without this mark pydantic would parse JSON through `__init__`, and fill in what a file leaves out.
     __init__.__pydantic_base_init__ = True  # type: ignore[attr-defined]
@@ -200,12 +202,13 @@ class Part(BaseModel):
 
     @classmethod
     def _from_json(cls, data: bytes, kind: str) -> Self:
+        """Parse and validate JSON, in pieces if it is large; raise `EncodingError`, prefixed with `kind`."""
         try:
             return cls.model_validate_json(data) if is_small(data) else read_in_pieces(cls, bytes(data))
         except WrongPiece as wrong:
-            raise EncodingError(_sentence(kind, wrong.error, wrong.place), check="ENC-5") from None
+            raise EncodingError(_describe(kind, wrong.error, wrong.place), check="ENC-5") from None
         except ValidationError as error:
-            raise EncodingError(_sentence(kind, error), check="ENC-5") from None
+            raise EncodingError(_describe(kind, error), check="ENC-5") from None
         except RecursionError:
             raise EncodingError("{kind}: nested too deeply.", kind=cls.__name__, check="ENC-5") from None
 
@@ -215,14 +218,15 @@ class Part(BaseModel):
         Spec: ENC-1
         """
         try:
-            return self._written()
+            return self._serialise()
         except ValueError as error:  # pydantic wraps any exception in one, and may keep only its name
             for kind in (KeyboardInterrupt, MemoryError):
                 if not isinstance(error, UnicodeError) and kind.__name__ in str(error):
                     raise kind from None
             raise
 
-    def _written(self) -> bytes:
+    def _serialise(self) -> bytes:
+        """Encode the object as canonical JSON, omitting fields that are None."""
         return canonical_json(self.model_dump(mode="json", exclude_none=True))
 
     def replace(self, **changes: Any) -> Self:
@@ -253,15 +257,15 @@ class Document(Part):
         return made
 
     def fits_version(self) -> bool:
-        """Tell whether the values are those that the stated version allows."""
+        """Tell whether the document's format version allows its field values; subclasses override this."""
         return True
 
-    def _written(self) -> bytes:
+    def _serialise(self) -> bytes:
+        """Encode the document as canonical JSON, in pieces if it is large."""
         # Writing in pieces bounds the memory, but takes several times as long.
-        large = (
-            self.max_bytes > _MEGABYTE and len(self.__pydantic_serializer__.to_json(self)) > _MEGABYTE // 2
-        )
-        return write_in_pieces(self) if large else super()._written()
+        if self.max_bytes > _MEGABYTE and len(self.__pydantic_serializer__.to_json(self)) > _MEGABYTE // 2:
+            return write_in_pieces(self)
+        return super()._serialise()
 
     def digest(self) -> bytes:
         """Return SHA-256 of the canonical bytes."""
@@ -301,7 +305,7 @@ class Document(Part):
         return document
 
 
-def _later_fields(part: Part) -> Iterator[tuple[str, bool]]:
+def _version_2_fields(part: Part) -> Iterator[tuple[str, bool]]:
     """Recursively yield each version 2 field and whether it is set.
 
     These fields default to None, which is omitted from the encoding.
@@ -310,10 +314,10 @@ def _later_fields(part: Part) -> Iterator[tuple[str, bool]]:
         value = getattr(part, name)
         if field.default is None and name not in part.optional:
             yield name, value is not None
-        for one in value if isinstance(value, tuple) else (value,):
-            if not isinstance(one, Part):
+        for item in value if isinstance(value, tuple) else (value,):
+            if not isinstance(item, Part):
                 break
-            yield from _later_fields(one)
+            yield from _version_2_fields(item)
 
 
 def _verify_version(document: Document) -> None:
@@ -329,12 +333,12 @@ def _verify_version(document: Document) -> None:
             check="ENC-5",
         )
     wanted = document.later and document.version > 1
-    for name, there in _later_fields(document) if document.later else ():
-        if there != wanted:
+    for name, present in _version_2_fields(document) if document.later else ():
+        if present != wanted:
             raise EncodingError(
                 "{kind}: '{key}': {problem}.",
                 kind=type(document).__name__,
                 key=name,
-                problem=_WORDS["missing" if wanted else "extra_forbidden"],
+                problem=_ERROR_MESSAGES["missing" if wanted else "extra_forbidden"],
                 check="ENC-5",
             )

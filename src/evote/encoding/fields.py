@@ -20,10 +20,12 @@ _END_OF_9990 = 253_118_303_999  # calendars end at 9999; leave room for any time
 
 
 def _bytes_from_text(value: object) -> object:
+    """Decode a base64url string; pass any other value on to pydantic."""
     return decode_base64url(value) if isinstance(value, str) else value
 
 
 def _visible(text: str) -> str:
+    """Return the text, or raise `ParameterError` if it contains a control or invisible character."""
     if not is_visible(text):
         raise ParameterError("holds a control character")
     return text

@@ -25,8 +25,8 @@ _PIECE_BYTES: Final = 128 << 10
 _PIECE_COMMAS: Final = 1024
 _PIECE_OBJECTS: Final = 256  # each can lack some twenty fields, and every one is an error
 _PIECE_DEPTH: Final = 14
-_MOST_OBJECTS: Final = 10_000  # in a list whose type sets no limit; the longest has 5,100 unions
-_MOST_VALUES: Final = 1000  # likewise; the longest has a value for each name of a list
+_MAX_OBJECTS: Final = 10_000  # in a list whose type sets no limit; the longest has 5,100 unions
+_MAX_VALUES: Final = 1000  # likewise; the longest has a value for each name of a list
 _LONGEST_KEY: Final = 100
 _BATCH: Final = 100  # objects that are written at once
 _STRING: Final = rb'"[^"\\\n]*+(?:\\.[^"\\\n]*+)*+"'
@@ -40,7 +40,7 @@ canonical_text: Final = json.JSONEncoder(
 
 
 class WrongPiece(Exception):
-    """What is wrong, and where its piece lies in the whole object."""
+    """A validation error in one piece of a large JSON document, with the path to that piece."""
 
     def __init__(self, place: Place, error: ValidationError) -> None:
         self.place, self.error = place, error
@@ -59,7 +59,7 @@ def read_in_pieces(kind: type[BaseModel], data: bytes) -> Any:
     Of a repeated key the last value counts, as in pydantic; the caller refuses such input afterwards.
     """
     reader = _Reader(data)
-    value = reader.value(_shape_of(kind), ())
+    value = reader.value(_schema_of(kind), ())
     if reader.peek():
         raise reader.not_json()
     return value
@@ -68,18 +68,19 @@ def read_in_pieces(kind: type[BaseModel], data: bytes) -> Any:
 def write_in_pieces(whole: BaseModel) -> bytes:
     """Return the canonical bytes of an object, without building a second tree of all its values."""
     data = bytearray()
-    for text in _texts(whole):
+    for text in _json_chunks(whole):
         data += text.encode()
     return bytes(data)
 
 
-def _texts(value: Any) -> Iterator[str]:
+def _json_chunks(value: Any) -> Iterator[str]:
+    """Yield the canonical JSON of a model, or of a tuple of models, as consecutive strings."""
     if not isinstance(value, tuple):
         nested = _nested_fields(value.__class__)
-        plain = _plain(value, nested) | {name: getattr(value, name) for name in nested}
+        plain = _dump(value, nested) | {name: getattr(value, name) for name in nested}
         for index, name in enumerate(sorted(name for name in plain if plain[name] is not None)):
             yield f'{"," if index else "{"}"{name}":'
-            yield from _texts(plain[name]) if name in nested else (canonical_text(plain[name]),)
+            yield from _json_chunks(plain[name]) if name in nested else (canonical_text(plain[name]),)
         yield "}"
         return
     yield "["
@@ -87,55 +88,57 @@ def _texts(value: Any) -> Iterator[str]:
     for start in range(0, len(value), _BATCH if flat else 1):
         yield "," if start else ""
         if flat:
-            yield canonical_text([_plain(one) for one in value[start : start + _BATCH]])[1:-1]
+            yield canonical_text([_dump(item) for item in value[start : start + _BATCH]])[1:-1]
         else:
-            yield from _texts(value[start])
+            yield from _json_chunks(value[start])
     yield "]"
 
 
-def _plain(value: BaseModel, without: set[str] | None = None) -> dict[str, Any]:
+def _dump(value: BaseModel, without: set[str] | None = None) -> dict[str, Any]:
+    """Convert a model to plain JSON values, omitting None and the fields in `without`."""
     return value.model_dump(mode="json", exclude_none=True, exclude=without)
 
 
 @cache
 def _nested_fields(kind: type) -> set[str]:
     """Return the names of the fields that hold an object, or a list of objects."""
-    fields = _shape_of(kind).fields
-    return {name for name, one in fields.items() if one.fields or (one.items and one.items[0].fields)}
+    fields = _schema_of(kind).fields
+    return {name for name, field in fields.items() if field.fields or (field.items and field.items[0].fields)}
 
 
-class _Shape:
-    """A type, with the types of its fields if it is an object, or of its items if it is a list."""
+class _Schema:
+    """A type annotation, with the schemas of its fields if it is an object, or of its items if it is a list."""
 
     def __init__(self, annotation: Any) -> None:
         self._annotation = annotation
 
     @cached_property
     def adapter(self) -> TypeAdapter[Any]:
+        """The pydantic validator for the type."""
         return TypeAdapter(self._annotation)
 
     @cached_property
-    def fields(self) -> dict[str, _Shape]:
-        """Of all kinds of object that the type allows. Where they differ, the whole object's validation decides."""
+    def fields(self) -> dict[str, _Schema]:
+        """The schema of each field, over all members of a union. A field whose type varies is validated later."""
         found: dict[str, Any] = {}
         for kind, _ in _alternatives(self._annotation):
             for name, field in getattr(kind, "model_fields", {}).items():
                 annotation = field.rebuild_annotation()
                 found[name] = annotation if found.get(name, annotation) == annotation else _UNTYPED
-        return {name: _Shape(annotation) for name, annotation in found.items()}
+        return {name: _Schema(annotation) for name, annotation in found.items()}
 
     @cached_property
-    def items(self) -> tuple[_Shape, int] | None:
-        """The type of an item, and how many there may be."""
+    def items(self) -> tuple[_Schema, int] | None:
+        """The schema of an item and the maximum length, or None if the type is not a tuple."""
         for kind, constraints in _alternatives(self._annotation):
             if get_origin(kind) is tuple:
-                item = _Shape(get_args(kind)[0])
-                limits = (one.max_length for one in constraints if hasattr(one, "max_length"))
-                return item, min(limits, default=_MOST_OBJECTS if item.fields else _MOST_VALUES)
+                item = _Schema(get_args(kind)[0])
+                limits = (bound.max_length for bound in constraints if hasattr(bound, "max_length"))
+                return item, min(limits, default=_MAX_OBJECTS if item.fields else _MAX_VALUES)
         return None
 
 
-_shape_of: Final = cache(_Shape)
+_schema_of: Final = cache(_Schema)
 
 
 def _alternatives(
@@ -144,123 +147,130 @@ def _alternatives(
     """Yield each bare type that an annotation allows, with its constraints."""
     origin, arguments = get_origin(annotation), get_args(annotation)
     if origin is Annotated:
-        added = (each for one in arguments[1:] for each in getattr(one, "metadata", (one,)))
+        added = (bound for note in arguments[1:] for bound in getattr(note, "metadata", (note,)))
         yield from _alternatives(arguments[0], (*constraints, *added))
     elif origin in (Union, UnionType):
-        for one in arguments:
-            yield from _alternatives(one, constraints)
+        for argument in arguments:
+            yield from _alternatives(argument, constraints)
     else:
         yield annotation, constraints
 
 
 @cache
 def _brackets() -> re.Pattern[bytes]:
-    """Return the pattern of a list or object; it only finds the end, and checks no syntax."""
+    """Return a regular expression that finds the end of a JSON array or object, without checking its syntax."""
     inner = b"(?!)"
     for _ in range(_PIECE_DEPTH):
         inner = rb'[\[{](?:[^"\[\]{}]++|%b|%b)*+[\]}]' % (_STRING, inner)
     return re.compile(inner)
 
 
-def _problem(place: Place, name: str, **context: Any) -> WrongPiece:
+def _piece_error(place: Place, name: str, **context: Any) -> WrongPiece:
+    """Build a `WrongPiece` with one pydantic error of type `name`."""
     details: Any = {"type": name, "input": None, "ctx": context}
     return WrongPiece(place, ValidationError.from_exception_data("", [details]))
 
 
 class _Reader:
-    """A position in untrusted JSON. Its recursion follows the type, so the input cannot deepen it."""
+    """A recursive-descent parser of untrusted JSON. Recursion follows the schema, so input cannot deepen it."""
 
     def __init__(self, data: bytes) -> None:
-        self._data, self._at = data, 0
+        self._data, self._offset = data, 0
         self._name_sets: dict[frozenset[str], set[str]] = {}
 
     def peek(self) -> bytes:
         """Skip white space; return the next byte, or nothing at the end."""
-        if space := _SPACE.match(self._data, self._at):
-            self._at = space.end()
-        return self._data[self._at : self._at + 1]
+        if space := _SPACE.match(self._data, self._offset):
+            self._offset = space.end()
+        return self._data[self._offset : self._offset + 1]
 
     def not_json(self) -> WrongPiece:
-        """Return the refusal of what stands here."""
-        lines, column = self._position(self._at)
-        found = "unexpected character" if self._at < len(self._data) else "unexpected end"
-        return _problem((), "json_invalid", error=f"{found} at line {lines + 1} column {column + 1}")
+        """Return a syntax error for the current position."""
+        lines, column = self._position(self._offset)
+        found = "unexpected character" if self._offset < len(self._data) else "unexpected end"
+        return _piece_error((), "json_invalid", error=f"{found} at line {lines + 1} column {column + 1}")
 
-    def value(self, shape: _Shape, place: Place) -> Any:
-        """Read the next value."""
-        first, start = self.peek(), self._at
+    def value(self, schema: _Schema, place: Place) -> Any:
+        """Parse and validate the next value: at once if it is small, otherwise member by member."""
+        first, start = self.peek(), self._offset
         if first not in (b"[", b"{"):
-            return self._piece(shape, place, self._scalar(), start)
+            return self._piece(schema, place, self._scalar(), start)
         whole = _brackets().match(self._data, start, start + _PIECE_BYTES)
         if whole and is_small(piece := whole[0]):
-            self._at = whole.end()
-            return self._piece(shape, place, piece, start)
-        if first == b"{" and shape.fields:
-            parts: Any = self._fields(shape.fields, place)
-        elif first == b"[" and shape.items:
-            parts = self._items(*shape.items, place)
+            self._offset = whole.end()
+            return self._piece(schema, place, piece, start)
+        if first == b"{" and schema.fields:
+            parts: Any = self._fields(schema.fields, place)
+        elif first == b"[" and schema.items:
+            parts = self._items(*schema.items, place)
         else:
-            self._piece(shape, place, b"[]" if first == b"[" else b"{}", start)  # names the expected type
+            self._piece(schema, place, b"[]" if first == b"[" else b"{}", start)  # names the expected type
             raise self.not_json()
         try:
-            return shape.adapter.validate_python(parts, strict=True)
+            return schema.adapter.validate_python(parts, strict=True)
         except ValidationError as error:
             raise WrongPiece(place, error) from None
 
-    def _fields(self, fields: dict[str, _Shape], place: Place) -> dict[str, Any]:
+    def _fields(self, fields: dict[str, _Schema], place: Place) -> dict[str, Any]:
+        """Parse an object field by field, stopping at the first unknown key."""
         found = {}
         for _ in self._members(b"}"):
             if self.peek() != b'"':
                 raise self.not_json()
-            start = self._at
-            name = self._piece(_shape_of(str), place, self._scalar(), start)
+            start = self._offset
+            name = self._piece(_schema_of(str), place, self._scalar(), start)
             if name not in fields:
-                raise _problem((*place, name[:_LONGEST_KEY]), "extra_forbidden")
+                raise _piece_error((*place, name[:_LONGEST_KEY]), "extra_forbidden")
             self._expect(b":")
             found[name] = self.value(fields[name], (*place, name))
         return found
 
-    def _items(self, item: _Shape, most: int, place: Place) -> tuple[Any, ...]:
+    def _items(self, item: _Schema, most: int, place: Place) -> tuple[Any, ...]:
+        """Parse an array item by item, stopping as soon as it has more than `most`."""
         found = []
         for index in self._members(b"]"):
             if index == most:
-                raise _problem(place, "too_long", field_type="Tuple", max_length=most, actual_length=None)
+                raise _piece_error(place, "too_long", field_type="Tuple", max_length=most, actual_length=None)
             found.append(self.value(item, (*place, index)))
         return tuple(found)
 
     def _members(self, closing: bytes) -> Iterator[int]:
-        """Pass the opening bracket, the commas and the closing one; yield where a member is to be read."""
-        self._at += 1
+        """Consume the brackets and commas of an array or object, yielding each index for the caller to parse."""
+        self._offset += 1
         index = 0
         while self.peek() != closing:
             if index:
                 self._expect(b",")
             yield index
             index += 1
-        self._at += 1
+        self._offset += 1
 
     def _expect(self, sign: bytes) -> None:
+        """Consume one punctuation byte, or raise a syntax error."""
         if self.peek() != sign:
             raise self.not_json()
-        self._at += 1
+        self._offset += 1
 
     def _scalar(self) -> bytes:
-        if not (found := _SCALAR.match(self._data, self._at)):
+        """Consume a string, number or literal, and return its raw bytes."""
+        if not (found := _SCALAR.match(self._data, self._offset)):
             raise self.not_json()
-        self._at = found.end()
+        self._offset = found.end()
         return found[0]
 
     def _position(self, at: int) -> tuple[int, int]:
+        """Return the line and column, from 0, of a byte offset."""
         return self._data.count(b"\n", 0, at), at - self._data.rfind(b"\n", 0, at) - 1
 
-    def _piece(self, shape: _Shape, place: Place, piece: bytes, start: int) -> Any:
+    def _piece(self, schema: _Schema, place: Place, piece: bytes, start: int) -> Any:
+        """Validate a small piece of JSON that begins at offset `start`, or raise `WrongPiece`."""
         try:
-            value = shape.adapter.validate_json(piece, strict=True)
+            value = schema.adapter.validate_json(piece, strict=True)
         except ValidationError as error:
             if error.error_count() == 1 and error.errors(include_input=False)[0]["type"] == "json_invalid":
                 lines, column = self._position(start)
                 try:  # again at its place, so that the error has the file's line and column
-                    shape.adapter.validate_json(b"\n" * lines + b" " * column + piece)
+                    schema.adapter.validate_json(b"\n" * lines + b" " * column + piece)
                 except ValidationError as placed:
                     raise WrongPiece((), placed) from None
             raise WrongPiece(place, error) from None
@@ -269,10 +279,10 @@ class _Reader:
 
     def _share_name_sets(self, value: Any) -> None:
         """Let objects share pydantic's set of given field names, which takes more memory than the fields."""
-        for one in value if isinstance(value, tuple) else (value,):
-            if (names := getattr(one, "__pydantic_fields_set__", None)) is None:
+        for item in value if isinstance(value, tuple) else (value,):
+            if (names := getattr(item, "__pydantic_fields_set__", None)) is None:
                 return
             shared = self._name_sets.setdefault(frozenset(names), names)
-            object.__setattr__(one, "__pydantic_fields_set__", shared)
-            for name in _nested_fields(one.__class__):
-                self._share_name_sets(getattr(one, name))
+            object.__setattr__(item, "__pydantic_fields_set__", shared)
+            for name in _nested_fields(item.__class__):
+                self._share_name_sets(getattr(item, name))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decoding of hand-written text, in whichever encoding an editor saved it.
+"""Decoding hand-edited text files of unknown encoding, and normalising names for comparison.
 
 Spec: ANS-6
 """
@@ -15,12 +15,12 @@ from typing import Final
 from evote.errors import ParameterError
 
 _CODE_PAGES: Final = ("Windows-1252", "Mac-Roman", "CP850")
-_USUAL: Final = "éèêëàâçîïôùûüöäÉ’\u00a0"
-_RARER: Final = "áãåæíìñóòõøœßšúýÿž«»“”‘–—…°€§•·ºª"
-_IN_CONTEXT: Final = re.compile(rb"(?s).?[\x80-\xff]{1,5}")
-_OF_UTF8: Final = re.compile(rb"[\xc2-\xc5][\x80-\xbf]|\xe2\x80[\x80-\xbf]")
+_COMMON: Final = "éèêëàâçîïôùûüöäÉ’\u00a0"
+_RARE: Final = "áãåæíìñóòõøœßšúýÿž«»“”‘–—…°€§•·ºª"
+_NON_ASCII_RUN: Final = re.compile(rb"(?s).?[\x80-\xff]{1,5}")
+_UTF8_SEQUENCE: Final = re.compile(rb"[\xc2-\xc5][\x80-\xbf]|\xe2\x80[\x80-\xbf]")
 _SAMPLE: Final = 10_000
-_MARKS: Final = re.compile("[\u00ad\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff]")
+_INVISIBLE: Final = re.compile("[\u00ad\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff]")
 
 
 def decode_text(data: bytes) -> str:
@@ -60,46 +60,46 @@ def encoding_of(data: bytes) -> str:
     try:
         data.decode()
     except UnicodeDecodeError:
-        return _code_page(data) or "utf-8"
+        return _guess_code_page(data) or "utf-8"
     return "utf-8"
 
 
-def _code_page(data: bytes) -> str | None:
+def _guess_code_page(data: bytes) -> str | None:
     """Return the code page in which the accents are likeliest, unless more than one in twenty makes no sense."""
-    if data.startswith(BOM_UTF8) or b"\0" in data or _OF_UTF8.search(data):
+    if data.startswith(BOM_UTF8) or b"\0" in data or _UTF8_SEQUENCE.search(data):
         return None
-    pieces = [found[0] for found in islice(_IN_CONTEXT.finditer(data), _SAMPLE)]
-    scores = {page: [_likelihood(one.decode(page, "replace")) for one in pieces] for page in _CODE_PAGES}
+    pieces = [found[0] for found in islice(_NON_ASCII_RUN.finditer(data), _SAMPLE)]
+    scores = {page: [_likelihood(piece.decode(page, "replace")) for piece in pieces] for page in _CODE_PAGES}
     fitting = [page for page in _CODE_PAGES if 20 * scores[page].count(0) <= len(pieces)]
     return max(fitting, key=lambda page: sum(scores[page]), default=None)
 
 
 def _likelihood(piece: str) -> int:
     """Rate a run of accented letters with the character before it: 2 usual, 1 possible, 0 nonsense."""
-    signs = [one for one in piece if not one.isascii()]
+    signs = [char for char in piece if not char.isascii()]
     if sum(map(str.isalpha, signs)) > 3 or (piece[0].islower() and piece[1:2].isupper()):
         return 0
-    return min(2 if one in _USUAL else int(one.lower() in _USUAL + _RARER) for one in signs)
+    return min(2 if char in _COMMON else int(char.lower() in _COMMON + _RARE) for char in signs)
 
 
 def strip_invisible_marks(text: str) -> str:
     """Compose accents and remove the invisible marks left by copying and pasting."""
-    return text if text.isascii() else unicodedata.normalize("NFC", _MARKS.sub("", text))
+    return text if text.isascii() else unicodedata.normalize("NFC", _INVISIBLE.sub("", text))
 
 
 def plain_words(text: str) -> list[str]:
     """Return the words of a text in lower case and without accents, for comparing typed input."""
-    return re.findall(r"[^\W_]+", _plain(text))
+    return re.findall(r"[^\W_]+", _fold(text))
 
 
 def name_key(name: str) -> tuple[str, ...]:
-    """Return the sorted `plain_words` of a name, but with vowel signs, which tell names apart in Indic scripts."""
-    letters = (one if one.isalnum() or unicodedata.category(one)[0] == "M" else " " for one in _plain(name))
+    """Return a key for comparing people's names that ignores case, accents, punctuation and word order."""
+    # Unlike `plain_words`, keep vowel signs (category M): they distinguish names in Indic scripts.
+    letters = (ch if ch.isalnum() or unicodedata.category(ch)[0] == "M" else " " for ch in _fold(name))
     return tuple(sorted("".join(letters).split()))
 
 
-def _plain(text: str) -> str:
-    letters = unicodedata.normalize(
-        "NFKD", strip_invisible_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
-    )
-    return "".join(one for one in letters if not unicodedata.combining(one))
+def _fold(text: str) -> str:
+    """Lower-case a text, expand ligatures, and remove accents and invisible marks."""
+    lower = strip_invisible_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
+    return "".join(char for char in unicodedata.normalize("NFKD", lower) if not unicodedata.combining(char))

@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from evote.manifest.contests import refuse_contest
 from evote.manifest.key_policy import refuse
 from evote.manifest.model import Election, Manifest, Unit
 from evote.manifest.roll_commitment import RollCommitment
@@ -17,7 +18,7 @@ from evote.phrases import Joined, Phrase
 
 FEW: Final = 5
 """A group smaller than this gives no anonymity."""
-_NAMED: Final = 10
+_MAX_LISTED: Final = 10
 
 
 def verify_anonymity_sets(manifest: Manifest) -> None:
@@ -32,12 +33,11 @@ def verify_anonymity_sets(manifest: Manifest) -> None:
         if manifest.contest(unit.contest).accept_small:
             continue
         if manifest.mode == "REAL" and minimum < FEW:
-            raise refuse(
+            raise refuse_contest(
                 "WGT-8",
                 unit.contest,
                 "{contest}: a minimum of {minimum} in 'counting' can show how individuals vote; set {few} "
                 'or more, or "accept_small": true in the contest.',
-                contest=unit.contest,
                 minimum=minimum,
                 few=FEW,
             )
@@ -72,26 +72,32 @@ def describe_small_groups(units: Iterable[Unit], roll: Iterable[RollCommitment],
 
     Spec: WGT
     """
-    return _named(_find_few(units, roll, enough))
+    found: list[Phrase] = []
+    for unit, people in zip(units, roll, strict=True):
+        if 0 < people.voters < FEW:
+            found.append(_describe_size(unit.id, people.voters))
+        if len(people.voters_by_weight) > 1:
+            found += _rare_weights(unit.id, people.voters_by_weight, enough)
+    return _join_truncated(found)
 
 
 def describe_exposed_voters(manifest: Manifest) -> Phrase:
-    """Return `describe_small_groups` for the units of a manifest in which ballots can be cast."""
+    """List the groups of voters that are too small for anonymity, in units where ballots can be cast."""
     idle = idle_units(manifest)
-    units = [one for one in manifest.counting.units if one.id not in idle]
-    return describe_small_groups(units, (one for one in manifest.roll if one.unit not in idle))
+    units = [unit for unit in manifest.counting.units if unit.id not in idle]
+    return describe_small_groups(units, (entry for entry in manifest.roll if entry.unit not in idle))
 
 
 def idle_units(election: Election) -> set[str]:
     """Return the ids of the units that take no ballot, as their contest has no candidates."""
-    empty = {one.id for one in election.contests if not one.has_candidates}
-    return {one.id for one in election.counting.units if one.contest in empty}
+    empty = {contest.id for contest in election.contests if not contest.has_candidates}
+    return {unit.id for unit in election.counting.units if unit.contest in empty}
 
 
 def ballots_to_cast(election: Election, roll: Iterable[RollCommitment]) -> int:
     """Return how many ballots there are if everybody votes."""
     idle = idle_units(election)
-    return sum(one.voters for one in roll if one.unit not in idle)
+    return sum(entry.voters for entry in roll if entry.unit not in idle)
 
 
 def describe_turnout_risks(election: Election, roll: Iterable[RollCommitment], enough: int) -> Phrase:
@@ -101,36 +107,29 @@ def describe_turnout_risks(election: Election, roll: Iterable[RollCommitment], e
 
     Spec: SUM-2, WGT-6
     """
-    people = {one.unit: one.voters_by_weight for one in roll}
+    people = {entry.unit: entry.voters_by_weight for entry in roll}
     found: list[Phrase] = []
     for contest in election.contests if election.counting.minimum > 1 else ():
         if contest.has_candidates and not contest.accept_small:
             weights = sum((people[unit.id] for unit in election.units_of(contest.id)), Counter[int]())
-            found += _rare(contest.id, weights, enough)
-    return _named(found)
+            found += _rare_weights(contest.id, weights, enough)
+    return _join_truncated(found)
 
 
-def _named(some: Iterable[Phrase]) -> Phrase:
-    found = tuple(some)
-    rest = len(found) - _NAMED
+def _join_truncated(found: list[Phrase]) -> Phrase:
+    """Join the first ten phrases with commas, followed by «and N more» if there are others."""
+    rest = len(found) - _MAX_LISTED
     more = (Phrase("and {number} more", number=rest),) if rest > 0 else ()
-    return Joined(", ", (*found[:_NAMED], *more))
+    return Joined(", ", (*found[:_MAX_LISTED], *more))
 
 
-def _find_few(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int) -> Iterator[Phrase]:
-    for unit, people in zip(units, roll, strict=True):
-        if 0 < people.voters < FEW:
-            yield _people(unit.id, people.voters)
-        if len(people.voters_by_weight) > 1:
-            yield from _rare(unit.id, people.voters_by_weight, enough)
-
-
-def _rare(name: str, weights: Counter[int], enough: int) -> Iterator[Phrase]:
+def _rare_weights(name: str, weights: Counter[int], enough: int) -> Iterator[Phrase]:
+    """Describe each weight that fewer than `enough` voters of a unit or contest have."""
     for weight, voters in sorted(weights.items()):
         if voters >= enough:
             continue
         if len(weights) == 1:
-            yield _people(name, voters)
+            yield _describe_size(name, voters)
             return
         yield Phrase(
             "{unit}, weight {weight} ({number} voter)",
@@ -141,5 +140,6 @@ def _rare(name: str, weights: Counter[int], enough: int) -> Iterator[Phrase]:
         )
 
 
-def _people(name: str, voters: int) -> Phrase:
+def _describe_size(name: str, voters: int) -> Phrase:
+    """Return «name (3 voters)» for a unit or contest."""
     return Phrase("{unit} ({number} voter)", "{unit} ({number} voters)", voters, unit=name)

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From questions to ciphertexts and back: each ciphertext holds an earlier one times one of a few factors.
+"""Ballot layout: how answers are packed into ciphertexts, which clauses prove them valid, and how sums are unpacked.
+
+Each ciphertext holds the plaintext of an earlier one, or 1, times one of a few factors.
 
 Spec: QST
 """
@@ -9,22 +11,23 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from itertools import starmap
 from math import isqrt
 from typing import Final, NamedTuple
 
 from evote.errors import ParameterError
-from evote.manifest.contests import AnyContest, Contest
+from evote.manifest.contests import AnyContest, Contest, refuse_contest
 from evote.manifest.questions import Answer, Question
 from evote.params import MAX_CIPHERTEXTS, MAX_FORMS, MAX_SUMS
 from evote.proofs.clauses import ONE, Clauses, Form, add_forms
 
-_AT_ONCE: Final = 16  # places that one clause chooses among
+_MAX_SINGLE_CLAUSE: Final = 16  # places that one clause chooses among
 Label = tuple[int, ...]
 """What a counter counts: (question, option) with 0 for blank, (question, option, struck name), or () for nothing."""
 
 
 class PlannedSum(NamedTuple):
-    """A sum that is opened: its form, and the label of each counter, lowest first."""
+    """A sum that is decrypted: its linear form over a ballot's ciphertexts, and its counters' labels, lowest first."""
 
     form: Form
     labels: tuple[Label, ...]
@@ -46,7 +49,7 @@ class QuestionCount:
     struck: tuple[tuple[int, ...], ...] = ()
 
     def adds_up(self, question: Question) -> bool:
-        """Tell whether lawful ballots of this total weight can give these numbers (OPN-4)."""
+        """Tell whether valid ballots of this total weight could have produced these counts (OPN-4)."""
         weight, marks = self.blank + self.valid, sum(self.votes) + question.most * self.blank
         lists = zip(self.votes, self.struck, strict=False)
         return question.least * weight <= marks <= question.most * weight and all(
@@ -56,7 +59,7 @@ class QuestionCount:
 
 @dataclass(frozen=True)
 class BallotPlan:
-    """What the ballots of a contest prove, and what is opened of their product."""
+    """A contest's ballot layout: the clauses that each ballot proves, and the sums that are decrypted."""
 
     contest: AnyContest
     room: int
@@ -70,14 +73,16 @@ class BallotPlan:
 
     def sums_of(self, unit: str) -> dict[str, PlannedSum]:
         """Return the sums of a group of units by their names (SUM-1)."""
-        return {f"{unit}.{number}" if number > 1 else unit: one for number, one in enumerate(self.sums, 1)}
+        return {f"{unit}.{rank}" if rank > 1 else unit: total for rank, total in enumerate(self.sums, 1)}
 
     def picks(self, answers: Sequence[Answer]) -> tuple[int, ...]:
-        """Return which form of each clause is 0 for these answers; both are secret. Raises as `Question.lawful`.
+        """Return, for each clause, the index of the form that these answers make 0: the proof's secret witness.
+
+        Raises as `Question.lawful` does.
 
         Spec: QST-8, SEL-P1
         """
-        lawful = [one.lawful(answer) for one, answer in zip(self.contest.questions, answers, strict=True)]
+        lawful = list(starmap(Question.lawful, zip(self.contest.questions, answers, strict=True)))
         return tuple(_Planner(self.contest, self.clauses.digit_bits, self.room, lawful).picks)
 
     def count(self, counters: Counter[Label], weight: int) -> tuple[QuestionCount, ...]:
@@ -86,16 +91,16 @@ class BallotPlan:
         def of_question(number: int, question: Question) -> QuestionCount:
             blank, *votes = (counters[number, option] for option in range(len(question.options) + 1))
             struck = tuple(
-                tuple(counters[number, option, name] for name in range(len(one.candidates)))
-                for option, one in enumerate(question.options if question.strike else (), 1)
+                tuple(counters[number, option, name] for name in range(len(listed.candidates)))
+                for option, listed in enumerate(question.options if question.strike else (), 1)
             )
             return QuestionCount(blank, weight - blank, tuple(votes), struck)
 
-        return tuple(of_question(*one) for one in enumerate(self.contest.questions))
+        return tuple(starmap(of_question, enumerate(self.contest.questions)))
 
 
 def plan_ballot(contest: AnyContest, digit_bits: int, room: int) -> BallotPlan:
-    """Derive the plan of a contest.
+    """Derive the ballot layout of a contest, which depends only on public values.
 
     Args:
         digit_bits: Length b of one counter.
@@ -110,17 +115,16 @@ def plan_ballot(contest: AnyContest, digit_bits: int, room: int) -> BallotPlan:
 
 
 def too_large(contest: AnyContest) -> ParameterError:
-    """Return the refusal of a ballot that is too large (QST-6)."""
-    return ParameterError(
+    """Return the error for a contest whose ballot would exceed the size limits (QST-6)."""
+    return refuse_contest(
+        "QST-6",
+        contest.id,
         "{contest}: its ballot would be too large; offer fewer options or names, or split the contest.",
-        contest=contest.id,
-        check="QST-6",
-        subject=contest.id,
     )
 
 
 class _Planner:
-    """Writes clauses and sums, which never depend on the answers, and picks the forms that the answers make 0."""
+    """Builds the clauses and sums, which never depend on the answers, and records the form that each answer makes 0."""
 
     def __init__(self, contest: AnyContest, digit_bits: int, room: int, answers: Sequence[Answer]) -> None:
         self._contest, self._bits, self._room = contest, digit_bits, room
@@ -129,17 +133,17 @@ class _Planner:
         self.picks: list[int] = []
         self.sums: list[PlannedSum] = []
         for number, (question, answer) in enumerate(zip(contest.questions, answers, strict=True)):
-            marked = {question.ids.index(one) + 1 for one in answer.marked} or {0}  # 0 is blank
+            marked = {question.ids.index(option_id) + 1 for option_id in answer.marked} or {0}  # 0 is blank
             if isinstance(contest, Contest):
                 vote = self._choose(ONE, self._powers(range(contest.options)), min(marked))
-                self._count(vote, [(0, option) for option in range(contest.options)])
+                self._add_counters(vote, [(0, option) for option in range(contest.options)])
             elif question.one_mark:
                 self._one_mark(number, question, min(marked), answer.struck)
             else:
                 self._marks(number, question, marked)
 
     def _one_mark(self, number: int, question: Question, marked: int, struck: Sequence[int]) -> None:
-        """A ciphertext holds M^place. Places that do not fit one sum go to further pages."""
+        """Lay out a single-choice question as M^place (see `_powers`), split over several sums if needed."""
         first = 0 if question.blank else 1  # the option at place 0
         places, place = len(question.options) + 1 - first, marked - first
         pages = -(-places // (self._room // self._bits))
@@ -147,28 +151,29 @@ class _Planner:
         left = vote = self._place(length, place % length)
         for page in range(pages):
             here = left if page == pages - 1 else self._choose(left, (0, 1), place // length == page)
-            self._count(here, [(number, first + min(page * length + i, places - 1)) for i in range(length)])
+            shown = [(number, first + min(page * length + i, places - 1)) for i in range(length)]
+            self._add_counters(here, shown)
             left = add_forms(left, here, -1)
-        names = [0, *(len(one.candidates) for one in question.options)] if question.strike else [0]
+        names = [0, *(len(option.candidates) for option in question.options)] if question.strike else [0]
         for name in range(max(names)):
             labels = [(number, option, name) if name < size else () for option, size in enumerate(names)]
-            self._count(self._choose(vote, (0, 1), name + 1 in struck), labels)
+            self._add_counters(self._choose(vote, (0, 1), name + 1 in struck), labels)
 
     def _marks(self, number: int, question: Question, marked: set[int]) -> None:
-        """A ciphertext holds 0 or 1 for each option, and one clause bounds their total."""
+        """Lay out a multiple-choice question: a ciphertext of 0 or 1 per option, and a clause on their total."""
         total: Form = {}
         for option in range(0 if question.blank else 1, len(question.options) + 1):
             mark = self._choose(ONE, (0, 1), option in marked)
-            self._count(mark, [(number, option)])
+            self._add_counters(mark, [(number, option)])
             total = add_forms(total, mark, 1 if option else question.most)
         if question.blank or question.least > 0 or question.most < len(question.options):
             values = range(question.least, question.most + 1)
             value = len(marked - {0}) or question.blank * question.most
-            self._require([add_forms(total, ONE, -one) for one in values], value - question.least)
+            self._add_clause([add_forms(total, ONE, -marks) for marks in values], value - question.least)
 
     def _place(self, places: int, place: int) -> Form:
-        """Make a ciphertext that holds M^place: at once, or first its row and then its place in the row."""
-        if places <= _AT_ONCE:
+        """Add a ciphertext of M^place; with many places, choose a row and then a column, to keep the proof short."""
+        if places <= _MAX_SINGLE_CLAUSE:
             return self._choose(ONE, self._powers(range(places)), place)
         length = isqrt(places - 1) + 1
         starts = [min(start, places - length) for start in range(0, places, length)]
@@ -176,24 +181,26 @@ class _Planner:
         return self._choose(row, self._powers(range(length)), place - starts[place // length])
 
     def _powers(self, places: Iterable[int]) -> list[int]:
+        """Return M^place for each place, where M = 2^digit_bits is the base of the packed counters."""
         return [1 << self._bits * place for place in places]
 
     def _choose(self, base: Form, factors: Iterable[int], pick: int) -> Form:
-        """Make a ciphertext that holds the base times one of the factors."""
+        """Add a ciphertext whose plaintext is `base` times one of the factors, with the clause that proves it."""
         self.ciphertexts += 1
         made = {self.ciphertexts: 1}
-        self._require([add_forms(made, base, -factor) for factor in factors], pick)
+        self._add_clause([add_forms(made, base, -factor) for factor in factors], pick)
         return made
 
-    def _require(self, forms: Sequence[Form], pick: int) -> None:
+    def _add_clause(self, forms: Sequence[Form], pick: int) -> None:
+        """Add the clause «one of these forms is 0», where `pick` is the true one; enforce the size limits."""
         self._forms += len(forms)
         if self._forms > MAX_FORMS or self.ciphertexts > MAX_CIPHERTEXTS:
             raise too_large(self._contest)
         self.clauses.append(tuple(forms))
         self.picks.append(int(pick))
 
-    def _count(self, form: Form, labels: Sequence[Label]) -> None:
-        """Lay the counters of a form above those of the last sum, or begin another sum."""
+    def _add_counters(self, form: Form, labels: Sequence[Label]) -> None:
+        """Pack a form's counters above those of the last sum, or start a new sum if they do not fit."""
         if not self.sums or (len(self.sums[-1].labels) + len(labels)) * self._bits > self._room:
             self.sums.append(PlannedSum({}, ()))
         if len(self.sums) > MAX_SUMS:

@@ -12,14 +12,14 @@ from typing import Final
 
 from evote.encoding.text import name_key
 from evote.errors import ParameterError
-from evote.manifest.contests import AnyContest, QuestionContest
+from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.lists import Candidate, Option
 from evote.manifest.model import Election, Mode
 from evote.manifest.questions import Question, SeatsRule
 from evote.manifest.templates import invent_candidates
 from evote.phrases import Phrase
 
-_LIKE_A_YEAR: Final = 1000
+_YEAR_LIKE_RANK: Final = 1000
 PLACEHOLDER_OPTION_ID: Final = "to-be-filled-in"
 """The id of the option that stands in for candidates who are not known yet."""
 SECOND_ROUND_SUFFIX: Final = "/2"
@@ -27,8 +27,8 @@ SECOND_ROUND_SUFFIX: Final = "/2"
 
 
 def is_second_round(election: Election) -> bool:
-    """Tell whether an election has the form of a second round: such an origin, and no quorum for seats (BOX-21)."""
-    rules = (one.result for one in election.questions.values())
+    """Tell whether an election is a second round: its origin ends in `/2` and seats need no quorum (BOX-21)."""
+    rules = (question.result for question in election.questions.values())
     return election.origin.endswith(SECOND_ROUND_SUFFIX) and not any(
         isinstance(rule, SeatsRule) and rule.quorum.numerator for rule in rules
     )
@@ -42,19 +42,16 @@ def short_name(election: Election, name: str) -> str:
 
 def awaiting_candidates(election: Election) -> list[str]:
     """Return the short names of the questions whose candidates are still to be filled in."""
-    return [
-        short_name(election, name)
-        for name, one in election.questions.items()
-        if PLACEHOLDER_OPTION_ID in one.ids
-    ]
+    waiting = (name for name, question in election.questions.items() if PLACEHOLDER_OPTION_ID in question.ids)
+    return [short_name(election, name) for name in waiting]
 
 
 def namesake_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
-    """Yield a warning for each candidate name that appears twice in a question; they are given by name."""
+    """Yield a warning for each candidate name that appears twice in a question; `questions` is keyed by name."""
     for name, question in questions.items():
         seen: dict[tuple[str, ...], str] = {}
-        for one in question.options:
-            for candidate in one.candidates:
+        for option in question.options:
+            for candidate in option.candidates:
                 words = name_key(candidate.name)
                 if words in seen:
                     yield Phrase(
@@ -62,9 +59,9 @@ def namesake_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
                         name=candidate.name,
                         contest=name,
                         first=seen[words],
-                        second=one.name,
+                        second=option.name,
                     )
-                seen[words] = one.name
+                seen[words] = option.name
 
 
 def is_invented(candidate: Candidate) -> bool:
@@ -73,32 +70,33 @@ def is_invented(candidate: Candidate) -> bool:
 
 
 def is_stand_in(option: Option, *, second_round: bool) -> bool:
-    """Tell whether an option only waits to be replaced: the placeholder or, in a first round, a template's list."""
+    """Tell whether an option is a placeholder or, in a first round, a template's list of fictitious candidates."""
     invented = bool(option.candidates) and all(map(is_invented, option.candidates))
     return option.id == PLACEHOLDER_OPTION_ID or (invented and not second_round)
 
 
 def overlong_lists(question: Question) -> list[Option]:
     """Return a works council's lists that have more names than seats; other bodies may allow such lists."""
-    return [one for one in question.options if question.strike and len(one.candidates) > question.seats]
+    lists = question.options if question.strike else ()
+    return [option for option in lists if len(option.candidates) > question.seats]
 
 
-def describe_overlong_list(name: str, question: Question, one: Option) -> Phrase:
-    """Say that a list of the question with this name is too long."""
+def describe_overlong_list(name: str, question: Question, option: Option) -> Phrase:
+    """Return the message that a list of the question `name` has more candidates than seats."""
     return Phrase(
         "list {list} of {contest} has {names} names for {number} seat; a works council list cannot have more "
         "names than seats",
         "list {list} of {contest} has {names} names for {number} seats; a works council list cannot have more "
         "names than seats",
         question.seats,
-        list=one.name,
+        list=option.name,
         contest=name,
-        names=len(one.candidates),
+        names=len(option.candidates),
     )
 
 
 def removed_candidates(before: Question, after: Question, *, invented: bool = True) -> tuple[str, ...]:
-    """Return who is on the ballot before and not after; an answer without candidates is given by its name.
+    """Return the names on the ballot in `before` but not in `after`; an option without candidates counts as one.
 
     A template's candidates count only if `invented` is true.
     """
@@ -112,15 +110,16 @@ def removed_candidates(before: Question, after: Question, *, invented: bool = Tr
 
 
 def _names(question: Question, *, invented: bool) -> Iterator[str]:
-    for one in question.options:
-        if not one.candidates:
-            yield one.name
-        elif one.id != PLACEHOLDER_OPTION_ID:
-            yield from (each.name for each in one.candidates if invented or not is_invented(each))
+    """Yield the candidates' names, or an option's own if it has none; fictitious ones only if `invented`."""
+    for option in question.options:
+        if not option.candidates:
+            yield option.name
+        elif option.id != PLACEHOLDER_OPTION_ID:
+            yield from (person.name for person in option.candidates if invented or not is_invented(person))
 
 
 def with_options(question: Question, options: tuple[Option, ...]) -> Question:
-    """Return an undrawn question with other options; a voter marks no more than there are.
+    """Return the question with new options, without its drawing, and with its limits on marks adjusted to them.
 
     A limit that was below the seats only for lack of candidates rises again.
     """
@@ -140,12 +139,11 @@ def without_candidates(contest: AnyContest) -> QuestionContest:
     """
     question, *others = contest.questions
     if others or not question.seats:
-        raise ParameterError(
+        raise refuse_contest(
+            "MAN-16",
+            contest.id,
             "{contest}: only a contest of a single question that fills seats can be without candidates. Remove "
             "the question from the ballot, or give it a contest of its own.",
-            contest=contest.id,
-            check="MAN-16",
-            subject=contest.id,
         )
     empty = with_options(question, ()).replace(least=1, blank=True)
     if isinstance(contest, QuestionContest):
@@ -157,13 +155,13 @@ def without_candidates(contest: AnyContest) -> QuestionContest:
 def candidate_errors(
     questions: Mapping[str, Question], mode: Mode, *, second_round: bool = False
 ) -> Iterator[Phrase]:
-    """Yield, in whole sentences, what must be corrected in the candidates before the sealing.
+    """Yield a message for each mistake in the candidates that must be corrected before sealing.
 
     In a second round a list may be too long: it is maintained as it stood, and only its authors can shorten it.
     """
     for name, question in questions.items():
-        people = [candidate for one in question.options for candidate in one.candidates]
-        invented = [one.name for one in people if mode == "REAL" and is_invented(one)]
+        people = [candidate for option in question.options for candidate in option.candidates]
+        invented = [candidate.name for candidate in people if mode == "REAL" and is_invented(candidate)]
         if PLACEHOLDER_OPTION_ID in question.ids:
             yield Phrase(
                 "{contest} has no candidates yet. Import them (evote lists import), or record that nobody stands "
@@ -179,12 +177,12 @@ def candidate_errors(
                 contest=name,
                 name=invented[0],
             )
-        for one in () if second_round else overlong_lists(question):
+        for option in () if second_round else overlong_lists(question):
             yield Phrase(
-                "The lists must be corrected: {fault}.", fault=describe_overlong_list(name, question, one)
+                "The lists must be corrected: {fault}.", fault=describe_overlong_list(name, question, option)
             )
         for candidate in people:
-            if candidate.age_rank > max(len(people), _LIKE_A_YEAR):
+            if candidate.age_rank > max(len(people), _YEAR_LIKE_RANK):
                 yield Phrase(
                     "The age rank of {name} in {contest} looks like a date of birth, and would be published; import "
                     "the lists again, or number the candidates from 1, the oldest.",
@@ -195,6 +193,6 @@ def candidate_errors(
 
 def verify_candidates(election: Election) -> None:
     """Raise `ParameterError` for the first of the `candidate_errors` (MAN-16)."""
-    questions = {short_name(election, name): one for name, one in election.questions.items()}
+    questions = {short_name(election, name): question for name, question in election.questions.items()}
     for fault in candidate_errors(questions, election.mode, second_round=is_second_round(election)):
         raise ParameterError("{fault}", fault=fault, check="MAN-16")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The two kinds of contest: one list, or questions. Both have `questions`, so most code needs no distinction.
+"""The two kinds of contest: `Contest` (vote for one list) and `QuestionContest`. Both expose `questions`.
 
 Spec: MAN-1, QST
 """
@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from itertools import count
-from typing import Annotated, Any, ClassVar, Final, Literal, Self
+from typing import Annotated, Any, ClassVar, Final, Literal, LiteralString, Self
 
 from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
@@ -18,7 +18,12 @@ from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule
 from evote.params import MAX_OPTIONS
 
 LONGEST_NAME: Final = 95
-"""Of a question, `<contest>.<question>`; with ".json", this is what a tar archive holds."""
+"""The maximum length of `<contest>.<question>`: with ".json", it must fit a tar header's 100 bytes."""
+
+
+def refuse_contest(check: str, name: str, sentence: LiteralString, /, **values: object) -> ParameterError:
+    """Return the error for a contest or question that breaks the rule `check`; `name` fills `{contest}`."""
+    return ParameterError(sentence, check=check, subject=name, contest=name, **values)
 
 
 class Section(Part):
@@ -28,7 +33,8 @@ class Section(Part):
     name: Text
 
 
-def _usual(fields: Mapping[str, Any]) -> dict[str, Any]:
+def _shared_defaults(fields: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the defaults of both kinds of contest: body, college and a single section named after the title."""
     named = dict.fromkeys(("body", "college"), fields.get("title"))
     return named | {"sections": [{"id": "all", "name": fields.get("title")}], "accept_small": False}
 
@@ -59,7 +65,7 @@ class Contest(Part):
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
         """Default to a single section. The rules for allocating seats have no defaults."""
-        return _usual(fields) | {"ballot": "list", "drawing": ()}
+        return _shared_defaults(fields) | {"ballot": "list", "drawing": ()}
 
     @classmethod
     def of_lists(cls, title: str, lists: Mapping[str, Sequence[str]], *, seats: int) -> Self:
@@ -75,7 +81,7 @@ class Contest(Part):
             CandidateList.make(
                 id=id_of(name) or f"list-{number}",
                 name=name,
-                candidates=[{"name": one, "age_rank": next(ranks)} for one in people],
+                candidates=[{"name": person, "age_rank": next(ranks)} for person in people],
             )
             for number, (name, people) in enumerate(lists.items(), 1)
         ]
@@ -94,25 +100,20 @@ class Contest(Part):
 
     @property
     def questions(self) -> tuple[Question, ...]:
-        """The contest as its only question."""
+        """The contest expressed as a single `Question`, so that callers can treat both kinds of contest alike."""
         rules = {name: getattr(self, name) for name in ("seats", "method", "tie_rule", "incomplete")}
-        given: dict[str, Any] = {
-            "id": self.id,
-            "title": self.title,
-            "options": self.lists,
-            "drawing": self.drawing,
-        }
         result = SeatsRule(**SeatsRule.usual({}), **rules)
-        return (Question(**Question.usual({}) | given, result=result),)
+        fields: dict[str, Any] = {"options": self.lists, "drawing": self.drawing}
+        return (Question(id=self.id, title=self.title, result=result, **Question.usual({}) | fields),)
 
     @property
     def by_name(self) -> dict[str, Question]:
-        """Its question, under the contest's id."""
+        """The contest's single question, keyed by the contest's id."""
         return {self.id: self.questions[0]}
 
     def with_question(self, question: Question) -> Self:
         """Return a copy with the lists and drawing of this question."""
-        lists = [CandidateList.make(**dict(one)) for one in question.options]
+        lists = [CandidateList.make(**dict(option)) for option in question.options]
         return self.replace(lists=lists, drawing=question.drawing)
 
     def list_drawing(self, origin: str) -> DrawingSubject:
@@ -131,7 +132,7 @@ class Contest(Part):
         Raises:
             ParameterError: No list has this id (MAN-1).
         """
-        ids = ["blank", *(one.id for one in self.lists)]
+        ids = ["blank", *(option.id for option in self.lists)]
         if choice not in ids:
             raise ParameterError(
                 "{choice!r} is not a choice in {contest}; choose one of {ids}.",
@@ -164,7 +165,7 @@ class QuestionContest(Part):
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
         """Default to a single section."""
-        return _usual(fields) | {"ballot": "questions"}
+        return _shared_defaults(fields) | {"ballot": "questions"}
 
     @classmethod
     def of_questions(cls, title: str, questions: Sequence[Question]) -> Self:
@@ -173,24 +174,24 @@ class QuestionContest(Part):
         The id is cut where it would be too long together with a question's (QST-1).
         """
         made = cls.make(id=id_of(title) or "contest", title=title, questions=questions)
-        room = LONGEST_NAME - max(len(f".{one.id}") for one in made.questions)
+        room = LONGEST_NAME - max(len(f".{question.id}") for question in made.questions)
         return made.replace(id=made.id[:room].rstrip("-"))
 
     @property
     def has_candidates(self) -> bool:
         """False if nobody stands. The contest then takes no ballot, and its seats stay vacant (QST-9)."""
-        return all(one.options for one in self.questions)
+        return all(question.options for question in self.questions)
 
     @property
     def by_name(self) -> dict[str, Question]:
-        """Its questions under their full names, `<contest>.<question>`."""
-        return {f"{self.id}.{one.id}": one for one in self.questions}
+        """The contest's questions, keyed by their full names, `<contest>.<question>`."""
+        return {f"{self.id}.{question.id}": question for question in self.questions}
 
     def with_question(self, question: Question) -> Self:
         """Return a copy in which this question replaces the one with the same id."""
-        options = [Option.make(**dict(one)) for one in question.options]
+        options = [Option.make(**dict(option)) for option in question.options]
         changed = question.replace(options=options)
-        return self.replace(questions=[changed if one.id == question.id else one for one in self.questions])
+        return self.replace(questions=[changed if old.id == question.id else old for old in self.questions])
 
 
 AnyContest = Contest | QuestionContest

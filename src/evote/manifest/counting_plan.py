@@ -33,7 +33,7 @@ def merge_small_units(
     minimum = election.counting.minimum
     units = election.units_of(contest_id)
     given = {unit.id: ballots[unit.id] for unit in units}
-    counted = {unit: Counter({1: one}) if isinstance(one, int) else one for unit, one in given.items()}
+    counted = {unit: Counter({1: cast}) if isinstance(cast, int) else cast for unit, cast in given.items()}
 
     def is_small(group: UnitGroup) -> bool:
         total = sum((counted[unit.id] for unit in group), Counter[int]())
@@ -61,7 +61,7 @@ def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingP
 
 
 def keeps_plan(sealed: Election, draft: Election) -> bool:
-    """Tell whether the sealed plan matches the draft, apart from merged units.
+    """Tell whether the sealed counting plan matches the draft's, apart from merged units.
 
     Spec: WGT-7
     """

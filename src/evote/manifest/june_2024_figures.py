@@ -101,7 +101,7 @@ def turnout_2024(voters: int = VOTERS) -> Turnout:
     counts: dict[str, tuple[int, ...]] = {}
     for college, most, size in zip(COLLEGES, electors, sizes, strict=True):
         counts[college.contest] = apportion(size, college.ballots)
-        own = _groups_of(college, most, size)
+        own = _cohorts(college, most, size)
         groups += own
         for group in own:
             counts |= {contest: apportion(group.voters, college.ballots) for contest in group.contests[1:]}
@@ -109,12 +109,14 @@ def turnout_2024(voters: int = VOTERS) -> Turnout:
 
 
 def _college_sizes(voters: int) -> tuple[int, int, int]:
+    """Divide the voters among the three colleges, keeping enough in each to reproduce the published seats."""
     sizes = apportion(voters, [sum(college.ballots) for college in COLLEGES])
     first, _, third = (max(size, _FEWEST_IN_A_COLLEGE) for size in sizes)
     return first, voters - first - third, third
 
 
-def _groups_of(college: College, electors: int, voters: int) -> tuple[Cohort, ...]:
+def _cohorts(college: College, electors: int, voters: int) -> tuple[Cohort, ...]:
+    """Split a college's electors and voters by discipline, if the college also votes in per-discipline contests."""
     if not college.elsewhere:
         return (Cohort((college.contest,), electors, voters),)
     percents = tuple(DISCIPLINES.values())

@@ -46,12 +46,12 @@ class Group(Part):
 
     @property
     def size(self) -> int:
-        """Number of different shares."""
+        """The number of distinct key shares; a substitute shares an index with a delegate."""
         return len({member.index for member in self.members})
 
 
 class KeyPolicy(Part):
-    """Who holds the key: each group must reach its threshold."""
+    """The trustees who hold key shares, in groups; decrypting needs the threshold of every group."""
 
     groups: Annotated[tuple[Group, ...], Field(min_length=1, max_length=10)]
     shape_rules: Annotated[tuple[ShapeRule, ...], Field(max_length=6)]
@@ -68,8 +68,8 @@ class KeyPolicy(Part):
         if not hasattr(trustees, "items"):
             raise ParameterError("Give the trustees as a dictionary from id to name.")
         members = [
-            {"index": index, "id": one, "name": name, "role": "trustee"}
-            for index, (one, name) in enumerate(trustees.items(), 1)
+            {"index": index, "id": trustee, "name": name, "role": "trustee"}
+            for index, (trustee, name) in enumerate(trustees.items(), 1)
         ]
         return cls.make(
             groups=[{"id": "bureau", "name": "Bureau", "threshold": threshold, "members": members}]
@@ -94,7 +94,7 @@ class KeyPolicy(Part):
 
 
 class KeyPlan(Protocol):
-    """What a key is made for: a draft, a manifest, or the invitation to a circle."""
+    """The settings that key generation needs; a draft, a manifest and a DKG invitation all provide them."""
 
     @property
     def mode(self) -> str:
@@ -106,11 +106,11 @@ class KeyPlan(Protocol):
 
     @property
     def policy(self) -> KeyPolicy:
-        """Who holds the key."""
+        """The trustees and thresholds."""
 
 
 def refuse(check: str, subject: str, sentence: LiteralString, /, **values: object) -> ParameterError:
-    """Return the error for a manifest that breaks a rule."""
+    """Return the `ParameterError` for a manifest in which `subject` breaks the specification's rule `check`."""
     return ParameterError(sentence, check=check, subject=subject, **values)
 
 
@@ -121,7 +121,15 @@ def verify_policy(policy: KeyPolicy) -> None:
     """
     for group in policy.groups:
         _verify_group(group)
-    _verify_shape(policy)
+    for rule, broken in _broken_rules(policy).items():
+        if rule in policy.shape_rules:
+            raise refuse(
+                "MAN-8",
+                "policy",
+                "The key policy breaks the rule '{rule}': {broken}.",
+                rule=rule,
+                broken=broken,
+            )
     disjoint = all(2 * group.threshold <= group.size for group in policy.groups)
     if disjoint and not policy.accept_disjoint_quorums:
         raise refuse(
@@ -133,6 +141,7 @@ def verify_policy(policy: KeyPolicy) -> None:
 
 
 def _verify_group(group: Group) -> None:
+    """Check that a group's indices have no gap, its threshold is reachable, and each has one main trustee."""
     if {member.index for member in group.members} != set(range(1, group.size + 1)):
         raise refuse(
             "MAN-7", group.id, "Group {group}: indices must run from 1 without a gap.", group=group.id
@@ -160,59 +169,44 @@ def _verify_group(group: Group) -> None:
 
 def _person(member: Member) -> tuple[str, ...]:
     """Normalise a name for comparison, ignoring word order, case, accents and punctuation."""
-    plain = "".join(
-        one.casefold() if _is_known(one) else one for one in unicode.normalize("NFKD", member.name)
-    )
-    letters = (one for one in plain if not unicode.combining(one))
-    words = "".join(one if not _is_known(one) or unicode.category(one)[0] in "LN" else " " for one in letters)
+    decomposed = unicode.normalize("NFKD", member.name)
+    plain = "".join(char.casefold() if _is_assigned(char) else char for char in decomposed)
+    letters = (char for char in plain if not unicode.combining(char))
+    words = "".join(ch if not _is_assigned(ch) or unicode.category(ch)[0] in "LN" else " " for ch in letters)
     return tuple(sorted(filter(None, words.split(" ")))) or (member.name,)
 
 
-def _is_known(character: str) -> bool:
+def _is_assigned(character: str) -> bool:
     """Tell whether a character is in Unicode 3.2; others are left unchanged so that all Python versions agree."""
     return unicode.category(character) != "Cn"
 
 
 def _one_person_counts_twice(group: Group) -> bool:
-    places: dict[tuple[str, ...], set[int]] = {}
-    for member in group.members:
-        places.setdefault(_person(member), set()).add(member.index)
-    return group.threshold > 1 and any(len(indices) > 1 for indices in places.values())
+    """Tell whether one person holds several shares in a group whose threshold is above 1."""
+    held = {(_person(member), member.index) for member in group.members}
+    return group.threshold > 1 and len(held) > len({person for person, _ in held})
 
 
 def waived_rules(policy: KeyPolicy) -> list[Phrase]:
-    """Return the shape rules that a policy breaks but does not require, so that the bureau can be warned.
+    """Describe the composition rules that a policy breaks without listing them in `shape_rules`, as warnings.
 
     The rule on delegates is the French public service's: a bureau without any, or too small to meet it, is not warned.
 
     Spec: MAN-8
     """
-    roles = [one.role for _, one in policy.members if one.role != "substitute"]
+    roles = [member.role for _, member in policy.members if member.role != "substitute"]
     foreign = "delegate" not in roles or len(roles) < 6
     settled = {*policy.shape_rules, *(["delegates-two-thirds"] if foreign else [])}
     return [sentence for rule, sentence in _broken_rules(policy).items() if rule not in settled]
 
 
-def _verify_shape(policy: KeyPolicy) -> None:
-    for rule, sentence in _broken_rules(policy).items():
-        if rule in policy.shape_rules:
-            raise refuse(
-                "MAN-8",
-                "policy",
-                "The key policy breaks the rule '{rule}': {broken}.",
-                rule=rule,
-                broken=sentence,
-            )
-
-
 def _broken_rules(policy: KeyPolicy) -> dict[str, Phrase]:
     """Return the shape rules that a policy breaks, with their descriptions."""
-    holders = [member for _, member in policy.members if member.role != "substitute"]
-    delegates = sum(member.role == "delegate" for member in holders)
+    roles = [member.role for _, member in policy.members if member.role != "substitute"]
     everybody = [member for _, member in policy.members]
     shares = Counter(_person(member) for member in everybody)
-    presidents = {_person(one) for one in everybody if one.role == "president"}
-    secretaries = {_person(one) for one in everybody if one.role == "secretary"}
+    presidents = {_person(member) for member in everybody if member.role == "president"}
+    secretaries = {_person(member) for member in everybody if member.role == "secretary"}
     rules = {
         "president-holds": (not presidents, Phrase("the president must hold a share")),
         "secretary-holds": (
@@ -220,7 +214,7 @@ def _broken_rules(policy: KeyPolicy) -> dict[str, Phrase]:
             Phrase("the secretary, who is not the president, must hold a share"),
         ),
         "delegates-two-thirds": (
-            3 * delegates < 2 * len(holders),
+            3 * roles.count("delegate") < 2 * len(roles),
             Phrase("delegates must hold two thirds"),
         ),
         "two-at-most": (max(shares.values()) > 2, Phrase("nobody may hold more than two shares")),
@@ -229,7 +223,7 @@ def _broken_rules(policy: KeyPolicy) -> dict[str, Phrase]:
             Phrase("nobody may count twice in a group that needs several"),
         ),
         "no-technician": (
-            any(one.role == "technician" for one in everybody),
+            any(member.role == "technician" for member in everybody),
             Phrase("no technician may hold a share"),
         ),
     }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What voters choose among: lists of candidates, and the other options of a question.
+"""Ballot options: candidate lists, candidates, and the other answers that a question offers.
 
 Spec: MAN-1, QST
 """
@@ -25,7 +25,7 @@ class Candidate(Part):
 
 
 class Profession(Part):
-    """A profession de foi: file under `professions/` and its SHA-256."""
+    """A campaign statement (profession de foi) or other attachment: its file under `professions/` and its SHA-256."""
 
     file: FileName
     digest: Digest

@@ -70,7 +70,7 @@ class DrawingSubject(Part):
 
     @property
     def drawing_version(self) -> int:
-        """The version of its drawing: 2 for a question of a contest of questions."""
+        """The format version of a drawing on this subject: 2 for a question of a `QuestionContest`."""
         return 2 if "." in self.contest else 1
 
     def context(self, attempt: int) -> bytes:
@@ -101,7 +101,7 @@ class DrawingSubject(Part):
 
         Spec: LOT-2
         """
-        parts = [part for one in participants for part in (one.name.encode(), one.commitment)]
+        parts = [part for person in participants for part in (person.name.encode(), person.commitment)]
         return framed_digest("evote/v1/drawing-commitments", (self.context(attempt), *parts))
 
     def drawn_order(self, attempt: int, participants: Sequence[Participant]) -> tuple[str, ...]:
@@ -115,9 +115,9 @@ class DrawingSubject(Part):
         """
         parts = [
             part
-            for one in participants
-            for secret in one.revealed
-            for part in (one.name.encode(), secret.salt, secret.phrase.encode())
+            for participant in participants
+            for secret in participant.revealed
+            for part in (participant.name.encode(), secret.salt, secret.phrase.encode())
         ]
         seed = framed_digest("evote/v1/drawing-seed", (self.context(attempt), *parts))
         return tuple(self.items[place] for place in derived_order(seed, len(self.items)))
@@ -143,7 +143,7 @@ class Drawing(Document):
     order: DrawnItems
 
     def fits_version(self) -> bool:
-        """Tell whether its version can express it."""
+        """Tell whether the drawing's format version allows its subject."""
         return self.version >= self.subject.drawing_version
 
     def announced_digests(self) -> tuple[bytes, ...]:
@@ -152,8 +152,8 @@ class Drawing(Document):
         Spec: LOT-8
         """
         return tuple(
-            self.subject.commitments_digest(number, one.participants)
-            for number, one in enumerate(self.attempts, 1)
+            self.subject.commitments_digest(number, attempt.participants)
+            for number, attempt in enumerate(self.attempts, 1)
         )
 
 
@@ -215,10 +215,8 @@ def verify_drawing(drawing: Drawing, subject: DrawingSubject) -> None:
 
     Spec: LOT-1 to LOT-5
     """
-    if not _ascends(subject.items) or (drawing.subject, drawing.version) != (
-        subject,
-        subject.drawing_version,
-    ):
+    same_subject = (drawing.subject, drawing.version) == (subject, subject.drawing_version)
+    if not _ascends(subject.items) or not same_subject:
         raise _refuse(
             "LOT-1", subject, Phrase("it belongs to another contest, other lists or another election")
         )
@@ -239,24 +237,27 @@ def verify_drawing(drawing: Drawing, subject: DrawingSubject) -> None:
 
 
 def _verify_attempt(subject: DrawingSubject, number: int, attempt: Attempt, *, void: bool) -> None:
-    if not _ascends([one.name for one in attempt.participants]):
+    """Check one commit-reveal round: participants' order, each opened commitment, and that `void` is right."""
+    if not _ascends([participant.name for participant in attempt.participants]):
         raise _refuse(
             "LOT-2", subject, Phrase("its participants are not listed once each, in ascending order")
         )
-    for one in attempt.participants:
-        for secret in one.revealed:
-            if subject.commitment(number, one.name, secret) != one.commitment:
+    for participant in attempt.participants:
+        for secret in participant.revealed:
+            if subject.commitment(number, participant.name, secret) != participant.commitment:
                 raise _refuse("LOT-3", subject, Phrase("a revealed secret does not match its commitment"))
-    if void == all(one.revealed for one in attempt.participants):
+    if void == all(participant.revealed for participant in attempt.participants):
         reason = Phrase("it is valid only if all have revealed their secret, and void otherwise")
         raise _refuse("LOT-3", subject, reason)
 
 
 def _ascends(names: Sequence[str]) -> bool:
+    """Tell whether names are in strictly ascending order, and so distinct."""
     return all(earlier < later for earlier, later in pairwise(names))
 
 
 def _refuse(check: str, subject: DrawingSubject, reason: Phrase) -> VerificationError:
+    """Return the `VerificationError` for a drawing that breaks the rule `check`."""
     return VerificationError(
         "The drawing of lots for {contest} is refused: {reason}.",
         contest=subject.contest,

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The manifest's data model. `Draft` is the editable form, `Manifest` the sealed one.
 
-Only the structure is defined here; consistency is checked in `rules`.
+Only the structure is defined here; consistency is checked in `validation`.
 
 Spec: MAN-1
 """
@@ -38,7 +38,7 @@ Mode = Literal["REAL", "TEST"]
 
 
 class Unit(Part):
-    """A counting unit: sections of one contest whose ballots are summed; merged below the minimum."""
+    """A counting unit: sections of one contest whose ballots are summed, and where to merge it if it has too few."""
 
     id: Identifier
     contest: Identifier
@@ -129,7 +129,7 @@ class Election(Document):
 
     @property
     def sizes(self) -> ParameterSet:
-        """The parameter set."""
+        """The cryptographic parameter set that `parameters` names."""
         return parameter_set(self.parameters)
 
     @property
@@ -140,22 +140,22 @@ class Election(Document):
     @property
     def questions(self) -> dict[str, Question]:
         """All questions by their full names; a contest of lists is one, under its id."""
-        return {name: one for contest in self.contests for name, one in contest.by_name.items()}
+        return {name: question for contest in self.contests for name, question in contest.by_name.items()}
 
     @property
     def options(self) -> tuple[Option, ...]:
         """The lists and other options of all contests."""
-        return tuple(one for question in self.questions.values() for one in question.options)
+        return tuple(option for question in self.questions.values() for option in question.options)
 
     @property
     def attachments(self) -> tuple[Profession, ...]:
         """The files that are sealed by their digests: professions de foi, and the texts of questions."""
-        texts = (one.attachment for one in self.questions.values() if one.attachment)
-        return (*(file for one in self.options for file in one.professions), *texts)
+        texts = (question.attachment for question in self.questions.values() if question.attachment)
+        return (*(file for option in self.options for file in option.professions), *texts)
 
     @property
     def pairs(self) -> dict[str, str]:
-        """The id of each contest of substitutes -> that of its full members, as declared or as their titles say.
+        """Map the id of each contest of substitutes to that of its full members, as declared or inferred from titles.
 
         Only a declared pair changes the count (SEA-19).
         """
@@ -163,9 +163,9 @@ class Election(Document):
 
     @property
     def needs_version_3(self) -> bool:
-        """Whether it has a field or a value that earlier versions do not know."""
-        paired = any(one.substitutes_of for one in self.contests)
-        return paired or any(one.needs_version_3 for one in self.questions.values())
+        """Whether the election uses a field or value that was introduced in format version 3."""
+        paired = any(contest.substitutes_of for contest in self.contests)
+        return paired or any(question.needs_version_3 for question in self.questions.values())
 
     @property
     def witness_keys(self) -> tuple[WitnessKey, ...]:
@@ -209,7 +209,7 @@ class Election(Document):
     def with_question(self, name: str, question: Question) -> Self:
         """Return a copy in which a question has other options or another drawing."""
         changed = self.contest(name.partition(".")[0]).with_question(question)
-        return self.replace(contests=[changed if one.id == changed.id else one for one in self.contests])
+        return self.replace(contests=[changed if old.id == changed.id else old for old in self.contests])
 
     def unit(self, unit_id: str) -> Unit:
         """Return a counting unit by id.
@@ -242,6 +242,11 @@ class Election(Document):
         )
 
 
+def _section_ids(contest: AnyContest) -> list[str]:
+    """Return the ids of a contest's sections."""
+    return [section.id for section in contest.sections]
+
+
 class Draft(Election):
     """The editable manifest, before sealing."""
 
@@ -252,17 +257,10 @@ class Draft(Election):
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
         """Default to a test election without witnesses, with one unit per contest and a minimum of ten ballots."""
         given = fields.get("contests")
-        contests = (
-            [one for one in given if isinstance(one, AnyContest)] if isinstance(given, Sequence) else []
-        )
         units = [
-            {
-                "id": one.id,
-                "contest": one.id,
-                "sections": [part.id for part in one.sections],
-                "merge_into": "",
-            }
-            for one in contests
+            {"id": contest.id, "contest": contest.id, "sections": _section_ids(contest), "merge_into": ""}
+            for contest in (given if isinstance(given, Sequence) else ())
+            if isinstance(contest, AnyContest)
         ]
         return {
             "mode": "TEST",
@@ -289,10 +287,10 @@ class Manifest(Election):
     software: Software
 
     def fits_version(self) -> bool:
-        """Tell whether its version can express it: version 1 has no questions."""
+        """Tell whether the manifest's format version allows its contents; version 1 has no questions."""
         if self.version < 3 and self.needs_version_3:
             return False
-        return self.version > 1 or all(isinstance(one, Contest) for one in self.contests)
+        return self.version > 1 or all(isinstance(contest, Contest) for contest in self.contests)
 
     @property
     def seals_weights(self) -> bool:
@@ -301,7 +299,7 @@ class Manifest(Election):
 
     @property
     def closing_version(self) -> int:
-        """The version of its `close.json`, to which version 3 adds nothing."""
+        """The format version of the election's `close.json`, which version 3 did not change."""
         return min(self.version, 2)
 
     def weight_of(self, contest_id: str) -> int:
@@ -319,11 +317,11 @@ class Manifest(Election):
         return max(1, self.weight_of(contest_id).bit_length())
 
     def ballot_plan(self, contest_id: str) -> BallotPlan:
-        """Derive what the ballots of a contest prove, and which sums are opened."""
+        """Derive a contest's ballot layout: the clauses that a ballot proves, and the sums that are decrypted."""
         return plan_ballot(self.contest(contest_id), self.digit_bits(contest_id), self.sizes.capacity_bits)
 
 
 def contest_ids(election: Election) -> str:
     """List the ids of the contests for a message, or the first thirty of them."""
-    ids = [one.id for one in election.contests]
+    ids = [contest.id for contest in election.contests]
     return ", ".join(ids[:30] + ["…"] * bool(ids[30:]))

@@ -33,25 +33,26 @@ class MotionAnswers(NamedTuple):
 
     yes: str
     no: str
-    abstention_options: tuple[str, ...]
+    abstaining: tuple[str, ...]
 
 
-def _named(question: Question, names: frozenset[str]) -> list[str]:
-    """Return the options with one of these names. Voters read the name, so the id plays no part."""
-    return [one.id for one in question.options if " ".join(plain_words(one.name)) in names]
+def _options_named(question: Question, names: frozenset[str]) -> list[str]:
+    """Return the ids of the options that have one of these names; voters read the name, so the id is ignored."""
+    return [option.id for option in question.options if " ".join(plain_words(option.name)) in names]
 
 
 def abstention_options(question: Question) -> list[str]:
-    """Return the options that a question under the rule `answer` declares or names as an abstention."""
+    """Return the ids of the options that are declared or named as abstentions; none without an `AnswerRule`."""
     if not isinstance(question.result, AnswerRule):
         return []
-    found = {*question.abstentions, *_named(question, _ABSTAINING)}
-    return [one for one in question.ids if one in found]
+    found = {*question.abstentions, *_options_named(question, _ABSTAINING)}
+    return [option_id for option_id in question.ids if option_id in found]
 
 
 def motion_answers(question: Question) -> MotionAnswers | None:
-    """Return the answers of a motion: a question that offers yes, no, and only abstentions besides."""
-    yes, no, abstaining = _named(question, _FOR), _named(question, _AGAINST), abstention_options(question)
+    """Return the ids of yes, no and abstentions, or None unless the question offers exactly such answers."""
+    yes, no = _options_named(question, _FOR), _options_named(question, _AGAINST)
+    abstaining = abstention_options(question)
     if not isinstance(question.result, AnswerRule) or len(yes) != 1 or len(no) != 1:
         return None
     if sorted([*yes, *no, *abstaining]) != sorted(question.ids):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Consistency checks of a contest of questions; each refusal gives its reason.
+"""Validation of a `QuestionContest`: limits on marks, result rules and ballot size.
 
 Spec: QST-1 to QST-7, QST-9, QST-10
 """
@@ -12,27 +12,28 @@ from typing import Final
 
 from evote.errors import ParameterError
 from evote.manifest.ballot_plan import plan_ballot, too_large
-from evote.manifest.contests import LONGEST_NAME, QuestionContest
+from evote.manifest.contests import LONGEST_NAME, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Manifest
 from evote.manifest.questions import AnswerRule, CountsRule, Question, SeatsRule, Threshold
 from evote.phrases import Phrase
 
-_MOST_BYTES: Final = 750_000  # of numbers, which base64url keeps below 2^20
-_Faults = Iterator[tuple[str, Phrase]]
+_MAX_BALLOT_BYTES: Final = 750_000  # raw bytes; in base64url the ballot then stays below 2^20
+_Errors = Iterator[tuple[str, Phrase]]
 
 
-def _refuse(name: str, faults: _Faults) -> None:
-    for check, reason in faults:
+def _raise_first(name: str, errors: _Errors) -> None:
+    """Raise `ParameterError` for the first (rule id, reason) in `errors`, if there is one."""
+    for check, reason in errors:
         raise ParameterError("{name}: {reason}.", name=name, reason=reason, check=check, subject=name)
 
 
 def verify_questions(election: Election, contest: QuestionContest) -> None:
     """Check the rules that do not depend on the roll; raise `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10)."""
-    _refuse(contest.id, _of_contest(election, contest))
+    _raise_first(contest.id, _contest_errors(election, contest))
     for name, question in contest.by_name.items():
-        _refuse(name, _of_marks(question))
-        _refuse(name, _of_result(election, question))
-        _refuse(name, _of_version_3(contest, question))
+        _raise_first(name, _marking_errors(question))
+        _raise_first(name, _result_rule_errors(election, question))
+        _raise_first(name, _version_3_errors(contest, question))
 
 
 def verify_size(election: Election, contest: QuestionContest, weight: int) -> None:
@@ -40,43 +41,42 @@ def verify_size(election: Election, contest: QuestionContest, weight: int) -> No
     sizes, bits = election.sizes, max(1, weight.bit_length())
     for name, question in contest.by_name.items():
         if question.strike and bits * (len(question.options) + 1) > sizes.capacity_bits:
-            _refuse(name, iter([("QST-4", Phrase("there are too many lists for strike-outs"))]))
+            _raise_first(name, iter([("QST-4", Phrase("there are too many lists for strike-outs"))]))
     clauses = plan_ballot(contest, bits, sizes.capacity_bits).clauses
     move = sizes.ciphertext_bytes + sizes.challenge_bytes + sizes.response_bytes
-    if len(clauses.forms) * move + clauses.ciphertexts * sizes.ciphertext_bytes > _MOST_BYTES:
+    if len(clauses.forms) * move + clauses.ciphertexts * sizes.ciphertext_bytes > _MAX_BALLOT_BYTES:
         raise too_large(contest)
 
 
 def verify_unweighted(contest: QuestionContest, voters: int, weight: int) -> None:
     """Raise `ParameterError` if names can be struck out although votes have weights (QST-5)."""
-    if weight > voters and any(one.strike for one in contest.questions):
-        raise ParameterError(
+    if weight > voters and any(question.strike for question in contest.questions):
+        raise refuse_contest(
+            "QST-5",
+            contest.id,
             "{contest}: where names can be struck out, every voter must have one vote; remove the roll's weights.",
-            contest=contest.id,
-            check="QST-5",
-            subject=contest.id,
         )
 
 
-def _of_contest(election: Election, contest: QuestionContest) -> _Faults:
-    for twice, times in Counter(one.id for one in contest.questions).items():
+def _contest_errors(election: Election, contest: QuestionContest) -> _Errors:
+    """Yield errors of the contest as a whole: duplicate or overlong ids, and strike-outs across several units."""
+    for twice, times in Counter(question.id for question in contest.questions).items():
         if times > 1:
             yield "QST-1", Phrase("two of its questions have the id {id!r}", id=twice)
     if max(map(len, contest.by_name)) > LONGEST_NAME:
         yield "QST-1", Phrase("its id and a question's id have more than 94 characters together")
-    if any(one.strike for one in contest.questions) and len(election.units_of(contest.id)) > 1:
+    if any(question.strike for question in contest.questions) and len(election.units_of(contest.id)) > 1:
         yield "QST-5", Phrase("where names can be struck out, all sections must be counted in one unit")
 
 
-def _of_marks(question: Question) -> _Faults:
+def _marking_errors(question: Question) -> _Errors:
+    """Yield contradictions between a question's `least`, `most`, `blank` and `strike`."""
     options, rule = len(question.options), question.result
     if not question.least <= question.most <= max(options, 1):
-        yield (
-            "QST-1",
-            Phrase(
-                "'least' cannot exceed 'most', nor 'most' the number of options, {number}", number=options
-            ),
+        reason = Phrase(
+            "'least' cannot exceed 'most', nor 'most' the number of options, {number}", number=options
         )
+        yield "QST-1", reason
     if question.blank and not question.least:
         yield "QST-2", Phrase("with 'least' 0 an empty ballot is valid, so 'blank' must be false")
     if question.least == options and not question.blank:
@@ -88,29 +88,27 @@ def _of_marks(question: Question) -> _Faults:
         yield "QST-4", Phrase("'struck' must be 'behind' or 'by-votes' with 'strike', and empty without")
 
 
-def _of_result(election: Election, question: Question) -> _Faults:
+def _result_rule_errors(election: Election, question: Question) -> _Errors:
+    """Yield the ways in which a question's result rule does not fit its options or limits (QST-7)."""
     rule = question.result
-    if any(isinstance(one, Threshold) and one.fraction > 1 for _, one in rule):
+    if any(isinstance(value, Threshold) and value.fraction > 1 for _, value in rule):
         yield "QST-7", Phrase("a majority or quorum cannot exceed 1")
     grades = isinstance(rule, CountsRule) and rule.grades
     if (grades or isinstance(rule, SeatsRule | AnswerRule)) and not question.one_mark:
         yield "QST-7", Phrase("for seats by list, an answer or grades, 'least' and 'most' must be 1")
     of_people = isinstance(rule, SeatsRule) or "oldest-candidate" in question.tie_rule
-    if of_people and not all(one.candidates for one in question.options):
+    if of_people and not all(option.candidates for option in question.options):
         yield "QST-7", Phrase("for seats by list, or ties by age, every option needs candidates")
     if question.minority_wins and isinstance(election, Manifest) and election.version < 3:
         yield "QST-7", Phrase("an answer needs a majority of at least one half")
 
 
-def _of_version_3(contest: QuestionContest, question: Question) -> _Faults:
+def _version_3_errors(contest: QuestionContest, question: Question) -> _Errors:
+    """Yield errors in the features of format version 3: questions without candidates, and abstentions."""
     if not question.options and not (len(contest.questions) == 1 and question.seats and question.blank):
-        yield (
-            "QST-9",
-            Phrase("a question without candidates must fill seats, allow 'blank', and stand alone"),
-        )
-    known = tuple(one for one in question.ids if one in question.abstentions)
+        reason = Phrase("a question without candidates must fill seats, allow 'blank', and stand alone")
+        yield "QST-9", reason
+    known = tuple(option_id for option_id in question.ids if option_id in question.abstentions)
     if question.abstentions and (known != question.abstentions or known == question.ids):
-        yield (
-            "QST-10",
-            Phrase("'abstentions' must be the ids of some options but not all, in the ballot's order"),
-        )
+        reason = Phrase("'abstentions' must be the ids of some options but not all, in the ballot's order")
+        yield "QST-10", reason

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A question: what may be marked, and the rule that gives its result.
+"""Ballot questions: which options a voter may mark, and the rules that determine the result.
 
 Spec: QST
 """
@@ -35,7 +35,7 @@ class Threshold(Part):
 
     @property
     def fraction(self) -> Fraction:
-        """Its value."""
+        """The threshold as an exact fraction."""
         return Fraction(self.numerator, self.denominator)
 
 
@@ -49,6 +49,7 @@ def id_of(name: str) -> str:
 
 
 def _threshold(name: str, value: Fraction | int) -> Threshold:
+    """Convert the argument `name` to a `Threshold`; raise `ParameterError` unless it lies from 0 to 1."""
     verify_type(name, value, Fraction, int)  # no float is exactly two thirds
     if not 0 <= value <= 1:
         raise ParameterError(
@@ -61,13 +62,14 @@ def _threshold(name: str, value: Fraction | int) -> Threshold:
 
 
 def _options(names: Sequence[str]) -> list[Option]:
+    """Build an option for each name, deriving its id from the name or else from its position."""
     if isinstance(names, str):
         raise ParameterError("Give the options as a list of names.")
     return [Option.make(id=id_of(name) or f"option-{at}", name=name) for at, name in enumerate(names, 1)]
 
 
 class SeatsRule(Part):
-    """Seats are shared among lists. `struck` says how strike-outs reorder a list; it is empty without them."""
+    """Result rule that allocates seats proportionally among lists; `struck` says how strike-outs reorder a list."""
 
     rule: Literal["seats"]
     seats: Seats
@@ -84,7 +86,7 @@ class SeatsRule(Part):
 
 
 class MostVotesRule(Part):
-    """The options with the most votes win, if they have the majority."""
+    """Result rule under which the options with the most votes win, provided that they reach the majority."""
 
     rule: Literal["most-votes"]
     seats: Seats
@@ -99,7 +101,7 @@ class MostVotesRule(Part):
 
 
 class AnswerRule(Part):
-    """The option that has the majority wins, if enough people have voted.
+    """Result rule for motions: the option that reaches the majority wins, provided that the quorum is met.
 
     `abstentions` are the ids of options that never win, and whose votes are not valid votes, in the ballot's order.
     """
@@ -121,7 +123,7 @@ class AnswerRule(Part):
 
 
 class CountsRule(Part):
-    """Nobody wins. With `grades` the options are a scale, best first, and the median is stated."""
+    """Result rule without a winner. With `grades`, the options are a scale, best first, and the median is reported."""
 
     rule: Literal["counts"]
     grades: bool
@@ -202,7 +204,7 @@ class Question(Part):
         rule = AnswerRule.make(
             majority=_threshold("majority", majority), of=of, quorum=_threshold("quorum", quorum)
         )
-        return cls._titled(title, options=_options(answers), result=rule)
+        return cls._with_title(title, options=_options(answers), result=rule)
 
     @classmethod
     def of_candidates(
@@ -213,25 +215,26 @@ class Question(Part):
         `majority` and `of` are as in `of_motion`; by default one vote is enough. Ties are broken by lot.
         """
         options = [
-            one.replace(candidates=[{"name": one.name, "age_rank": rank}])
-            for rank, one in enumerate(_options(names), 1)
+            option.replace(candidates=[{"name": option.name, "age_rank": rank}])
+            for rank, option in enumerate(_options(names), 1)
         ]
         rule = MostVotesRule.make(seats=seats, majority=_threshold("majority", majority), of=of)
-        return cls._titled(title, options=options, most=max(1, min(seats, len(options))), result=rule)
+        return cls._with_title(title, options=options, most=max(1, min(seats, len(options))), result=rule)
 
     @classmethod
     def of_grades(cls, title: str, grades: Sequence[str]) -> Self:
         """Make a question that voters answer with one of these grades, given best first; the median is stated."""
-        return cls._titled(title, options=_options(grades), result=CountsRule.make(grades=True))
+        return cls._with_title(title, options=_options(grades), result=CountsRule.make(grades=True))
 
     @classmethod
-    def _titled(cls, title: str, **fields: Any) -> Self:
+    def _with_title(cls, title: str, **fields: Any) -> Self:
+        """Build a question whose id is derived from its title."""
         return cls.make(id=id_of(title) or "question", title=title, **fields)
 
     @property
     def ids(self) -> tuple[str, ...]:
         """The ids of the options, in the order of the ballot."""
-        return tuple(one.id for one in self.options)
+        return tuple(option.id for option in self.options)
 
     @property
     def one_mark(self) -> bool:
@@ -245,7 +248,7 @@ class Question(Part):
 
     @property
     def tie_rule(self) -> tuple[TieRule, ...]:
-        """How ties are broken; nothing where nobody is elected."""
+        """The tie-breaking rules in order; empty if the question fills no seats."""
         return self.result.tie_rule if isinstance(self.result, SeatsRule | MostVotesRule) else ()
 
     @property
@@ -257,7 +260,7 @@ class Question(Part):
 
     @property
     def abstentions(self) -> tuple[str, ...]:
-        """The ids of the options that its rule declares as abstentions."""
+        """The ids of the options that the result rule declares as abstentions."""
         return (self.result.abstentions or ()) if isinstance(self.result, AnswerRule) else ()
 
     @property
@@ -267,14 +270,14 @@ class Question(Part):
 
     @property
     def shared_affiliations(self) -> tuple[str, ...]:
-        """The affiliations of more than one list that is not a joint list (SEA-11)."""
+        """The affiliations that several lists have in common, joint lists apart (SEA-11)."""
         lists = self.options if isinstance(self.result, SeatsRule) else ()
-        times = Counter(one.affiliation for one in lists if not one.unions)
+        times = Counter(option.affiliation for option in lists if not option.unions)
         return tuple(affiliation for affiliation, number in times.items() if number > 1)
 
     @property
     def needs_version_3(self) -> bool:
-        """Whether it has a field or a value that earlier versions do not know."""
+        """Whether the question uses a field or value that was introduced in format version 3."""
         rule = self.result
         of_voters = isinstance(rule, AnswerRule | MostVotesRule) and rule.of == "voters"
         return bool(self.details or self.attachment or not self.options or of_voters or self.abstentions)
@@ -293,7 +296,7 @@ class Question(Part):
         return DrawingSubject.make(purpose="lists", origin=origin, election=b"", contest=name, items=items)
 
     def lawful(self, answer: Answer, name: str = "") -> Answer:
-        """Return the answer to encrypt: a list with every name struck out becomes a blank vote.
+        """Validate an answer and return the one to encrypt: a list with every name struck out becomes a blank vote.
 
         A refusal calls the question by `name`, or else by its id.
 
@@ -318,7 +321,7 @@ class Question(Part):
                 most=self.most,
                 check="QST-8",
             )
-        names = sum(len(one.candidates) for one in self.options if one.id in marked and self.strike)
+        names = sum(len(option.candidates) for option in self.options if option.id in marked and self.strike)
         if not struck <= set(range(1, names + 1)) or len(struck) < len(answer.struck):
             raise ParameterError(
                 "{question}: only names on the chosen list can be struck out, by their place from 1, and only "

@@ -47,7 +47,7 @@ def total_weight(weights: Counter[int]) -> int:
 
 def weight_counter(weights: Iterable[WeightCount]) -> Counter[int]:
     """Convert published weights to a counter of weight -> voters."""
-    return Counter({one.weight: one.voters for one in weights})
+    return Counter({entry.weight: entry.voters for entry in weights})
 
 
 class UnitCommitment(Part):
@@ -83,7 +83,7 @@ class UnitCommitment(Part):
         if self.weights is None:
             return self.weight >= self.voters and (self.voters > 0 or self.weight == 0)
         return (
-            all(one.weight < other.weight for one, other in pairwise(self.weights))
+            all(lighter.weight < other.weight for lighter, other in pairwise(self.weights))
             and self.voters_by_weight.total() == self.voters
             and total_weight(self.voters_by_weight) == self.weight
         )

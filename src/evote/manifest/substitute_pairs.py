@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A college's two contests, of full members and of substitutes, and the people who stand in both.
+"""Pairing a college's contests of full members and of substitutes, and finding candidates who stand in both.
 
 Spec: MAN-17
 """
@@ -11,28 +11,26 @@ from collections.abc import Sequence
 from typing import Final
 
 from evote.encoding.text import name_key, plain_words
-from evote.manifest.contests import AnyContest
-from evote.manifest.key_policy import refuse
+from evote.manifest.contests import AnyContest, refuse_contest
 from evote.manifest.questions import SeatsRule
 
 _FULL: Final = frozenset({"titulaire", "titulaires", "full"})
 _SUBSTITUTE: Final = frozenset(
     {"suppleant", "suppleants", "suppleante", "suppleantes", "substitute", "substitutes"}
 )
-_OF_THE_KIND: Final = _FULL | _SUBSTITUTE | {"membre", "membres", "member", "members"}
+_ROLE_WORDS: Final = _FULL | _SUBSTITUTE | {"membre", "membres", "member", "members"}
 
 
 def is_proportional(contest: AnyContest) -> bool:
-    """Tell whether a contest's only question shares seats among lists."""
+    """Tell whether a contest has a single question, which allocates seats proportionally among lists."""
     first, *others = contest.questions
     return not others and isinstance(first.result, SeatsRule)
 
 
 def candidate_names(contest: AnyContest) -> list[str]:
-    """Return the names of all its candidates, in the order of the ballot."""
-    return [
-        each.name for question in contest.questions for one in question.options for each in one.candidates
-    ]
+    """Return the names of all candidates of a contest, in ballot order."""
+    options = (option for question in contest.questions for option in question.options)
+    return [candidate.name for option in options for candidate in option.candidates]
 
 
 def candidates_in_both(full: AnyContest, substitutes: AnyContest) -> list[str]:
@@ -52,69 +50,70 @@ def spelling_variants(full: AnyContest, substitutes: AnyContest) -> list[tuple[s
 
 def is_titled_substitutes(contest: AnyContest) -> bool:
     """Tell whether a contest's id or title says that it elects substitutes, and not full members too."""
-    return _kinds(contest) == (False, True)
+    return _mentioned_roles(contest) == (False, True)
 
 
-def _kinds(contest: AnyContest) -> tuple[bool, bool]:
+def _mentioned_roles(contest: AnyContest) -> tuple[bool, bool]:
+    """Tell whether a contest's id or title mentions full members, and whether it mentions substitutes."""
     words = set(plain_words(f"{contest.id} {contest.title}"))
     return bool(words & _FULL), bool(words & _SUBSTITUTE)
 
 
-def _without_kind(text: str) -> tuple[str, ...]:
-    return tuple(word for word in plain_words(text) if word not in _OF_THE_KIND)
+def _without_role(text: str) -> tuple[str, ...]:
+    """Return a text's normalised words, without those for full members and substitutes."""
+    return tuple(word for word in plain_words(text) if word not in _ROLE_WORDS)
 
 
 def find_pairs(contests: Sequence[AnyContest]) -> dict[str, str]:
-    """Return the full members' contest of each substitutes' contest, by id: as declared, or as their titles say.
+    """Map the id of each contest of substitutes to that of its full members, as declared or inferred from titles.
 
     Titles are needed for drafts and records that were written before a pair could be declared.
     """
-    pairs = {one.id: one.substitutes_of for one in contests if one.substitutes_of}
+    pairs = {contest.id: contest.substitutes_of for contest in contests if contest.substitutes_of}
     paired = {*pairs, *pairs.values()}
     colleges = defaultdict(list)
-    for one in contests:
-        if one.id not in paired and is_proportional(one):
-            colleges[_without_kind(one.body), _without_kind(one.college)].append(one)
+    for contest in contests:
+        if contest.id not in paired and is_proportional(contest):
+            colleges[_without_role(contest.body), _without_role(contest.college)].append(contest)
     for college in colleges.values():
-        if not (found := _pair_of(college)):
+        if not (found := _infer_pair(college)):
             titles = defaultdict(list)
-            for one in college:
-                titles[_without_kind(one.title)].append(one)
-            found = dict(pair for alike in titles.values() for pair in _pair_of(alike).items())
+            for contest in college:
+                titles[_without_role(contest.title)].append(contest)
+            found = dict(pair for alike in titles.values() for pair in _infer_pair(alike).items())
         pairs |= found
     return pairs
 
 
-def _pair_of(contests: Sequence[AnyContest]) -> dict[str, str]:
-    full = [one.id for one in contests if _kinds(one) == (True, False)]
-    substitutes = [one.id for one in contests if is_titled_substitutes(one)]
+def _infer_pair(contests: Sequence[AnyContest]) -> dict[str, str]:
+    """Return {substitutes' id: full members' id} if exactly one contest is titled as each; otherwise {}."""
+    full = [contest.id for contest in contests if _mentioned_roles(contest) == (True, False)]
+    substitutes = [contest.id for contest in contests if is_titled_substitutes(contest)]
     return {substitutes[0]: full[0]} if len(full) == len(substitutes) == 1 else {}
 
 
 def verify_pairs(contests: Sequence[AnyContest]) -> None:
     """Check the declared pairs; raise `ParameterError` (MAN-17)."""
-    free = {one.id: one for one in contests if not one.substitutes_of}
-    for one in contests:
-        if not one.substitutes_of:
+    free = {contest.id: contest for contest in contests if not contest.substitutes_of}
+    for contest in contests:
+        if not contest.substitutes_of:
             continue
-        full = free.pop(one.substitutes_of, None)
-        if full is None or not (is_proportional(full) and is_proportional(one)):
-            raise refuse(
+        full = free.pop(contest.substitutes_of, None)
+        if full is None or not (is_proportional(full) and is_proportional(contest)):
+            raise refuse_contest(
                 "MAN-17",
-                one.id,
+                contest.id,
                 "{contest}: 'substitutes_of' must name a contest of full members that has no other substitutes, and "
                 "both must only share seats among lists.",
-                contest=one.id,
             )
-        times = Counter(candidate_names(full) + candidate_names(one))
-        for name in candidates_in_both(full, one):
+        times = Counter(candidate_names(full) + candidate_names(contest))
+        for name in candidates_in_both(full, contest):
             if times[name] > 2:
-                raise refuse(
+                raise refuse_contest(
                     "MAN-17",
-                    one.id,
+                    contest.id,
                     "Several candidates in {full} and {contest} are called {name}, so it is not clear who stands for "
                     "both seats; tell them apart, for example by a second first name.",
                     full=full.id,
-                    contest=one.id,
                     name=name,
                 )

@@ -8,9 +8,8 @@ Spec: MAN, QST
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import asdict, dataclass
-from typing import Final, get_args
+from collections.abc import Callable, Iterable, Iterator
+from typing import Final, NamedTuple, get_args
 
 from evote.encoding.text import plain_words
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
@@ -48,9 +47,9 @@ _DISCIPLINES: Final = (
     ("pharmacie", "Pharmacie"),
 )
 _CSPM_COLLEGES: Final = (
-    ("1", "Personnels enseignants et hospitaliers"),
-    ("2", "Praticiens hospitaliers"),
-    ("3", "Praticiens contractuels"),
+    "Personnels enseignants et hospitaliers",
+    "Praticiens hospitaliers",
+    "Praticiens contractuels",
 )
 _CSN_COLLEGES: Final = (("hu", "Hospitalo-universitaires"), ("ph", "Praticiens hospitaliers"))
 _CSPM: Final = "Conseil supérieur des personnels médicaux (CSPM)"
@@ -67,9 +66,8 @@ _LAST_NAMES: Final = (
 )  # fmt: skip
 
 
-@dataclass(frozen=True, slots=True)
-class _Outline:
-    """One contest of a template."""
+class _Outline(NamedTuple):
+    """The identity and number of seats of a template's list contest."""
 
     id: str
     title: str
@@ -79,7 +77,7 @@ class _Outline:
 
 
 def invent_candidates(first_rank: int, count: int) -> tuple[Candidate, ...]:
-    """Make up candidates with consecutive age ranks."""
+    """Return `count` fictitious candidates with consecutive age ranks; each name derives from the rank."""
     ranks = range(first_rank, first_rank + count)
     return tuple(
         Candidate.make(
@@ -91,6 +89,7 @@ def invent_candidates(first_rank: int, count: int) -> tuple[Candidate, ...]:
 
 
 def _lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, ...]:
+    """Build a list of `size` fictitious candidates for each (id, name)."""
     return tuple(
         CandidateList.make(
             id=list_id,
@@ -109,8 +108,9 @@ def _equal_parts(name: str) -> tuple[Partner, ...]:
 
 
 def _contest(outline: _Outline, lists: tuple[CandidateList, ...], *, accept_small: bool) -> Contest:
+    """Build a list contest with a single section, whose seats go by the highest average."""
     return Contest.make(
-        **asdict(outline),
+        **outline._asdict(),
         lists=lists,
         method="highest-average",
         tie_rule=("most-votes", "most-candidates", "oldest-candidate"),
@@ -127,7 +127,7 @@ _OFFICERS: Final = (
 
 
 def bureau_policy() -> KeyPolicy:
-    """Return «(president or secretary) and two of four delegates»."""
+    """Return a sample key policy: decrypting needs the president or the secretary, and two of four delegates."""
     delegates = (
         Member.make(index=1, id="moreau", name="Philippe Moreau", role="delegate"),
         Member.make(index=2, id="petit", name="Claire Petit", role="delegate"),
@@ -142,7 +142,7 @@ def bureau_policy() -> KeyPolicy:
 
 
 def small_policy() -> KeyPolicy:
-    """Return «three of four», with a substitute for one of the delegates."""
+    """Return a sample key policy: three of four trustees can decrypt, and one delegate has a substitute."""
     members = (
         *_OFFICERS,
         Member.make(index=3, id="moreau", name="Philippe Moreau", role="delegate"),
@@ -190,7 +190,8 @@ def template_draft(
 
 
 def _outlines_of_2024() -> Iterator[_Outline]:
-    for number, college in _CSPM_COLLEGES:
+    """Yield the contests of June 2024: the CSPM by college, the CSN by college and discipline, and the CD."""
+    for number, college in enumerate(_CSPM_COLLEGES, 1):
         yield _Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
     for college_id, college in _CSN_COLLEGES:
         for discipline, name in _DISCIPLINES:
@@ -206,16 +207,8 @@ def small_list_election(opens: int) -> Draft:
     """
     outline = _Outline("comite", "Comité", "Comité", "Collège unique", 3)
     lists = _lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), outline.seats)
-    return template_draft(
-        "Comité",
-        DEFAULT_PARAMETERS,
-        opens,
-        8,
-        (_contest(outline, lists, accept_small=True),),
-        small_policy(),
-        origin="vote.example.org/comite",
-        event="Élection du comité",
-    )
+    contest = _contest(outline, lists, accept_small=True)
+    return _one_day_draft(opens, "Élection du comité", contest, title="Comité")
 
 
 def cspm_2024(opens: int) -> Draft:
@@ -223,15 +216,16 @@ def cspm_2024(opens: int) -> Draft:
 
     It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
     """
-    return _all_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
+    return _draft_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
 
 
 def replay_2024(opens: int, parameters: str) -> Draft:
     """Return `cspm_2024` for a replay: it lasts a day, publishes only at closing, and opens every count."""
-    return _all_of_2024(parameters, opens, 24, accept_small=True)
+    return _draft_of_2024(parameters, opens, 24, accept_small=True)
 
 
-def _all_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
+def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
+    """Return a draft with all the contests of June 2024 and the same five lists in each."""
     lists = _lists(_LISTS_OF_2024, 6)
     contests = tuple(_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024())
     return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, bureau_policy())
@@ -245,17 +239,11 @@ def demonstration(opens: int, parameters: str, lists: int) -> Draft:
         lists: Lists in the CSPM contests, 3 to 10; the others have 3 and 5.
     """
     names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]
-    sizes = {"csn": 3, "cd": 5}
-    outlines = [outline for outline in _outlines_of_2024() if outline.id.startswith("cspm")] + [
-        _Outline("csn", "CSN, Médecine", _CSN, _CSN_COLLEGES[1][1], 6),
-        _Outline("cd", "CD, Médecine", _CD, _CSN_COLLEGES[1][1], 6),
-    ]
-    contests = tuple(
-        _contest(
-            outline, _lists(names[: sizes.get(outline.id, lists)], max(outline.seats, 5)), accept_small=True
-        )
-        for outline in outlines
-    )
+    cspm_lists, college = _lists(names[:lists], 5), _CSN_COLLEGES[1][1]
+    plan = [(outline, cspm_lists) for outline in _outlines_of_2024() if outline.id.startswith("cspm")]
+    plan.append((_Outline("csn", "CSN, Médecine", _CSN, college, 6), _lists(names[:3], 6)))
+    plan.append((_Outline("cd", "CD, Médecine", _CD, college, 6), _lists(names[:5], 6)))
+    contests = tuple(_contest(outline, standing, accept_small=True) for outline, standing in plan)
     return template_draft("Démonstration", parameters, opens, 1, contests, bureau_policy())
 
 
@@ -277,17 +265,18 @@ def toy_draft(*contests: AnyContest) -> Draft:
 _GRADES: Final = ("Très bien", "Bien", "Assez bien", "Passable", "Insuffisant")
 
 
-def _named(*names: str) -> list[Option]:
+def _options(*names: str) -> list[Option]:
+    """Build an option without candidates for each name, deriving its id from the name."""
     return [Option.make(id="-".join(plain_words(name)), name=name) for name in names]
 
 
-def _people(number: int, together: int = 1) -> list[Option]:
-    """Make up candidates who stand alone, or in pairs."""
+def _candidate_options(number: int, together: int = 1) -> list[Option]:
+    """Build `number` options, each of `together` fictitious candidates who stand jointly."""
     groups = (invent_candidates(1 + place * together, together) for place in range(number))
     return [
         Option.make(
             id="-".join(plain_words(group[0].name.split()[-1])),
-            name=" et ".join(one.name for one in group),
+            name=" et ".join(candidate.name for candidate in group),
             candidates=group,
         )
         for group in groups
@@ -295,33 +284,26 @@ def _people(number: int, together: int = 1) -> list[Option]:
 
 
 def _motion(question_id: str, title: str, **rule: Threshold) -> Question:
-    return Question.make(
-        id=question_id, title=title, options=_named("Oui", "Non"), result=AnswerRule.make(**rule)
-    )
+    """Build a yes/no question; `rule` may set its majority and quorum."""
+    yes_no = _options("Oui", "Non")
+    return Question.make(id=question_id, title=title, options=yes_no, result=AnswerRule.make(**rule))
 
 
 def _question_contest(contest_id: str, title: str, college: str, *questions: Question) -> QuestionContest:
+    """Build a contest of questions whose result is decrypted however few ballots it has."""
     return QuestionContest.make(
         id=contest_id, title=title, college=college, questions=questions, accept_small=True
     )
 
 
-def _election(opens: int, event: str, contests: Sequence[QuestionContest], title: str = "") -> Draft:
-    origin = f"vote.example.org/{contests[0].id}"
-    return template_draft(
-        title or event,
-        DEFAULT_PARAMETERS,
-        opens,
-        8,
-        tuple(contests),
-        small_policy(),
-        origin=origin,
-        event=event,
-    )
+def _one_day_draft(opens: int, event: str, *contests: AnyContest, title: str = "") -> Draft:
+    """Return an eight-hour draft with `small_policy`, whose origin is named after its first contest."""
+    names = {"origin": f"vote.example.org/{contests[0].id}", "event": event}
+    return template_draft(title or event, DEFAULT_PARAMETERS, opens, 8, contests, small_policy(), **names)
 
 
 def works_council(opens: int, lists: int = 3, seats: int = 4) -> Draft:
-    """Return a first round for full members and substitutes: lists with strike-outs, and a quorum of one half."""
+    """Return a works council's first round, for full members and substitutes, with strike-outs and a quorum."""
     rule = SeatsRule.make(
         seats=seats,
         method="highest-average",
@@ -330,47 +312,40 @@ def works_council(opens: int, lists: int = 3, seats: int = 4) -> Draft:
         quorum=HALF,
         struck="behind",
     )
-    contests = []
-    for number, (contest_id, title) in enumerate(
-        (("titulaires", "Membres titulaires"), ("suppleants", "Membres suppléants"))
-    ):
+    unions = _options(*(f"Syndicat {chr(ord('A') + place)}" for place in range(lists)))
+    titles = {"titulaires": "Membres titulaires", "suppleants": "Membres suppléants"}
+    body, contests = "Comité social et économique", []
+    for number, (contest_id, title) in enumerate(titles.items()):
         options = [
-            one.replace(candidates=invent_candidates(1 + (number * lists + place) * seats, seats))
-            for place, one in enumerate(_named(*(f"Syndicat {chr(ord('A') + at)}" for at in range(lists))))
+            union.replace(candidates=invent_candidates(1 + (number * lists + place) * seats, seats))
+            for place, union in enumerate(unions)
         ]
         question = Question.make(id="listes", title=title, options=options, strike=True, result=rule)
-        contests.append(
-            _question_contest(contest_id, title, "Collège unique", question).replace(
-                body="Comité social et économique", substitutes_of="titulaires" if number else None
-            )
-        )
-    return _election(opens, "Élection du comité social et économique", contests, "CSE")
+        contest = _question_contest(contest_id, title, "Collège unique", question)
+        contests.append(contest.replace(body=body, substitutes_of="titulaires" if number else None))
+    return _one_day_draft(opens, "Élection du comité social et économique", *contests, title="CSE")
 
 
 def board(opens: int) -> Draft:
-    """Return a first round in which voters tick up to three of seven names, who need an absolute majority."""
-    title, rule = (
-        "Conseil d’administration",
-        MostVotesRule.make(seats=3, majority=HALF, tie_rule=["oldest-candidate"]),
-    )
-    question = Question.make(id="membres", title=title, options=_people(7), most=3, result=rule)
-    return _election(
-        opens,
-        "Élection du conseil d’administration",
-        [_question_contest("conseil", title, "Membres", question)],
-    )
+    """Return a board election's first round: voters mark up to three of seven names, who need an absolute majority."""
+    title = "Conseil d’administration"
+    rule = MostVotesRule.make(seats=3, majority=HALF, tie_rule=["oldest-candidate"])
+    question = Question.make(id="membres", title=title, options=_candidate_options(7), most=3, result=rule)
+    contest = _question_contest("conseil", title, "Membres", question)
+    return _one_day_draft(opens, "Élection du conseil d’administration", contest)
 
 
 def order(opens: int) -> Draft:
     """Return an election to a professional order's council: up to four of seven pairs, by most votes."""
     title, rule = "Conseil départemental", MostVotesRule.make(seats=4, tie_rule=["oldest-candidate"])
-    question = Question.make(id="binomes", title=title, options=_people(7, together=2), most=4, result=rule)
+    pairs = _candidate_options(7, together=2)
+    question = Question.make(id="binomes", title=title, options=pairs, most=4, result=rule)
     contest = _question_contest("ordre", title, "Inscrits au tableau", question)
-    return _election(opens, "Élection du conseil départemental de l’ordre", [contest])
+    return _one_day_draft(opens, "Élection du conseil départemental de l’ordre", contest)
 
 
 def referendum(opens: int) -> Draft:
-    """Return three questions to answer with yes, no or blank."""
+    """Return a referendum draft with three yes/no questions."""
     contest = _question_contest(
         "referendum",
         "Référendum",
@@ -379,37 +354,30 @@ def referendum(opens: int) -> Draft:
         _motion("teletravail", "Approuvez-vous l’accord sur le télétravail\u202f?"),
         _motion("mutuelle", "Approuvez-vous le changement de mutuelle\u202f?", quorum=HALF),
     )
-    return _election(opens, "Consultation du personnel", [contest])
+    return _one_day_draft(opens, "Consultation du personnel", contest)
 
 
 def association(opens: int) -> Draft:
     """Return a general meeting: two motions, a committee elected by approval, and grades for three projects."""
-    projects = (
-        ("courts", "Rénover les courts"),
-        ("vestiaires", "Agrandir les vestiaires"),
-        ("ecole", "Ouvrir une école de tennis"),
-    )
+    projects = {
+        "courts": "Rénover les courts",
+        "vestiaires": "Agrandir les vestiaires",
+        "ecole": "Ouvrir une école de tennis",
+    }
+    grades, median = _options(*_GRADES), CountsRule.make(grades=True)
+    people = _candidate_options(5)
+    two_thirds = Threshold(numerator=2, denominator=3)
     committee = MostVotesRule.make(seats=3, tie_rule=["oldest-candidate"])
     contest = _question_contest(
         "assemblee",
         "Assemblée générale",
         "Adhérents",
         _motion("comptes", "Approuvez-vous les comptes de l’exercice\u202f?"),
-        _motion(
-            "statuts",
-            "Approuvez-vous les nouveaux statuts\u202f?",
-            majority=Threshold(numerator=2, denominator=3),
-            quorum=HALF,
-        ),
-        Question.make(id="comite", title="Comité directeur", options=_people(5), most=5, result=committee),
-        *(
-            Question.make(
-                id=project, title=title, options=_named(*_GRADES), result=CountsRule.make(grades=True)
-            )
-            for project, title in projects
-        ),
+        _motion("statuts", "Approuvez-vous les nouveaux statuts\u202f?", majority=two_thirds, quorum=HALF),
+        Question.make(id="comite", title="Comité directeur", options=people, most=5, result=committee),
+        *(Question.make(id=key, title=projects[key], options=grades, result=median) for key in projects),
     )
-    return _election(opens, "Assemblée générale du club de tennis", [contest])
+    return _one_day_draft(opens, "Assemblée générale du club de tennis", contest)
 
 
 QUESTION_TEMPLATES: Final[dict[str, Callable[[int], Draft]]] = {

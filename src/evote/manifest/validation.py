@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Consistency checks of a manifest; each refusal gives its reason.
+"""Validation of a draft or manifest; each error names the rule that is broken.
 
 Spec: MAN
 """
@@ -14,7 +14,7 @@ from typing import Final, LiteralString
 
 from evote.errors import EncodingError, ParameterError
 from evote.manifest.anonymity import verify_anonymity_sets
-from evote.manifest.contests import AnyContest, QuestionContest
+from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.key_policy import refuse, verify_policy
 from evote.manifest.lots import verify_drawing
 from evote.manifest.model import MAX_GRACE, Election, Manifest, Unit
@@ -27,21 +27,17 @@ _ADDRESS: Final = re.compile(
     r"https?://(?:[A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(?::([1-9][0-9]{0,4}))?(?:/[!-~]*)?", re.ASCII
 )
 
-_POSTED: Final = frozenset({"drill-contribution", "drill-shares", "checked", "destroyed"})
+_RESERVED_UNIT_IDS: Final = frozenset({"drill-contribution", "drill-shares", "checked", "destroyed"})
 """File names that trustees post alongside their shares for each unit (EXC-1)."""
 
 
-def _refuse_contest(
-    check: str, contest: AnyContest, sentence: LiteralString, /, **values: object
-) -> ParameterError:
-    return refuse(check, contest.id, sentence, contest=contest.id, **values)
-
-
 def _refuse_unit(check: str, unit: Unit, sentence: LiteralString, /, **values: object) -> ParameterError:
+    """Return the error for a counting unit that breaks the rule `check`, filling in `{unit}` and `{contest}`."""
     return refuse(check, unit.id, sentence, unit=unit.id, contest=unit.contest, **values)
 
 
-def _unique(kind: LiteralString, subject: str, values: Iterable[object]) -> None:
+def _verify_unique(kind: LiteralString, subject: str, values: Iterable[object]) -> None:
+    """Raise `ParameterError` for the first duplicate among `values`; `kind` names them in the message (MAN-1)."""
     seen: set[object] = set()
     for value in values:
         if value in seen:
@@ -69,7 +65,7 @@ def verify_election(election: Election) -> None:
     if election.sizes.toy and election.mode != "TEST":
         raise refuse("MAN-11", election.parameters, "A toy parameter set is refused outside TEST mode.")
     _verify_ids(election)
-    _verify_hours(election)
+    _verify_timetable(election)
     for contest in election.contests:
         for name, question in contest.by_name.items():
             _verify_tie_rule(name, question)
@@ -81,7 +77,7 @@ def verify_election(election: Election) -> None:
     verify_pairs(election.contests)
     known = {contest.id for contest in election.contests}
     for unit in election.counting.units:
-        if unit.id in _POSTED or unit.id.startswith("sign-"):
+        if unit.id in _RESERVED_UNIT_IDS or unit.id.startswith("sign-"):
             raise _refuse_unit(
                 "MAN-4", unit, "{unit}: this name is reserved for trustees' files; rename the unit."
             )
@@ -120,7 +116,9 @@ def verify_manifest(manifest: Manifest) -> None:
     for contest in manifest.contests:
         weight = manifest.weight_of(contest.id)
         if weight >= 1 << 53:
-            raise _refuse_contest("MAN-12", contest, "{contest}: the roll's total weight must be below 2^53.")
+            raise refuse_contest(
+                "MAN-12", contest.id, "{contest}: the roll's total weight must be below 2^53."
+            )
         for name, question in contest.by_name.items():
             _verify_fractions(name, question, weight)
         if isinstance(contest, QuestionContest):
@@ -139,11 +137,10 @@ def verify_drawn(election: Election) -> None:
     Spec: MAN-14
     """
     for name in undrawn(election):
-        raise ParameterError(
+        raise refuse_contest(
+            "MAN-14",
+            name,
             "{contest}: the order of the lists has not been drawn by lot; draw it: evote draw --help",
-            contest=name,
-            check="MAN-14",
-            subject=name,
         )
 
 
@@ -152,9 +149,8 @@ def undrawn(election: Election) -> dict[str, Question]:
 
     Spec: MAN-14
     """
-    if election.mode == "TEST":
-        return {}
-    return {name: one for name, one in election.questions.items() if one.needs_drawing and not one.drawing}
+    questions = () if election.mode == "TEST" else election.questions.items()
+    return {name: question for name, question in questions if question.needs_drawing and not question.drawing}
 
 
 def check_capacity(election: Election, contest: AnyContest, weight: int) -> None:
@@ -175,9 +171,9 @@ def check_capacity(election: Election, contest: AnyContest, weight: int) -> None
         return
     needed = max(1, weight.bit_length()) * contest.options
     if needed > election.sizes.capacity_bits:
-        raise _refuse_contest(
+        raise refuse_contest(
             "MAN-6",
-            contest,
+            contest.id,
             "{contest}: {options} options for a roll of weight {weight} need {needed} bits but {parameters} "
             "has {bits}; use a larger parameter set or split the contest.",
             options=contest.options,
@@ -189,34 +185,34 @@ def check_capacity(election: Election, contest: AnyContest, weight: int) -> None
 
 
 def _verify_ids(election: Election) -> None:
-    _unique("contest", "contests", (contest.id for contest in election.contests))
-    _unique("unit", "counting plan", (unit.id for unit in election.counting.units))
-    _unique("group", "policy", (group.id for group in election.policy.groups))
-    _unique("trustee", "policy", (member.id for _, member in election.policy.members))
-    _unique("language", "languages", election.languages)
+    """Check that contests, units, groups, trustees, languages, options and sections have unique ids (MAN-1)."""
+    _verify_unique("contest", "contests", (contest.id for contest in election.contests))
+    _verify_unique("unit", "counting plan", (unit.id for unit in election.counting.units))
+    _verify_unique("group", "policy", (group.id for group in election.policy.groups))
+    _verify_unique("trustee", "policy", (member.id for _, member in election.policy.members))
+    _verify_unique("language", "languages", election.languages)
     files: dict[str, bytes] = {}
     for contest in election.contests:
         for name, question in contest.by_name.items():
             _verify_options(name, question, files)
-        _unique("section", contest.id, (section.id for section in contest.sections))
+        _verify_unique("section", contest.id, (section.id for section in contest.sections))
 
 
 def _verify_options(name: str, question: Question, files: dict[str, bytes]) -> None:
-    _unique("list", name, question.ids)
+    """Check a question's option ids and age ranks, and that each attached file has one digest in `files`."""
+    _verify_unique("list", name, question.ids)
     if "blank" in question.ids:
-        raise refuse(
-            "MAN-1", name, "{contest}: 'blank' is the blank vote; give the list another id.", contest=name
-        )
-    _unique(
-        "age rank", name, (candidate.age_rank for one in question.options for candidate in one.candidates)
-    )
-    professions = [profession for one in question.options for profession in one.professions]
+        raise refuse_contest("MAN-1", name, "{contest}: 'blank' is the blank vote; give the list another id.")
+    ranks = (candidate.age_rank for option in question.options for candidate in option.candidates)
+    _verify_unique("age rank", name, ranks)
+    professions = [profession for option in question.options for profession in option.professions]
     for profession in filter(None, [*professions, question.attachment]):
         if files.setdefault(profession.file, profession.digest) != profession.digest:
             raise refuse("MAN-1", name, "The file {file!r} has two digests.", file=profession.file)
 
 
-def _verify_hours(election: Election) -> None:
+def _verify_timetable(election: Election) -> None:
+    """Check the order of opening, closing, end of grace and publication times (MAN-2, MAN-3)."""
     hours = election.timetable
     if not hours.opens < hours.closes <= hours.grace_ends:
         raise refuse("MAN-2", "timetable", "Opening, closing and end of grace must be in that order.")
@@ -230,55 +226,53 @@ def _verify_hours(election: Election) -> None:
 
 
 def _verify_tie_rule(name: str, question: Question) -> None:
-    _unique("tie rule", name, question.tie_rule)
+    """Check that a question's tie rules are distinct, and that the last one always decides (MAN-10)."""
+    _verify_unique("tie rule", name, question.tie_rule)
     *before, last = question.tie_rule or ("lot",)
     if last not in ("lot", "oldest-candidate") or "lot" in before:
-        raise refuse(
+        raise refuse_contest(
             "MAN-10",
             name,
             "{contest}: the last tie rule must be decisive: 'lot', which can only come last, or 'oldest-candidate'.",
-            contest=name,
         )
 
 
 def _verify_lists(election: Election, name: str, question: Question) -> None:
     """Check the vote splits of joint lists, and the drawing of the lists' order (MAN-14, MAN-15)."""
-    for one in question.options:
-        if len(one.unions) == 1 or len({union.name for union in one.unions}) < len(one.unions):
-            raise ParameterError(
+    for option in question.options:
+        if len(option.unions) == 1 or len({union.name for union in option.unions}) < len(option.unions):
+            raise refuse_contest(
+                "MAN-15",
+                name,
                 "{contest}, list {list}: a common list must name two or more distinct unions; other lists, none.",
-                contest=name,
-                list=one.id,
-                check="MAN-15",
-                subject=name,
+                list=option.id,
             )
     _verify_fractions(name, question, 1)
     for drawing in question.drawing:
         if question.ids != drawing.order:
-            raise ParameterError(
+            raise refuse_contest(
+                "MAN-14",
+                name,
                 "{contest}: its lists do not match the order drawn: {order}. Restore that order, or remove "
                 'the drawing ("drawing": []) and draw again.',
-                contest=name,
                 order=", ".join(drawing.order),
-                check="MAN-14",
-                subject=name,
             )
         verify_drawing(drawing, question.order_drawing(election.origin, name))
 
 
 def _verify_fractions(name: str, question: Question, weight: int) -> None:
     """Check that every union's votes are a fraction of whole numbers below 2^53 (MAN-15)."""
-    totals = [sum(union.parts for union in one.unions) for one in question.options if one.unions]
+    totals = [sum(union.parts for union in option.unions) for option in question.options if option.unions]
     if lcm(*totals) * weight >= 1 << 53:
-        raise ParameterError(
+        raise refuse_contest(
+            "MAN-15",
+            name,
             "{contest}: the keys of its common lists have too many different parts; use smaller numbers.",
-            contest=name,
-            check="MAN-15",
-            subject=name,
         )
 
 
 def _verify_units(election: Election, contest: AnyContest) -> None:
+    """Check that each section is counted in exactly one unit, and that merge targets exist (MAN-4, MAN-5)."""
     units = election.units_of(contest.id)
     sections = {section.id for section in contest.sections}
     counted: set[str] = set()
@@ -299,12 +293,13 @@ def _verify_units(election: Election, contest: AnyContest) -> None:
         if not unit.merge_into and len(units) > 1 and sum(not other.merge_into for other in units) > 1:
             raise _refuse_unit("MAN-5", unit, "Only one unit of {contest} may have no merge target.")
     if left := sorted(sections - counted):
-        raise _refuse_contest(
-            "MAN-4", contest, "{contest}: no unit counts the section {section!r}.", section=left[0]
+        raise refuse_contest(
+            "MAN-4", contest.id, "{contest}: no unit counts the section {section!r}.", section=left[0]
         )
 
 
 def _verify_witnesses(election: Election) -> None:
+    """Check the witnesses' keys and URLs, and that their quorum is a majority (MAN-13)."""
     try:
         keys = election.witness_keys
     except EncodingError:

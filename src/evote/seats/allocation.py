@@ -6,7 +6,7 @@ Spec: SEA
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 from typing import Final
@@ -36,7 +36,7 @@ class ListTally:
 
     @property
     def mean(self) -> Fraction:
-        """The mean of its names' votes, which is what wins seats (SEA-13)."""
+        """The average votes per candidate after strike-outs, by which seats are allocated (SEA-13)."""
         return self.votes - Fraction(self.struck, self.candidates or 1)
 
 
@@ -119,12 +119,29 @@ def allocate_seats(
     total = sum(entry.votes for entry in lists)
     won = {entry.id: _by_quotient(entry, seats, total, second) for entry in lists}
     by_quotient = tuple(won.values())
-    steps = tuple(_remaining_seats(seats, lists, won, method, second, tie_rule, lots))
+    steps: list[Step] = []
+    served: set[str] = set()  # lists that won a remainder seat in this round
+    # Each seat that the quotient leaves goes to the greatest claim (SEA-3, SEA-10).
+    for seat in range(sum(by_quotient) + 1, seats + 1):
+        rivals = [rival for rival in lists if rival.mean and (not second or won[rival.id] < rival.candidates)]
+        if not rivals:
+            break
+        if method == LARGEST_REMAINDER:
+            how, claims = "remainder", _remainders(rivals, served, seats, total)
+        else:
+            how, claims = "average", tuple(_average(entry, won[entry.id]) for entry in rivals)
+        leaders = _leaders(rivals, claims)
+        winner, tied = leaders[0].id, tuple(entry.id for entry in leaders if len(leaders) > 1)
+        if tied:
+            winner, how = _break_tie(leaders, seats - seat + 1, won, tie_rule, lots)
+        steps.append(Step(seat, claims, winner, how, tied))
+        won[winner] += 1
+        served.add(winner)
     filled = tuple(min(won[entry.id], entry.candidates) for entry in lists)
     return Allocation(
         quotient=(total, seats),
         by_quotient=by_quotient,
-        steps=steps,
+        steps=tuple(steps),
         won=tuple(won.values()),
         seats=filled,
         vacant=seats - sum(filled),
@@ -133,11 +150,13 @@ def allocate_seats(
 
 
 def _by_quotient(entry: ListTally, seats: int, total: int, second: bool) -> int:
+    """Return the seats that a list wins by whole quotients; with `second`, at most its number of candidates."""
     whole = entry.mean * seats // total if total else 0
     return min(whole, entry.candidates) if second else whole
 
 
 def _average(entry: ListTally, won: int) -> Claim:
+    """Return a list's claim under the highest-average method: its votes divided by one more than its seats."""
     mean = entry.mean
     return Claim(entry.id, mean.numerator, mean.denominator * (won + 1))
 
@@ -146,41 +165,12 @@ def _remainders(rivals: Sequence[ListTally], served: set[str], seats: int, total
     """Return the remainders of the lists that have not yet won a remainder seat in this round (SEA-10)."""
     if served >= {entry.id for entry in rivals}:
         served.clear()
-    return tuple(Claim(e.id, e.votes * seats % total, seats) for e in rivals if e.id not in served)
-
-
-def _remaining_seats(
-    seats: int,
-    lists: Sequence[ListTally],
-    won: dict[str, int],
-    method: str,
-    second: bool,
-    tie_rule: Sequence[str],
-    lots: Sequence[str],
-) -> Iterator[Step]:
-    """Give each seat left by the quotient to the greatest claim, and count it in `won` (SEA-3, SEA-10)."""
-    total = sum(entry.votes for entry in lists)
-    served: set[str] = set()  # lists that won a remainder seat in this round
-    for seat in range(sum(won.values()) + 1, seats + 1):
-        rivals = [e for e in lists if e.mean and not (second and won[e.id] >= e.candidates)]
-        if not rivals:
-            return
-        if method == LARGEST_REMAINDER:
-            how, claims = "remainder", _remainders(rivals, served, seats, total)
-        else:
-            how, claims = "average", tuple(_average(e, won[e.id]) for e in rivals)
-        leaders = _leaders(rivals, claims)
-        if len(leaders) == 1:
-            step = Step(seat, claims, leaders[0].id, how)
-        else:
-            winner, rule = _break_tie(leaders, seats - seat + 1, won, tie_rule, lots)
-            step = Step(seat, claims, winner, rule, tuple(entry.id for entry in leaders))
-        won[step.winner] += 1
-        served.add(step.winner)
-        yield step
+    waiting = (entry for entry in rivals if entry.id not in served)
+    return tuple(Claim(entry.id, entry.votes * seats % total, seats) for entry in waiting)
 
 
 def _leaders(rivals: Sequence[ListTally], claims: Sequence[Claim]) -> list[ListTally]:
+    """Return the lists that share the greatest claim."""
     values = {claim.id: Fraction(claim.numerator, claim.denominator) for claim in claims}
     greatest = max(values.values())
     return [entry for entry in rivals if values.get(entry.id) == greatest]
@@ -212,14 +202,19 @@ def _break_tie(
             subject=tied,
         )
     if any(entry.id not in lots for entry in leaders):
-        raise StateError(
-            "Lists {tied} are tied: draw lots and record the order.", tied=tied, check="SEA-6", subject=tied
-        )
+        raise lots_required(tied)
     return min(leaders, key=lambda entry: lots.index(entry.id)).id, "lot"
 
 
+def lots_required(tied: str) -> StateError:
+    """Return the error that asks the bureau to draw lots between `tied`, ids separated by commas (SEA-6)."""
+    return StateError(
+        "Lists {tied} are tied: draw lots and record the order.", tied=tied, check="SEA-6", subject=tied
+    )
+
+
 def _precedence(rule: str, entry: ListTally, won: int) -> tuple[int | Fraction, ...]:
-    """Return what a tie rule compares; the greatest wins (SEA-5)."""
+    """Return a list's sort key under one tie rule; the greatest wins (SEA-5)."""
     if rule == "most-votes":
         return (entry.mean,)
     if rule == "most-candidates":
@@ -274,8 +269,10 @@ def _check_rules(
 
 
 def _are_counts(*values: object) -> bool:
+    """Tell whether all values are non-negative integers; booleans are not."""
     return all(type(value) is int and value >= 0 for value in values)
 
 
 def _are_distinct(names: Sequence[str], known: Sequence[str]) -> bool:
+    """Tell whether `names` has no duplicates and only entries of `known`."""
     return len(set(names)) == len(names) and set(names) <= set(known)

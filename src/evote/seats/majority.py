@@ -13,14 +13,14 @@ from itertools import accumulate
 from math import ceil
 from typing import NamedTuple
 
-from evote.errors import StateError
 from evote.manifest import AnswerRule, MostVotesRule, Question
 from evote.manifest.motions import motion_answers
 from evote.record.tally import QuestionOutcome
+from evote.seats.allocation import lots_required
 
 
 class Majority(NamedTuple):
-    """The number of votes that a majority is a fraction of, and the fewest votes that reach it."""
+    """A required majority: the votes that it is a fraction of (`base`), and the fewest that reach it (`needed`)."""
 
     base: int
     needed: int
@@ -32,11 +32,13 @@ def majority_under(rule: AnswerRule | MostVotesRule, valid: int, voters: int, re
     Spec: SEA-16
     """
     base = {"valid": valid, "voters": voters, "registered": registered}[rule.of]
-    return Majority(base, votes_needed(rule.majority.fraction, base))
+    share = rule.majority.fraction
+    # One half must be exceeded; any other fraction need only be reached.
+    return Majority(base, base // 2 + 1 if share == Fraction(1, 2) else max(1, ceil(share * base)))
 
 
 def majority_of(question: Question, outcome: QuestionOutcome, registered: int) -> Majority:
-    """Return the majority with which a question was counted; nothing is needed under a rule without one.
+    """Return the majority that applied to a counted question; `needed` is 0 if its rule requires none.
 
     Args:
         registered: The total weight of the contest's roll.
@@ -50,26 +52,18 @@ def majority_of(question: Question, outcome: QuestionOutcome, registered: int) -
 
 
 def abstention_votes(question: Question, votes: Sequence[int]) -> int:
-    """Return the votes for the declared abstentions, which are neither blank nor valid; `votes` has each option's."""
-    return sum(votes[question.ids.index(one)] for one in question.abstentions)
+    """Total the votes for declared abstentions, which are neither blank nor valid; `votes` is by option."""
+    return sum(votes[question.ids.index(option_id)] for option_id in question.abstentions)
 
 
 def winning_answer(votes: Mapping[str, int], needed: int) -> tuple[str, ...]:
-    """Return the answer that has the votes needed and more than any other, or nothing.
+    """Return the id of the sole leading answer, in a tuple, if it has `needed` votes; otherwise ().
 
     Spec: SEA-16
     """
     most = max(votes.values())
-    leaders = tuple(one for one in votes if votes[one] == most)
+    leaders = tuple(option_id for option_id in votes if votes[option_id] == most)
     return leaders if len(leaders) == 1 and most >= needed else ()
-
-
-def votes_needed(majority: Fraction, base: int) -> int:
-    """Return the fewest votes that are a majority: more than one half, or at least any other fraction.
-
-    Spec: SEA-16
-    """
-    return base // 2 + 1 if majority == Fraction(1, 2) else max(1, ceil(majority * base))
 
 
 def most_votes(
@@ -87,15 +81,12 @@ def most_votes(
 
     Spec: SEA-17
     """
-    ranked = sorted((one for one in votes if votes[one] >= needed), key=lambda one: -votes[one])
+    ranked = sorted((option for option in votes if votes[option] >= needed), key=lambda key: -votes[key])
     if len(ranked) <= seats or votes[ranked[seats - 1]] > votes[ranked[seats]]:
         return tuple(ranked[:seats]), ()
-    tied = tuple(one for one in ranked if votes[one] == votes[ranked[seats]])
+    tied = tuple(option_id for option_id in ranked if votes[option_id] == votes[ranked[seats]])
     if not set(tied) <= set(precedence):
-        names = ",".join(tied)
-        raise StateError(
-            "Lists {tied} are tied: draw lots and record the order.", tied=names, check="SEA-6", subject=names
-        )
+        raise lots_required(",".join(tied))
     ahead = ranked[: ranked.index(tied[0])]
     return (*ahead, *sorted(tied, key=precedence.index))[:seats], tied
 
@@ -149,16 +140,14 @@ def motion_result(question: Question, outcome: QuestionOutcome, registered: int)
     answers = motion_answers(question)
     if answers is None:
         return None
-    votes, majority = (
-        dict(zip(question.ids, outcome.votes, strict=True)),
-        majority_of(question, outcome, registered),
-    )
+    votes = dict(zip(question.ids, outcome.votes, strict=True))
+    majority = majority_of(question, outcome, registered)
     return MotionResult(
         adopted=answers.yes in outcome.winners,
         quorum=outcome.quorum,
         votes_for=votes[answers.yes],
         votes_against=votes[answers.no],
-        abstentions=sum(votes[one] for one in answers.abstentions),
+        abstentions=sum(votes[option_id] for option_id in answers.abstaining),
         needed=max(majority.needed, votes[answers.no] + 1 if question.minority_wins else 0),
         base=majority.base,
     )

@@ -16,29 +16,29 @@ from evote.record.tally import AnyOutcome, QuestionOutcome
 
 
 class DoubleMandate(NamedTuple):
-    """Somebody whom a record elects in two contests of one college; the full members' comes first if it is known."""
+    """A person who is elected in two contests of one college; the full members' contest comes first if known."""
 
     name: str
     contests: tuple[str, str]
 
 
 def elected_names(outcome: AnyOutcome) -> list[str]:
-    """Return the names of those who fill the seats of a contest's lists."""
-    return [name for question in outcome.questions for one in question.lists for name in one.elected]
+    """Return the names of the candidates who are elected from a contest's lists."""
+    return [name for question in outcome.questions for result in question.lists for name in result.elected]
 
 
 def elected_places(question: Question, outcome: QuestionOutcome, index: int) -> tuple[int, ...]:
-    """Return the places, from 0, of those who fill the seats of list number `index`, in the order of their seats."""
-    return tuple(place for place, elected in _offered(question, outcome, index) if elected)
+    """Return the positions, from 0, of the elected candidates of list number `index`, in seat order."""
+    return tuple(place for place, elected in _seat_offers(question, outcome, index) if elected)
 
 
 def passed_over_places(question: Question, outcome: QuestionOutcome, index: int) -> tuple[int, ...]:
-    """Return the places of those whose turn came for a substitute's seat, but who were elected as full members."""
-    return tuple(place for place, elected in _offered(question, outcome, index) if not elected)
+    """Return the list positions of candidates skipped for a substitute's seat because they are full members."""
+    return tuple(place for place, elected in _seat_offers(question, outcome, index) if not elected)
 
 
-def _offered(question: Question, outcome: QuestionOutcome, index: int) -> Iterator[tuple[int, bool]]:
-    """Yield each place whose turn came for one of the list's seats, and whether that candidate took it."""
+def _seat_offers(question: Question, outcome: QuestionOutcome, index: int) -> Iterator[tuple[int, bool]]:
+    """Yield the position of each candidate who is in line for a seat of the list, and whether they took it."""
     if not isinstance(question.result, SeatsRule):
         return
     people, won, filled = question.options[index].candidates, outcome.lists[index], 0
@@ -52,13 +52,17 @@ def _offered(question: Question, outcome: QuestionOutcome, index: int) -> Iterat
 
 
 def double_mandates(election: Election, outcomes: Mapping[str, AnyOutcome]) -> list[DoubleMandate]:
-    """Return who is elected twice in one college, which only contests that are not paired allow (SEA-22).
+    """Return the people who are elected twice in one college, which only unpaired contests allow (SEA-22).
 
     Args:
         outcomes: By contest id.
     """
     pairs = {frozenset(pair): (pair[1], pair[0]) for pair in election.pairs.items()}
-    college = {one.id: (one.body, one.college) for one in election.contests if is_proportional(one)}
+    college = {
+        contest.id: (contest.body, contest.college)
+        for contest in election.contests
+        if is_proportional(contest)
+    }
     college |= {substitutes: college[full] for full, substitutes in pairs.values()}
     seats = defaultdict(list)
     for contest in filter(outcomes.__contains__, college):
@@ -84,6 +88,6 @@ def order_names(struck: Sequence[int], ballots: int, rule: str) -> tuple[int, ..
         ballots: The list's ballots.
         rule: "behind" moves only demoted names; "by-votes" ranks all names once one is demoted.
     """
-    demoted = [is_demoted(one, ballots) for one in struck]
+    demoted = [is_demoted(count, ballots) for count in struck]
     counted = [any(demoted)] * len(struck) if rule == "by-votes" else demoted
     return tuple(sorted(range(len(struck)), key=lambda place: struck[place] * counted[place]))

@@ -26,9 +26,9 @@ def union_parts(question: Question, *, add_up: bool = False) -> list[dict[str, i
     """
     apart = () if add_up else question.shared_affiliations
     return [
-        {union.name: union.parts for union in one.unions}
-        or {one.name if one.affiliation in apart else one.affiliation: 1}
-        for one in question.options
+        {union.name: union.parts for union in option.unions}
+        or {option.name if option.affiliation in apart else option.affiliation: 1}
+        for option in question.options
     ]
 
 
@@ -44,16 +44,16 @@ def votes_of_unions(lists: Sequence[tuple[int, Mapping[str, int]]]) -> dict[str,
     Spec: SEA-11
     """
     found: dict[str, Fraction] = {}
-    for votes, key in lists:
-        total = sum(key.values())
-        for union, parts in key.items():
+    for votes, split in lists:
+        total = sum(split.values())
+        for union, parts in split.items():
             found[union] = found.get(union, Fraction(0)) + Fraction(votes * parts, total)
     return found
 
 
 @dataclass(frozen=True, slots=True)
 class UnionAudience:
-    """One union's votes.
+    """One trade union's votes and share in a works council election.
 
     Attributes:
         share: Of all valid votes.
@@ -84,7 +84,7 @@ class UnionAudience:
 
 @dataclass(frozen=True, slots=True)
 class Audience:
-    """The audience of all unions, by descending votes.
+    """The trade unions' shares of the vote (audience) in a works council election, by descending votes.
 
     Attributes:
         contests: The ids of the full members' contests.
@@ -104,13 +104,13 @@ def audience_contests(election: Election) -> list[AnyContest]:
     pairs = election.pairs
     with_substitutes = set(pairs.values())
 
-    def counts(contest: AnyContest) -> bool:
+    def is_included(contest: AnyContest) -> bool:
         question = contest.questions[0]
         first_round = isinstance(question.result, SeatsRule) and question.result.quorum.numerator > 0
         alone = question.strike and contest.id not in pairs and not is_titled_substitutes(contest)
         return is_proportional(contest) and first_round and (contest.id in with_substitutes or alone)
 
-    return list(filter(counts, election.contests))
+    return list(filter(is_included, election.contests))
 
 
 def union_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Audience | None:
@@ -124,19 +124,19 @@ def union_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Au
     contests = audience_contests(election)
     if not contests:
         return None
-    ids = tuple(one.id for one in contests)
-    if withheld := tuple(one.id for one in contests if one.has_candidates and outcomes[one.id].withheld):
+    ids = tuple(contest.id for contest in contests)
+    if withheld := tuple(
+        contest.id for contest in contests if contest.has_candidates and outcomes[contest.id].withheld
+    ):
         return Audience(ids, withheld, 0, ())
-    lists = [
-        each
-        for one in contests
-        for each in zip(outcomes[one.id].questions[0].votes, union_parts(one.questions[0]), strict=True)
-    ]
+    lists: list[tuple[int, Mapping[str, int]]] = []
+    for contest in contests:
+        lists += zip(outcomes[contest.id].questions[0].votes, union_parts(contest.questions[0]), strict=True)
     votes, valid = votes_of_unions(lists), sum(ballots for ballots, _ in lists)
     reaching = {union: number for union, number in votes.items() if 10 * number >= valid}
     among = sum(reaching.values()) or 1
     unions = (
         UnionAudience(union, number, Fraction(number, valid or 1), Fraction(reaching.get(union, 0), among))
-        for union, number in sorted(votes.items(), key=lambda one: -one[1])
+        for union, number in sorted(votes.items(), key=lambda item: -item[1])
     )
     return Audience(ids, (), valid, tuple(unions))
