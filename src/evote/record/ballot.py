@@ -78,7 +78,7 @@ class Ballot(Document):
         moves = max(len(self.proof.a), len(self.proof.e), len(self.proof.z))
         return self.ciphertext is not None and self.ciphertexts is None and moves <= MAX_OPTIONS
 
-    def _written(self) -> bytes:
+    def _serialise(self) -> bytes:
         """Return the canonical bytes without sorting keys: this is the verifier's most frequent operation.
 
         Spec: ENC-1
