@@ -446,7 +446,7 @@ class World:
         choice = choice if isinstance(choice, Choice) else Choice(choice)
         key = self.election.key
         powers = _chain_power(key, exponent_bits(key, self.election.plan(where.contest).clauses) + 2)
-        with patch.object(encrypting, "verify_place", lambda *_: None):
+        with patch.object(encrypting, "verify_slot", lambda *_: None):
             return encrypt_ballot(self.election, slot, choice, powers=powers).to_bytes()
 
     def publish(self, ballots: Sequence[bytes]) -> None:
