@@ -80,7 +80,7 @@ def test_front_end_uses_only_public_names(folder: str) -> None:
         "import evote.office as office\noffice.agenda",
         "from evote import office\noffice.lazy_exports",
         "from evote import Office\nOffice._propose",
-        "from evote.record import layout\nlayout.README_TEXT",
+        "from evote.record import paths\npaths.README_TEXT",
         "import_module('evote.box.casting')",
         "run('evote.web.app:create_app')",
     ],

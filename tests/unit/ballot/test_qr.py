@@ -134,5 +134,5 @@ def test_qr_code_without_segno_raises_error_with_install_hint(monkeypatch) -> No
     spec = find_spec("evote.ballot.qr")
     spec.loader.exec_module(fresh := module_from_spec(spec))  # importing it must work, too
     with pytest.raises(StateError, match="pip install segno") as caught:
-        fresh.verify_drawable("code.svg", HOST)
+        fresh.verify_qr_options("code.svg", HOST)
     assert caught.value.check == "REF-8"
