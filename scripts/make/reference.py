@@ -24,7 +24,7 @@ from evote.cli import main
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
 MODULES = (
-    *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.file_names", "evote.opaque"),
+    *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.paths", "evote.opaque"),
     *("evote.errors", "evote.languages", "evote.notices", "evote.phrases", "evote.software"),
 )
 """The public modules that are not top-level packages."""

@@ -21,7 +21,7 @@ import requests
 from evote import KeyRecord, PublicElection
 from evote.errors import REFUSALS
 from evote.manifest import Manifest, Software
-from evote.record import Amendment, Seal, file_names
+from evote.record import Amendment, Seal, paths
 from evote.software import software
 from voting_site.asset_digests import grouped_hex, script_names, site_digest, static_file, style_sheet
 from voting_site.security_headers import CSP_HEADER, page_policy
@@ -158,8 +158,8 @@ def _approved_software(fetch: Callable[[str], bytes], election: str) -> Software
         raise SiteAltered("The seal is not that of the election.")
     if hashlib.sha256(manifest).digest() != Seal.from_bytes(seal).manifest:
         raise SiteAltered("The manifest is not the sealed one.")
-    count = min(json.loads(fetch("election"))["amendments"], file_names.MAX_AMENDMENTS)
-    acts = (fetch(f"record/{file_names.amendment_path(number)}") for number in range(1, count + 1))
+    count = min(json.loads(fetch("election"))["amendments"], paths.MAX_AMENDMENTS)
+    acts = (fetch(f"record/{paths.amendment_path(number)}") for number in range(1, count + 1))
     parts = Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(fetch("keys.json"))
     return PublicElection(*parts, tuple(map(Amendment.from_bytes, acts))).software
 

@@ -9,7 +9,7 @@ import pytest
 
 from evote.board import Checkpoint, Kind
 from evote.errors import BoardInconsistency
-from evote.record import file_names
+from evote.record import paths
 from evote.verify import audit_record
 from support.simulator import World, small_world
 
@@ -103,11 +103,11 @@ def test_audit_rejects_current_checkpoint_with_stale_log_files(world, tmp_path) 
 def test_ballot_dropped_after_closing_contradicts_closing_checkpoint(world) -> None:
     world.close()
     assert audit_record(world.record.path, until="closed").verified
-    kept = world.record.bytes_of(file_names.CLOSING_CHECKPOINT)
+    kept = world.record.bytes_of(paths.CLOSING_CHECKPOINT)
     rest = world.items()
     del rest[2]
     world.carry_upwards(rest)
-    world.write(file_names.CLOSING_CHECKPOINT, kept)  # what witnesses and trustees were shown
+    world.write(paths.CLOSING_CHECKPOINT, kept)  # what witnesses and trustees were shown
     assert {one.check for one in audit_record(world.record.path, until="closed").failures} == {
         "ACT-4",
         "ACT-5",

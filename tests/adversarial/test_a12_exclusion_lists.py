@@ -10,7 +10,7 @@ import shutil
 import pytest
 
 from evote.board import Kind
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import End
 from evote.verify import audit_record
 from evote.verify.tally_files import committed_files
@@ -71,16 +71,16 @@ def test_audit_rejects_unknown_file_even_if_end_entry_commits_to_it(world, name)
     items = [(one.entry.kind, one.ballot) for one in world.reader().items() if one.entry.kind == Kind.BALLOT]
     record = world.record
     before = [
-        (Kind.SEAL, record.bytes_of(file_names.SEAL)),
-        (Kind.OPEN, record.bytes_of(file_names.OPEN)),
+        (Kind.SEAL, record.bytes_of(paths.SEAL)),
+        (Kind.OPEN, record.bytes_of(paths.OPEN)),
         *items,
     ]
-    before.append((Kind.CLOSE, record.bytes_of(file_names.CLOSE)))
+    before.append((Kind.CLOSE, record.bytes_of(paths.CLOSE)))
     after = [(kind, record.bytes_of(path)) for kind, folder in kinds for path in record.names_in(folder)]
     world.write(name, b"{}")
     world.carry_upwards([*before, *after])
-    end = record.read(file_names.END, End).replace(files=committed_files(record))
-    world.append(Kind.END, record.write(file_names.END, end))
+    end = record.read(paths.END, End).replace(files=committed_files(record))
+    world.append(Kind.END, record.write(paths.END, end))
     assert "REC-1" in checks(world)
 
 
@@ -100,7 +100,7 @@ def test_audit_rejects_unknown_file_among_log_files(world, path, check) -> None:
 
 
 def test_audit_rejects_symlink_in_place_of_record_file(world, tmp_path) -> None:
-    path = world.record.path / file_names.README
+    path = world.record.path / paths.README
     (tmp_path / "elsewhere").write_bytes(path.read_bytes())
     path.unlink()
     path.symlink_to(tmp_path / "elsewhere")
@@ -110,13 +110,13 @@ def test_audit_rejects_symlink_in_place_of_record_file(world, tmp_path) -> None:
 @pytest.mark.parametrize(
     "name",
     [
-        file_names.SEAL,
-        file_names.MANIFEST,
-        file_names.KEYS,
-        file_names.DRILL,
-        file_names.OPEN,
-        file_names.CLOSE,
-        file_names.END,
+        paths.SEAL,
+        paths.MANIFEST,
+        paths.KEYS,
+        paths.DRILL,
+        paths.OPEN,
+        paths.CLOSE,
+        paths.END,
     ]
     + ["sums/one-all.json", "results/one-all.json", "seats/one.json", "minutes/one.json"]
     + [f"shares/one-all/{trustee}.json" for trustee in ("garnier", "moreau", "roux")],
@@ -128,7 +128,7 @@ def test_audit_rejects_unknown_field_in_record_file(world, name, field) -> None:
 
 
 def test_audit_rejects_sealed_manifest_with_unknown_field(world) -> None:
-    path, seal = world.record.path / file_names.MANIFEST, world.record.path / file_names.SEAL
+    path, seal = world.record.path / paths.MANIFEST, world.record.path / paths.SEAL
     data = save_json(path, {**load_json(path), "exclude": ["ballot 3"]})
     digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()
     save_json(seal, {**load_json(seal), "manifest": digest})

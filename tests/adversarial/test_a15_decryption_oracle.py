@@ -16,7 +16,7 @@ from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.protocol.sums import find_invalid_shares
-from evote.record import file_names
+from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Sum
 from evote.tally.decrypt import decrypt_sums
@@ -92,10 +92,10 @@ def test_trustee_decrypts_recomputed_sum_not_forged_sum_in_record(tmp_path, forg
     forged = honest[unit] if unit in honest else honest["one-all"].replace(unit=unit, units=(unit,))
     picked = chosen(ballots_of(world, "one-all"))
     forged = forged.replace(ballots=len(picked), weight=len(picked), ciphertext=product(world, picked))
-    data = world.record.write(file_names.sum_path(unit), forged)
+    data = world.record.write(paths.sum_path(unit), forged)
     if logged:  # the log's own key signs the forgery
         world.append(Kind.SUM, data)
-        assert Sum.from_bytes(world.record.bytes_of(file_names.sum_path(unit))) == forged
+        assert Sum.from_bytes(world.record.bytes_of(paths.sum_path(unit))) == forged
 
     world.decrypt()
     closing = verify_closing(world.record.path)
@@ -123,8 +123,8 @@ def test_trustee_refuses_to_decrypt_log_with_one_ballot_removed(tmp_path) -> Non
     less = world.copy(tmp_path / "less")
     less.carry_upwards(
         [
-            (Kind.SEAL, world.record.bytes_of(file_names.SEAL)),
-            (Kind.OPEN, world.record.bytes_of(file_names.OPEN)),
+            (Kind.SEAL, world.record.bytes_of(paths.SEAL)),
+            (Kind.OPEN, world.record.bytes_of(paths.OPEN)),
             *((Kind.BALLOT, one) for one in world.ballots[1:]),
         ]
     )

@@ -8,7 +8,7 @@ import pytest
 from evote.errors import ParameterError
 from evote.manifest import CountingPlan, Unit, merge_small_units, verify_election
 from evote.office.count.pipeline import start_tally
-from evote.record import file_names
+from evote.record import paths
 from evote.record.tally import SeatsRecord
 from evote.verify import audit_record, verify_closing
 from support.simulator import World, contest, draft, sealed_manifest, small_world
@@ -116,7 +116,7 @@ def test_withheld_contest_is_not_decrypted_and_record_verifies(tmp_path) -> None
     world = finished(tmp_path / "w", votes, minimum=3, contests=contests)
     assert audit_record(world.record.path).verified
     assert world.record.names_in("sums") == ["sums/one-all.json"]
-    seats = world.record.read(file_names.seats_path("two"), SeatsRecord)
+    seats = world.record.read(paths.seats_path("two"), SeatsRecord)
     assert seats.withheld
     assert (seats.votes_cast, seats.blank) == (0, 0)
     assert {one.votes for one in seats.lists} == {0}

@@ -10,7 +10,7 @@ import pytest
 from evote.encoding import Document
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.ballot import Ballot
 from evote.record.keys import Drill, KeyRecord
@@ -19,17 +19,17 @@ from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from support.simulator import World, contest, draft, small_world
 
 KINDS = {
-    file_names.SEAL: Seal,
-    file_names.MANIFEST: Manifest,
-    file_names.KEYS: KeyRecord,
-    file_names.DRILL: Drill,
-    file_names.OPEN: Opening,
-    file_names.CLOSE: Closing,
-    file_names.sum_path("one-all"): Sum,
-    file_names.share_path("one-all", "moreau"): DecryptionShare,
-    file_names.result_path("one-all"): Result,
-    file_names.seats_path("one"): SeatsRecord,
-    file_names.minutes_path("one"): Minutes,
+    paths.SEAL: Seal,
+    paths.MANIFEST: Manifest,
+    paths.KEYS: KeyRecord,
+    paths.DRILL: Drill,
+    paths.OPEN: Opening,
+    paths.CLOSE: Closing,
+    paths.sum_path("one-all"): Sum,
+    paths.share_path("one-all", "moreau"): DecryptionShare,
+    paths.result_path("one-all"): Result,
+    paths.seats_path("one"): SeatsRecord,
+    paths.minutes_path("one"): Minutes,
     "ballot": Ballot,
     "draft": Draft,
 }

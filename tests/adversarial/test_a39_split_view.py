@@ -13,7 +13,7 @@ from evote.board import Kind
 from evote.errors import StateError, StorageError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.share_usage import FileShareUsageLog
-from evote.record import file_names
+from evote.record import paths
 from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world
 
@@ -30,8 +30,8 @@ def views(tmp_path) -> tuple[World, World]:
     less.ballots = less.ballots[1:]
     less.carry_upwards(
         [
-            (Kind.SEAL, record.bytes_of(file_names.SEAL)),
-            (Kind.OPEN, record.bytes_of(file_names.OPEN)),
+            (Kind.SEAL, record.bytes_of(paths.SEAL)),
+            (Kind.OPEN, record.bytes_of(paths.OPEN)),
             *((Kind.BALLOT, one) for one in less.ballots),
         ]
     )

@@ -21,7 +21,7 @@ from evote.errors import CouldNotCheck, InvalidSignature, StateError, Verificati
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
-from evote.record import file_names
+from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.storage.key_files import load_key
 from evote.verify import audit_record, verify_closing
@@ -40,8 +40,8 @@ def make_views(folder: Path, quorum: int) -> tuple[World, World]:
     less.ballots = less.ballots[1:]
     less.carry_upwards(
         [
-            (Kind.SEAL, record.bytes_of(file_names.SEAL)),
-            (Kind.OPEN, record.bytes_of(file_names.OPEN)),
+            (Kind.SEAL, record.bytes_of(paths.SEAL)),
+            (Kind.OPEN, record.bytes_of(paths.OPEN)),
             *((Kind.BALLOT, one) for one in less.ballots),
         ]
     )
@@ -108,8 +108,8 @@ def test_cosignatures_copied_to_another_checkpoint_are_rejected(views) -> None:
     whole, less = views
     honest(whole, 0)
     honest(whole, 1)
-    lines = split_note((whole.record.path / file_names.CLOSING_CHECKPOINT).read_bytes())[1][1:]
-    path = less.record.path / file_names.CLOSING_CHECKPOINT
+    lines = split_note((whole.record.path / paths.CLOSING_CHECKPOINT).read_bytes())[1][1:]
+    path = less.record.path / paths.CLOSING_CHECKPOINT
     path.write_bytes(path.read_bytes() + "".join(f"{line}\n" for line in lines).encode())
     assert refused(less) == {"WIT-3"}
 
@@ -127,7 +127,7 @@ def test_unknown_or_duplicated_witnesses_do_not_make_a_quorum(views) -> None:
 def test_audit_rejects_manifest_with_witnesses_removed_after_sealing(views) -> None:
     _, less = views
     manifest = less.election.manifest.replace(witnesses=(), witness_quorum=0)
-    less.record.write(file_names.MANIFEST, manifest)
+    less.record.write(paths.MANIFEST, manifest)
     assert "ACT-1" in {one.check for one in audit_record(less.record.path, until="closed").failures}
 
 
@@ -135,7 +135,7 @@ def test_witness_quorum_on_log_head_does_not_replace_quorum_on_closing(views) ->
     whole, _ = views
     honest(whole, 0)
     honest(whole, 1)
-    path = whole.record.path / file_names.CLOSING_CHECKPOINT
+    path = whole.record.path / paths.CLOSING_CHECKPOINT
     text, lines = split_note(path.read_bytes())
     path.write_bytes(f"{text}\n{lines[0]}\n{lines[1]}\n".encode())
     assert refused(whole) == {"ACT-6"}

@@ -72,7 +72,7 @@ def test_audit_rejects_ballot_with_unit_or_weight_impossible_in_contest(tmp_path
 
 def test_audit_rejects_sums_counting_ballot_in_wrong_unit(tmp_path) -> None:
     """The ballots are as cast; the published sums put one of them into the other unit."""
-    from evote.record import file_names
+    from evote.record import paths
     from evote.record.ballot import Ballot
     from evote.record.tally import Sum
 
@@ -86,10 +86,10 @@ def test_audit_rejects_sums_counting_ballot_in_wrong_unit(tmp_path) -> None:
     moved = Ballot.from_bytes(next(one for one in world.ballots if json.loads(one)["unit"] == "one-x"))
     factor = pow(int(moved.numbers(key)[0]), moved.weight, int(key.square))
     for unit, sign in (("one-x", -1), ("one-y", 1)):
-        total = world.record.read(file_names.sum_path(unit), Sum)
+        total = world.record.read(paths.sum_path(unit), Sum)
         value = int.from_bytes(total.ciphertext, "big") * pow(factor, sign, int(key.square)) % key.square
         world.record.write(
-            file_names.sum_path(unit),
+            paths.sum_path(unit),
             total.replace(
                 ballots=total.ballots + sign,
                 weight=total.weight + sign * moved.weight,

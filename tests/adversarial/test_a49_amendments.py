@@ -14,7 +14,7 @@ from evote.errors import InvalidSignature, VerificationError
 from evote.manifest import Software
 from evote.office.act_signing import verify_proposed_amendment
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.record import file_names
+from evote.record import paths
 from evote.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing
 from support.forgery import refused
@@ -65,7 +65,7 @@ def test_real_election_amendment_takes_effect_only_with_quorum_signatures(real, 
     assert what_holds(real) != before
     real.election = replace(real.election, amendments=())
     for trustees in ((), FEW):
-        real.record.write(file_names.amendment_path(1), real.act(change, trustees))
+        real.record.write(paths.amendment_path(1), real.act(change, trustees))
         with refused(VerificationError, UNSIGNED):
             what_holds(real)
 
@@ -185,7 +185,7 @@ def test_software_amendment_after_closing_is_accepted(world) -> None:
 
 def test_audit_detects_amendment_file_removed_from_record(world) -> None:
     world.amend(world.act(SUSPEND, LAWFUL))
-    (world.record.path / file_names.amendment_path(1)).unlink()
+    (world.record.path / paths.amendment_path(1)).unlink()
     assert "ACT-7" in checks(world)
 
 

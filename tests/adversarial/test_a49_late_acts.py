@@ -12,7 +12,7 @@ from evote.errors import StateError, VerificationError
 from evote.manifest import Software
 from evote.office.act_signing import verify_pending_act
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct
 from evote.record.amendments import Amendment, HoursChange, SoftwareChange, SuspendChange
 from evote.record.events import withdrawal
@@ -62,7 +62,7 @@ def test_misdated_amendment_appears_in_minutes_and_does_not_block_tally(world, t
     world.close(time=CLOSES + 3600, hours=world.election.timetable)
     world.tally()
     assert checks(world) == []
-    minutes = world.record.read(file_names.minutes_path("one"), Minutes)
+    minutes = world.record.read(paths.minutes_path("one"), Minutes)
     assert [(one.number, one.time) for one in minutes.incidents] == [(1, time), (2, NOW)]
     told = [str(one) for one in audit_record(world.record.path).notes if "a clock was wrong" in str(one)]
     assert len(told) == (time > NOW)
@@ -73,7 +73,7 @@ def test_amendment_logged_after_closing_is_omitted_from_minutes(world) -> None:
     world.amend(world.act(OTHER, time=OPENS))  # dated back
     world.tally()
     assert checks(world) == []
-    assert world.record.read(file_names.minutes_path("one"), Minutes).incidents == ()
+    assert world.record.read(paths.minutes_path("one"), Minutes).incidents == ()
 
 
 def test_trustee_refuses_to_sign_future_dated_amendment(world) -> None:
@@ -117,9 +117,9 @@ def test_trustee_refuses_to_reseal_opened_election(tmp_path, opened) -> None:
     if opened:
         world.open()
     seal = world.election.seal.replace(supersedes=(world.election.id,), reason="why", signatures=())
-    documents = (world.election.manifest, world.election.keys, world.record.read(file_names.DRILL, Drill))
+    documents = (world.election.manifest, world.election.keys, world.record.read(paths.DRILL, Drill))
     folder = ActsFolder(world.folder)
-    folder.propose("seal", seal, dict(zip(file_names.SET_UP_FILES, documents, strict=True)))
+    folder.propose("seal", seal, dict(zip(paths.SET_UP_FILES, documents, strict=True)))
     if opened:
         with refused(StateError, "ACT-1"):
             verify_pending_act(folder, "seal", NOW)
@@ -145,7 +145,7 @@ def test_withdrawn_amendment_is_rejected_by_trustee_and_audit(world) -> None:
     with refused(StateError, "ACT-11", "amend-1"):  # no trustee signs it again
         verify_pending_act(folder, "amend-1", NOW)
     world.amend(act)
-    assert checks(world, "open") == [("ACT-11", file_names.amendment_path(1))]
+    assert checks(world, "open") == [("ACT-11", paths.amendment_path(1))]
 
 
 def test_withdrawing_amendment_already_in_force_has_no_effect(world) -> None:
@@ -159,9 +159,9 @@ def test_audit_rejects_withdrawn_closing_act(world) -> None:
     honest = world.copy(world.folder.parent / "honest")
     honest.close()
     assert checks(honest, "closed") == []
-    take_back(world, "close", honest.record.read(file_names.CLOSE, Closing))
+    take_back(world, "close", honest.record.read(paths.CLOSE, Closing))
     world.close()
-    assert checks(world, "closed") == [("ACT-11", file_names.CLOSE)]
+    assert checks(world, "closed") == [("ACT-11", paths.CLOSE)]
 
 
 def test_audit_rejects_record_ended_with_withdrawn_minutes(world) -> None:
@@ -175,7 +175,7 @@ def test_audit_rejects_record_ended_with_withdrawn_minutes(world) -> None:
     honest = world.copy(world.folder.parent / "honest")
     take_back(world, "minutes", act)
     for one in (honest, world):
-        one.record.write(file_names.MINUTES, signed)  # past the tool that would refuse
+        one.record.write(paths.MINUTES, signed)  # past the tool that would refuse
         finish_tally(one.folder, lambda *_: None)
     assert checks(honest) == []
-    assert checks(world) == [("ACT-11", file_names.MINUTES)]
+    assert checks(world) == [("ACT-11", paths.MINUTES)]

@@ -16,7 +16,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import InvalidSignature, StateError, VerificationError
 from evote.manifest.templates import bureau_policy
 from evote.office.act_signing import sign_act, verify_pending_act
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
 from evote.verify import audit_record, verify_proposed_closing
@@ -38,10 +38,10 @@ from support.simulator import (
 
 VOTES = {"one-all": ["a", "b", "a", "blank"]}
 ACTS = {
-    file_names.SEAL: Seal,
-    file_names.OPEN: Opening,
-    file_names.CLOSE: Closing,
-    file_names.MINUTES: MinutesAct,
+    paths.SEAL: Seal,
+    paths.OPEN: Opening,
+    paths.CLOSE: Closing,
+    paths.MINUTES: MinutesAct,
 }
 
 
@@ -85,14 +85,14 @@ def test_real_election_signed_by_bureau_verifies(tmp_path) -> None:
 
 def test_audit_rejects_unsigned_closing_of_real_election(real, tmp_path) -> None:
     world = ended(real, (), tmp_path)
-    assert findings(world, "closed") == {("ACT-8", file_names.CLOSE)}
+    assert findings(world, "closed") == {("ACT-8", paths.CLOSE)}
 
 
 def test_audit_rejects_early_unsigned_closing_by_server(real, tmp_path) -> None:
     world = real.copy(tmp_path / "copy")
     world.signers = ()
     world.close(time=CLOSES - 3600)
-    assert {("ACT-8", file_names.CLOSE), ("ACT-3", file_names.CLOSE)} <= findings(world, "closed")
+    assert {("ACT-8", paths.CLOSE), ("ACT-3", paths.CLOSE)} <= findings(world, "closed")
 
 
 def test_audit_rejects_ballots_replaced_after_bureau_signed_closing(tmp_path) -> None:
@@ -102,19 +102,19 @@ def test_audit_rejects_ballots_replaced_after_bureau_signed_closing(tmp_path) ->
     seal, opening, closing = (
         (kind, world.record.bytes_of(name))
         for kind, name in (
-            (Kind.SEAL, file_names.SEAL),
-            (Kind.OPEN, file_names.OPEN),
-            (Kind.CLOSE, file_names.CLOSE),
+            (Kind.SEAL, paths.SEAL),
+            (Kind.OPEN, paths.OPEN),
+            (Kind.CLOSE, paths.CLOSE),
         )
     )
     others = [(Kind.BALLOT, world.encrypt("one-all", "b")) for _ in world.ballots]
     world.carry_upwards([seal, opening, *others, closing])
-    assert findings(world, "closed") == {("ACT-10", file_names.CLOSE)}
+    assert findings(world, "closed") == {("ACT-10", paths.CLOSE)}
 
 
 def test_audit_rejects_unsigned_seal_and_opening_of_real_election(tmp_path) -> None:
     world = made(tmp_path / "w", (), **REAL)
-    assert findings(world, "open") == {("ACT-8", file_names.SEAL), ("ACT-8", file_names.OPEN)}
+    assert findings(world, "open") == {("ACT-8", paths.SEAL), ("ACT-8", paths.OPEN)}
 
 
 def test_real_election_tally_cannot_end_with_unsigned_minutes(real, tmp_path) -> None:
@@ -123,7 +123,7 @@ def test_real_election_tally_cannot_end_with_unsigned_minutes(real, tmp_path) ->
     outcome = world.tally(QUORUM)
     assert (outcome.ended, outcome.unsigned.check) == (False, "ACT-8")
     waiting = world.folder / "acts" / "minutes.json"
-    world.write(file_names.MINUTES, waiting.read_bytes())  # past the tool that would refuse
+    world.write(paths.MINUTES, waiting.read_bytes())  # past the tool that would refuse
     with refused(VerificationError, "ACT-8"):
         world.tally(QUORUM)
 
@@ -175,9 +175,9 @@ def test_signatures_copied_from_another_bureau_act_are_rejected(rehearsal, name,
 @pytest.mark.parametrize("name", ACTS)
 def test_act_signatures_copied_from_another_election_are_rejected(rehearsal, tmp_path, name) -> None:
     other = made(tmp_path / "other")
-    if name in (file_names.CLOSE, file_names.MINUTES):
+    if name in (paths.CLOSE, paths.MINUTES):
         other.close()
-    if name == file_names.MINUTES:
+    if name == paths.MINUTES:
         other.tally()
     act = signed_anew(rehearsal, name, other.record.read(name, ACTS[name]).signatures)
     with refused(InvalidSignature, "ACT-8", "garnier"):
@@ -220,7 +220,7 @@ def test_delegate_and_substitute_count_once_in_signing_quorum(tmp_path) -> None:
     )
     both = ("garnier", "moreau", "noel")
     world = made(tmp_path / "w", policy=with_substitute, signers=both)
-    assert findings(world, "open") == {("ACT-8", file_names.SEAL), ("ACT-8", file_names.OPEN)}
+    assert findings(world, "open") == {("ACT-8", paths.SEAL), ("ACT-8", paths.OPEN)}
     right = made(tmp_path / "right", policy=with_substitute, signers=(*both, "roux"))
     assert findings(right, "open") == set()
     alone = made(tmp_path / "alone", policy=with_substitute, signers=("garnier", "noel", "roux"))
@@ -233,10 +233,10 @@ def test_audit_rejects_bureau_act_changed_after_signing(rehearsal, tmp_path, nam
     act = world.record.read(name, ACTS[name])
     other_key = NoteSigner.generate(world.reference_signer.name).note_key
     changed = {
-        file_names.SEAL: lambda: act.replace(reference_key=other_key.to_text()),
-        file_names.OPEN: lambda: act.replace(time=act.time + 1),
-        file_names.CLOSE: lambda: act.replace(time=act.time + 1),
-        file_names.MINUTES: lambda: act.replace(remarks="Nothing was wrong."),
+        paths.SEAL: lambda: act.replace(reference_key=other_key.to_text()),
+        paths.OPEN: lambda: act.replace(time=act.time + 1),
+        paths.CLOSE: lambda: act.replace(time=act.time + 1),
+        paths.MINUTES: lambda: act.replace(remarks="Nothing was wrong."),
     }[name]()
     assert changed != act
     world.record.write(name, changed)
@@ -247,7 +247,7 @@ def test_audit_rejects_bureau_act_changed_after_signing(rehearsal, tmp_path, nam
 def test_standalone_seal_and_opening_checks_reject_unsigned_acts(real) -> None:
     """Not only the audit: whoever relies on one act, as a voter's attendance proof does."""
     election, record = real.election, real.record
-    opening = record.read(file_names.OPEN, Opening)
+    opening = record.read(paths.OPEN, Opening)
     verify_seal(election)
     verify_opening_act(election, opening)
     unsigned = replace(election, seal=election.seal.replace(signatures=()))
@@ -260,7 +260,7 @@ def test_standalone_seal_and_opening_checks_reject_unsigned_acts(real) -> None:
 def test_standalone_closing_check_rejects_unsigned_closing(real, tmp_path) -> None:
     world = ended(real, (), tmp_path)
     with refused(VerificationError, "ACT-8"):
-        verify_closing_form(world.election, world.record.read(file_names.CLOSE, Closing))
+        verify_closing_form(world.election, world.record.read(paths.CLOSE, Closing))
 
 
 # The trustees' tool signs nothing that the server made up
@@ -272,7 +272,7 @@ def proposed_closing(world: World, tmp_path, **changes: object) -> tuple[World, 
     copy.signers = ()
     other = copy.copy(tmp_path / "closed")
     other.close()
-    act = other.record.read(file_names.CLOSE, Closing).replace(**changes)
+    act = other.record.read(paths.CLOSE, Closing).replace(**changes)
     act = act.replace(register_signature=copy.register_signer.key.sign(act.register_bytes()))
     path = copy.folder / "acts" / "close.json"
     path.parent.mkdir()
@@ -319,10 +319,10 @@ def test_trustee_rejects_proposed_closing_when_ballot_bundle_is_truncated(open_v
 
 def test_trustee_refuses_to_sign_closing_already_in_log(open_vote, tmp_path) -> None:
     world, act = proposed_closing(open_vote, tmp_path)
-    world.append(Kind.CLOSE, world.record.write(file_names.CLOSE, act))
+    world.append(Kind.CLOSE, world.record.write(paths.CLOSE, act))
     with refused(StateError, "ACT-8", "close"):
         verify_pending_act(_acts(world), "close", CLOSES)
-    (world.record.path / file_names.CLOSE).unlink()  # the file is held back, the log has it
+    (world.record.path / paths.CLOSE).unlink()  # the file is held back, the log has it
     with pytest.raises((StateError, VerificationError)):
         verify_pending_act(_acts(world), "close", CLOSES)
 
@@ -347,4 +347,4 @@ def test_log_accepts_closing_without_quorum_but_audit_rejects_it(open_vote, tmp_
     world.close()
     with LogWriter(world.record.path, world.private, world.log_signer) as log:
         assert log.size == 2 + 4 + 1
-    assert findings(world, "closed") == {("ACT-8", file_names.CLOSE)}
+    assert findings(world, "closed") == {("ACT-8", paths.CLOSE)}

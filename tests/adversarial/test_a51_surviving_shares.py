@@ -13,7 +13,7 @@ from evote.board.record_folder import RecordFolder
 from evote.board.trustee_inbox import inbox_folder, post
 from evote.errors import StateError
 from evote.office.ceremony.share_statements import sign_destruction_statement, verify_share_not_needed
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import MinutesAct
 from evote.record.key_share import ShareDestruction
 from evote.record.signatures import ActSignature
@@ -213,6 +213,6 @@ def test_forged_share_destruction_statement_is_rejected_by_tally_and_audit(at, n
     assert "KEY-12" in said.stdout
     assert not (folder / "record" / "destroyed").exists()
     (folder / "record" / "destroyed").mkdir()
-    (folder / "record" / file_names.destruction_path("moreau")).write_bytes(forged.to_bytes())
+    (folder / "record" / paths.destruction_path("moreau")).write_bytes(forged.to_bytes())
     checks = {one.check for one in audit_record(folder / "record").failures}
     assert {"KEY-12", "END-2"} <= checks

@@ -19,7 +19,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import encode_base64url
 from evote.errors import BoardInconsistency, FaultyBoard, InvalidSignature, StateError, VerificationError
 from evote.office.act_signing import sign_act, verify_proposed_amendment
-from evote.record import file_names
+from evote.record import paths
 from evote.record.amendments import ReferenceKeyChange
 from evote.record.ballot import Slot
 from evote.record.reference import Receipt, current_reference_key, sign_reference, verify_reference
@@ -148,7 +148,7 @@ def test_record_with_rotated_reference_keys_verifies_completely(world) -> None:
     world.amend(world.amendment("lost", time=CLOSES))
     world.tally()
     assert checks(world, "end") == []
-    (world.record.path / file_names.amendment_path(2)).unlink()
+    (world.record.path / paths.amendment_path(2)).unlink()
     assert "ACT-7" in checks(world, "end")
     assert "REC-3" in checks(world, "end")
 
@@ -256,7 +256,7 @@ def test_reference_key_rotation_with_field_changed_after_signing_is_rejected(wor
     act = world.amendment("lost")
     changed = act.replace(**change)
     assert changed.signed_bytes() != act.signed_bytes()
-    world.record.write(file_names.amendment_path(1), changed)
+    world.record.write(paths.amendment_path(1), changed)
     world.append(Kind.AMEND, changed.to_bytes())
     assert checks(world)[0] in ("ACT-7", "ACT-8")
 
@@ -320,7 +320,7 @@ def test_hidden_key_rotation_makes_reference_check_raise_board_inconsistency(wor
     good, dropped = (
         str(reference(world, world.reference_signer, leaf)) for leaf in (published(world), DROPPED)
     )
-    (world.record.path / file_names.amendment_path(1)).unlink()
+    (world.record.path / paths.amendment_path(1)).unlink()
     hidden = world.record.election()
     assert hidden.amendments == ()
     for text in (good, dropped):
@@ -332,7 +332,7 @@ def test_hidden_key_rotation_makes_reference_check_raise_board_inconsistency(wor
 def test_unlogged_key_rotation_makes_reference_check_raise_board_inconsistency(world) -> None:
     old = world.reference_signer
     act = world.amendment("stolen")
-    world.record.write(file_names.amendment_path(1), act)
+    world.record.write(paths.amendment_path(1), act)
     text = str(reference(world, old, DROPPED))
     with refused(BoardInconsistency, "ACT-7"):
         check_reference_in(world.record, world.record.election(), text, PUBLISH_BY + 1)
@@ -341,10 +341,10 @@ def test_unlogged_key_rotation_makes_reference_check_raise_board_inconsistency(w
 
 def test_audit_rejects_key_rotations_logged_out_of_order(world) -> None:
     first = world.amendment("lost")
-    world.record.write(file_names.amendment_path(1), first)
+    world.record.write(paths.amendment_path(1), first)
     world.election = replace(world.election, amendments=(first,))
     second = world.amendment("stolen")
-    world.record.write(file_names.amendment_path(2), second)
+    world.record.write(paths.amendment_path(2), second)
     for act in (second, first):
         world.append(Kind.AMEND, act.to_bytes())
     assert checks(world) == ["ACT-7"]

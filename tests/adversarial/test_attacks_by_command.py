@@ -28,7 +28,7 @@ from evote.keys.share_encryption import seal_key_share
 from evote.manifest import CountingPlan, Unit
 from evote.proofs import decryption, selection
 from evote.protocol.sums import sum_context
-from evote.record import file_names
+from evote.record import paths
 from evote.record.key_share import KeyShare, KeyShareFile, prove_share
 from evote.record.tally import DecryptionShare, Result
 from evote.verify import verify_closing
@@ -88,7 +88,7 @@ def base(tmp_path_factory) -> World:
         assert "Refused" not in succeeds(run("tally", "finish", honest.folder))
         succeeds(run("verify", honest.record.path))
         for unit, counts in COUNTS.items():
-            assert honest.record.read(file_names.result_path(unit), Result).counts == counts
+            assert honest.record.read(paths.result_path(unit), Result).counts == counts
         return world
 
 
@@ -118,7 +118,7 @@ def is_caught(world: World, check: str, trustee: str = "petit") -> None:
     assert short.record.names_in("results") == []
     said = " ".join(succeeds(run("tally", "finish", world.folder)).split())
     assert re.search(rf"Refused: {NAMES[trustee]}, \S+: .*\({check}\)", said), said
-    assert world.record.read(file_names.result_path("one-all"), Result).counts == COUNTS["one-all"]
+    assert world.record.read(paths.result_path("one-all"), Result).counts == COUNTS["one-all"]
     succeeds(run("verify", world.record.path))
 
 
@@ -285,7 +285,7 @@ def test_a15_tally_decrypt_ignores_forged_sum_in_log(tmp_path, unit, ballots) ->
     total = honest["one-all"].replace(
         unit=unit, units=(unit,), ballots=count, weight=count, ciphertext=key.ciphertext_bytes(product)
     )
-    world.append(Kind.SUM, world.record.write(file_names.sum_path(unit), total))
+    world.append(Kind.SUM, world.record.write(paths.sum_path(unit), total))
     succeeds(with_share("tally decrypt", world.folder, "moreau"))
     assert {path.name for path in inbox_folder(world.folder, "moreau").iterdir()} == {
         "one-all.json",
@@ -306,8 +306,8 @@ def test_a15_tally_decrypt_rejects_log_with_one_ballot_removed(tmp_path) -> None
     less = world.copy(tmp_path / "less")
     less.carry_upwards(
         [
-            (Kind.SEAL, world.record.bytes_of(file_names.SEAL)),
-            (Kind.OPEN, world.record.bytes_of(file_names.OPEN)),
+            (Kind.SEAL, world.record.bytes_of(paths.SEAL)),
+            (Kind.OPEN, world.record.bytes_of(paths.OPEN)),
             *((Kind.BALLOT, one) for one in world.ballots[1:]),
         ]
     )
@@ -420,5 +420,5 @@ def test_a21_ceremony_and_seal_commands_reject_altered_key_commitment(ceremony, 
 def test_honest_tally_finishes_and_passes_verify_command(world) -> None:
     """The world of these tests is one in which nothing is wrong but what they change."""
     succeeds(run("tally", "finish", world.folder))
-    assert RecordFolder(world.record.path).has(file_names.END)
+    assert RecordFolder(world.record.path).has(paths.END)
     assert json.loads(succeeds(run("verify", world.record.path, "--json")))["verified"]

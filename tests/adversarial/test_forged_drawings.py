@@ -16,7 +16,7 @@ from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
 from evote.manifest.lots import DrawingSecret
 from evote.office.count.pipeline import finish_tally
 from evote.office.lots.files import called_tie
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import End, MinutesAct
 from evote.record.minutes import Minutes
 from evote.record.tally import SeatsRecord
@@ -55,23 +55,23 @@ def retold(world: World, drawing: Drawing | None) -> set[str]:
     """Put another drawing, or none, into an ended record, make everything above it right, and return what is found."""
     record = world.record
     data = world.items()[:-1]  # all but the end
-    seats = record.read(file_names.seats_path("one"), SeatsRecord)
-    lots = record.path / file_names.lots_path("one")
+    seats = record.read(paths.seats_path("one"), SeatsRecord)
+    lots = record.path / paths.lots_path("one")
     if drawing is None:
         lots.unlink()
         seats = seats.replace(lots=(), drawing=())
     else:
-        record.write(file_names.lots_path("one"), drawing)
+        record.write(paths.lots_path("one"), drawing)
         seats = seats.replace(lots=drawing.order, drawing=(drawing.digest(),))
-    record.write(file_names.seats_path("one"), seats)
-    minutes = record.read(file_names.minutes_path("one"), Minutes).replace(outcome=seats)
-    record.write(file_names.minutes_path("one"), minutes)
-    act = record.read(file_names.MINUTES, MinutesAct)
-    record.write(file_names.MINUTES, act.replace(minutes=(act.minutes[0].replace(digest=minutes.digest()),)))
+    record.write(paths.seats_path("one"), seats)
+    minutes = record.read(paths.minutes_path("one"), Minutes).replace(outcome=seats)
+    record.write(paths.minutes_path("one"), minutes)
+    act = record.read(paths.MINUTES, MinutesAct)
+    record.write(paths.MINUTES, act.replace(minutes=(act.minutes[0].replace(digest=minutes.digest()),)))
     world.carry_upwards(data)
-    (record.path / file_names.END).unlink()
+    (record.path / paths.END).unlink()
     end = End.make(election=world.election.id, files=committed_files(record))
-    world.append(Kind.END, record.write(file_names.END, end))
+    world.append(Kind.END, record.write(paths.END, end))
     return {one.check for one in audit_record(record.path).failures}
 
 
@@ -119,20 +119,20 @@ def of_items(drawing: Drawing, items: tuple[str, ...]) -> Drawing:
 @pytest.mark.parametrize("name", CHANGES)
 def test_audit_rejects_tampered_drawing_of_lots(base: World, tmp_path: Path, name: str) -> None:
     world = base.copy(tmp_path / "w")
-    drawing = world.record.read(file_names.lots_path("one"), Drawing)
+    drawing = world.record.read(paths.lots_path("one"), Drawing)
     change, check = CHANGES[name]
     assert check in retold(world, change(drawing))
 
 
 def test_record_rebuilt_with_unchanged_drawing_of_lots_verifies(base: World, tmp_path: Path) -> None:
     world = base.copy(tmp_path / "w")
-    assert retold(world, world.record.read(file_names.lots_path("one"), Drawing)) == set()
+    assert retold(world, world.record.read(paths.lots_path("one"), Drawing)) == set()
 
 
 def test_replaced_lots_commitment_verifies_but_changes_announced_digest(base: World, tmp_path: Path) -> None:
     """After all secrets are out, whoever runs the machine can choose one anew; what was read aloud is another line then."""
     world = base.copy(tmp_path / "w")
-    drawing = world.record.read(file_names.lots_path("one"), Drawing)
+    drawing = world.record.read(paths.lots_path("one"), Drawing)
     noted = drawing.announced_digests()[0].hex(" ", 2)
     assert any(noted in note for note in audit_record(world.record.path).notes)
     secrets = (OTHER.replace(phrase=str(number)) for number in range(100))
@@ -145,7 +145,7 @@ def test_replaced_lots_commitment_verifies_but_changes_announced_digest(base: Wo
 def test_audit_rejects_seats_that_contradict_drawing_of_lots(base: World, tmp_path: Path) -> None:
     """Lots by hand in the other order are a right drawing; the seats of the first one are then wrong."""
     world = base.copy(tmp_path / "w")
-    drawing = world.record.read(file_names.lots_path("one"), Drawing)
+    drawing = world.record.read(paths.lots_path("one"), Drawing)
     other = drawn_by_hand(drawing.subject, drawing.order[::-1], ("Ada",), "")
     assert retold(world, other) == {"SEA-9", "MIN-1"}
 

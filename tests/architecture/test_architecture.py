@@ -17,7 +17,7 @@ import grimp
 import pytest
 
 import evote
-from evote.record.file_names import README_TEXT
+from evote.record.paths import README_TEXT
 
 ROOT = Path(__file__).parents[2]
 SOURCES = sorted((ROOT / "src" / "evote").rglob("*.py"))

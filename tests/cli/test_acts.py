@@ -20,7 +20,7 @@ from evote.box.service_keys import load_service_keys
 from evote.manifest import Publication, Timetable
 from evote.office.setup import sealing
 from evote.office.setup.validation import build_manifest
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct, UnitMarks, turnout_span
 from support.honest_server import copy, set_up
 from support.kills import SLOW, deaths
@@ -114,14 +114,14 @@ def test_signed_rehearsal_needs_quorum_for_seal_opening_closing_and_minutes(at, 
     record = folder / "record"
     assert (record / "results" / "one-all.json").is_file()
     assert (record / "minutes" / "one.json").is_file()
-    assert not (record / file_names.MINUTES).exists()
+    assert not (record / paths.MINUTES).exists()
     assert waits(folder)[0]["missing"]
     assert "signatures of the minutes: " in succeed("status", folder)
     told = sign_at_home(folder, home)
     assert "  A delegate came late.\n  Nothing else.\n" in told
     refused("ACT-8", "tally", "finish", folder, "--remarks", "Nothing.")  # somebody has signed other remarks
     succeed("tally", "finish", folder)
-    act = RecordFolder(record).read(file_names.MINUTES, MinutesAct)
+    act = RecordFolder(record).read(paths.MINUTES, MinutesAct)
     assert (act.signers, act.remarks) == (LAWFUL, "A delegate came late.\nNothing else.")
     report = json.loads(succeed("verify", record, "--json"))
     assert report["verified"]
@@ -157,7 +157,7 @@ def test_minutes_remarks_cannot_change_once_signed_unless_withdrawn(at, tmp_path
         sign(folder, trustee)
     refused("ACT-8", "withdraw", folder, "minutes")
     succeed("tally", "finish", folder)
-    assert RecordFolder(folder / "record").read(file_names.MINUTES, MinutesAct).remarks == "Three."
+    assert RecordFolder(folder / "record").read(paths.MINUTES, MinutesAct).remarks == "Three."
     assert run("tally", "finish", folder, "--remarks", "x", "--remarks-file", remarks).exit_code == 2
 
 
@@ -355,7 +355,7 @@ def forged(folder: Path) -> Path:
     record, private = RecordFolder(folder / "record"), folder / "private"
     election = record.election()
     keys = load_service_keys(private, election.manifest.origin)
-    opened = json.loads((folder / "record" / file_names.OPEN).read_bytes())["time"]
+    opened = json.loads((folder / "record" / paths.OPEN).read_bytes())["time"]
     hours = election.timetable
     moment = min(int(time.time()), hours.closes - 1)
     bare = Closing.make(
@@ -372,9 +372,9 @@ def forged(folder: Path) -> Path:
     )
     act = bare.replace(register_signature=keys.register.key.sign(bare.register_bytes()))
     with LogWriter(record.path, private, keys.log) as log:
-        log.append([(Entry.of(Kind.CLOSE, record.write(file_names.CLOSE, act)), b"")])
-        (record.path / file_names.CLOSING_CHECKPOINT).parent.mkdir()
-        (record.path / file_names.CLOSING_CHECKPOINT).write_bytes(log.signed_checkpoint())
+        log.append([(Entry.of(Kind.CLOSE, record.write(paths.CLOSE, act)), b"")])
+        (record.path / paths.CLOSING_CHECKPOINT).parent.mkdir()
+        (record.path / paths.CLOSING_CHECKPOINT).write_bytes(log.signed_checkpoint())
     return folder
 
 

@@ -18,7 +18,7 @@ import typst
 
 from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
-from evote.record import file_names
+from evote.record import paths
 from evote.record.minutes import Minutes
 from support import sample_results
 from support.honest_server import copy
@@ -122,7 +122,7 @@ def test_minutes_zone_option_changes_times_and_rejects_unknown_zone(record, tmp_
 
 
 def test_minutes_of_invalid_record_are_marked_not_verified(record, tmp_path) -> None:
-    name = file_names.minutes_path("one")
+    name = paths.minutes_path("one")
     minutes = Minutes.from_bytes((record / name).read_bytes())
     (record / name).write_bytes(minutes.replace(registered=minutes.registered + 1).to_bytes())
     result = run("--lang", "en", "minutes", record, "--out", tmp_path / "out", "--html")
@@ -143,7 +143,7 @@ def test_unverified_documents_do_not_overwrite_verified_ones(record, tmp_path) -
     for command in commands:
         succeed(*command)
     good = {name: (out / name).read_bytes() for name in made(out)}
-    (record / file_names.README).write_bytes(b"")
+    (record / paths.README).write_bytes(b"")
     assert [run(*command).exit_code for command in commands] == [1, 1]
     assert {name: (out / name).read_bytes() for name in good} == good
     assert made(out) - set(good) == {"minutes-en.unverified.html", "results.unverified.json"}
@@ -191,8 +191,8 @@ def waiting(stages, tmp_path_factory):
     """Return a folder whose minutes wait for the bureau's signatures."""
     folder = copy(stages["quorum"], tmp_path_factory.mktemp("waiting") / "election")
     run("tally", "finish", folder, "--signed")
-    assert (folder / "record" / file_names.minutes_path("one")).is_file()
-    assert not (folder / "record" / file_names.END).exists()
+    assert (folder / "record" / paths.minutes_path("one")).is_file()
+    assert not (folder / "record" / paths.END).exists()
     return folder
 
 
@@ -209,7 +209,7 @@ def test_unsigned_minutes_are_verified_and_marked_draft(waiting, tmp_path) -> No
 
 def test_draft_minutes_with_wrong_figures_are_marked_not_verified(waiting, tmp_path) -> None:
     record = shutil.copytree(waiting / "record", tmp_path / "record")
-    name = file_names.minutes_path("one")
+    name = paths.minutes_path("one")
     minutes = Minutes.from_bytes((record / name).read_bytes())
     (record / name).write_bytes(minutes.replace(registered=minutes.registered + 1).to_bytes())
     result = run("--lang", "en", "minutes", record, "--out", tmp_path / "out", "--html")
@@ -256,7 +256,7 @@ def test_results_table_has_human_readable_headings(record) -> None:
 
 
 def test_results_of_invalid_record_are_unverified_and_exit_with_1(record) -> None:
-    (record / file_names.README).write_bytes(b"")
+    (record / paths.README).write_bytes(b"")
     result = run("results", record)
     assert result.exit_code == 1
     assert json.loads(result.stdout)["verified"] is False

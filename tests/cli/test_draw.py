@@ -12,7 +12,7 @@ import pytest
 from evote.board.draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.manifest import Drawing
-from evote.record import file_names
+from evote.record import paths
 from evote.record.tally import SeatsRecord
 from support.honest_server import copy, set_up
 from support.shared import built_once
@@ -312,8 +312,8 @@ def test_tie_is_broken_by_commit_reveal_drawing_that_verifies(tied: Path) -> Non
     assert json.loads(succeed("status", tied, "--json"))["waits"] == []
     said = succeed("tally", "finish", tied)
     record = RecordFolder(tied / "record")
-    drawing = record.read(file_names.lots_path("one"), Drawing)
-    seats = record.read(file_names.seats_path("one"), SeatsRecord)
+    drawing = record.read(paths.lots_path("one"), Drawing)
+    seats = record.read(paths.seats_path("one"), SeatsRecord)
     assert (seats.lots, seats.drawing) == (drawing.order, (drawing.digest(),))
     assert [one.list for one in seats.lists if one.seats] == [drawing.order[0]]
     assert drawing.announced_digests()[0].hex(" ", 2) in said  # for comparison with the paper
@@ -337,7 +337,7 @@ def test_tie_drawn_by_hand_is_shown_to_signers_and_recorded(tied: Path) -> None:
         share = ["--share", tied / f"shares/{trustee}.share", "--code-file", tied / f"shares/{trustee}.code"]
         succeed("sign", tied, *share)
     assert told in succeed("tally", "finish", tied)
-    drawing = RecordFolder(tied / "record").read(file_names.lots_path("one"), Drawing)
+    drawing = RecordFolder(tied / "record").read(paths.lots_path("one"), Drawing)
     assert (drawing.method, drawing.witnesses, drawing.order) == ("by-hand", PEOPLE, ("c", "a"))
 
 

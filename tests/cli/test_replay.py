@@ -22,7 +22,7 @@ from evote.errors import NotEligible, ParameterError, StateError
 from evote.manifest import verify_election
 from evote.manifest.june_2024_figures import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024
 from evote.manifest.templates import cspm_2024, replay_2024
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.record.tally import Result, SeatsRecord
 from evote.seats import ListTally, allocate_seats
@@ -53,15 +53,15 @@ def verify_replay(folder: Path, plan: Plan) -> None:
     """Check a finished record against what the voters chose."""
     draft = replay_2024(OPENS, "toy-512")
     record = RecordFolder(folder / "record")
-    closing = record.read(file_names.CLOSE, Closing)
+    closing = record.read(paths.CLOSE, Closing)
     assert sum(one.voters for one in closing.marks) == plan.ballots
     assert sum(entry.voters for entry in record.election().manifest.roll) == sum(
         map(len, itertools.chain(plan.choices.values(), plan.absent.values()))
     )
     for contest in draft.contests:
-        assert record.read(file_names.result_path(contest.id), Result).counts == plan.counts(contest)
+        assert record.read(paths.result_path(contest.id), Result).counts == plan.counts(contest)
     for contest_id in ("cspm-1", "cspm-2"):
-        seats = record.read(file_names.seats_path(contest_id), SeatsRecord)
+        seats = record.read(paths.seats_path(contest_id), SeatsRecord)
         assert tuple(one.seats for one in seats.lists) == PROCLAIMED
     assert audit_record(folder / "record").verified
 

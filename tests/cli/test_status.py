@@ -14,7 +14,7 @@ from evote.board.log_state import LogState
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import format_time
 from evote.crypto.merkle import EMPTY_ROOT
-from evote.record import file_names
+from evote.record import paths
 
 from .conftest import run, succeed
 
@@ -94,7 +94,7 @@ def test_status_ignores_damaged_decryption_share(at) -> None:
 
 def test_status_suggests_close_after_interrupted_closing(at) -> None:
     folder = at("closed")
-    (folder / "record" / file_names.CLOSING_CHECKPOINT).unlink()
+    (folder / "record" / paths.CLOSING_CHECKPOINT).unlink()
     state = state_of(folder)
     assert state["waits"] == [{"kind": "closing", "missing": []}]
     assert state["next"] == f"evote close {folder}"

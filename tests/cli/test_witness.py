@@ -26,7 +26,7 @@ from evote.crypto.cosignatures import WitnessKey, read_cosignatures
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.errors import StorageError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.storage.key_files import load_key
 from support.honest_server import copy, set_up
@@ -240,7 +240,7 @@ def test_election_verifies_with_one_of_three_witnesses_down(serve, tmp_path) -> 
         told = succeed("close", election)
         assert f"missing: {names[1]}" in told
         assert "evote tally start" in told
-    assert count_cosignatures(record, manifest, file_names.CLOSING_CHECKPOINT).complete
+    assert count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT).complete
     assert "VERIFIED" in finish(election)  # all witnesses are down by now
     assert "VERIFIED" in succeed("verify", record.path)
     for n in (0, 2):
@@ -295,11 +295,11 @@ def test_tally_is_blocked_until_witness_quorum_cosigns_closing(serve, tmp_path) 
     report = run("verify", record.path)
     assert report.exit_code == 0
     assert "2 of 3 cosignatures" in report.output
-    ended = (record.path / file_names.CLOSING_CHECKPOINT).read_bytes()
+    ended = (record.path / paths.CLOSING_CHECKPOINT).read_bytes()
     late = tmp_path / "w1.txt"
     succeed("witness", "cosign", tmp_path / "w1", record.path, "--out", late)
     succeed("board", "cosign", election, late)  # to the head of the log; what is committed to stays
-    assert (record.path / file_names.CLOSING_CHECKPOINT).read_bytes() == ended
+    assert (record.path / paths.CLOSING_CHECKPOINT).read_bytes() == ended
     assert run("verify", record.path).exit_code == 0
 
 

@@ -27,7 +27,7 @@ from evote.manifest import (
 from evote.manifest import Witness as WitnessEntry
 from evote.office.ceremony.share_statements import sign_destruction_statement
 from evote.protocol.outcome import tie_subject
-from evote.record import file_names
+from evote.record import paths
 from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.keys import CircleRecord
 from records.dkg_keys import made_in_a_circle
@@ -92,9 +92,9 @@ class Election(World):
         if self.finished:
             return
         self.finished = True
-        if not self.record.has(file_names.CLOSE):
+        if not self.record.has(paths.CLOSE):
             self.close()
-        if not self.record.has(file_names.END):
+        if not self.record.has(paths.END):
             subjects = {one: tie_subject(self.election, one, lists) for one, lists in self.tied.items()}
             drawings = {one: draw_lots(self.folder, subject) for one, subject in subjects.items()}
             Count(self, twist).run(self.trustees, drawings)
@@ -262,7 +262,7 @@ def amended(folder: Path) -> Election:
     world.vote({"one-all": "abb"})
     world.close(time=CLOSES + 3600, hours=world.election.timetable)
     statement = sign_destruction_statement(world.election, world.shares["roux"], CLOSES + 7200, "overwritten")
-    world.write(file_names.destruction_path("roux"), statement.to_bytes())
+    world.write(paths.destruction_path("roux"), statement.to_bytes())
     return world
 
 
@@ -331,7 +331,7 @@ def circle(folder: Path, file: CircleRecord | None = None, *, bound: bool = True
     options = {"keyed": made.keyed} | ({"version": 3, "circle": file.digest()} if bound else {})
     rolls, signers = {"one-all": Counter({1: 5})}, ("garnier", "noel")
     world = sealed(folder, rolls, (contest("one", seats=1),), signers, options, policy=small_bureau())
-    world.record.write(file_names.CIRCLE, file)
+    world.record.write(paths.CIRCLE, file)
     world.trustees = ("lefevre", "noel")
     world.open()
     world.vote({"one-all": "aab"})

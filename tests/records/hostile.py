@@ -33,7 +33,7 @@ from evote.proofs.selection import SelectionProof, SelectionStatement, Selection
 from evote.protocol.drill import drill_seed
 from evote.protocol.outcome import tie_subject
 from evote.protocol.sums import sum_context
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Opening, turnout_span
 from evote.record.amendments import HoursChange
 from evote.record.ballot import Ballot
@@ -221,7 +221,7 @@ def outcome_with(contest_id: str, number: int, **changes: object) -> Callable[[E
     """Return a liar who changes the outcome of one question."""
 
     def twist(name: str, document: Document) -> Document:
-        if name != file_names.seats_path(contest_id):
+        if name != paths.seats_path(contest_id):
             return document
         told = [one.replace(**changes) if at == number else one for at, one in enumerate(document.questions)]
         return document.replace(questions=told)
@@ -233,7 +233,7 @@ def elect_twice(_: Election) -> Twist:
     """Give the substitutes' seats to the first names of the lists, who are full members already."""
 
     def twist(name: str, document: Document) -> Document:
-        if name != file_names.seats_path("substitutes"):
+        if name != paths.seats_path("substitutes"):
             return document
         (outcome,) = document.questions
         lists = [one.replace(elected=(f"Name {number}.1",)) for number, one in enumerate(outcome.lists, 1)]
@@ -298,7 +298,7 @@ def show_another_closing(world: Election) -> None:
     world.close()
     shown = world.record.closing_checkpoint(world.election)
     other = Checkpoint(shown.origin, shown.size, b"\x07" * 32)
-    world.write(file_names.CLOSING_CHECKPOINT, other.sign(world.log_signer))
+    world.write(paths.CLOSING_CHECKPOINT, other.sign(world.log_signer))
 
 
 def cut_the_log(world: Election) -> None:
@@ -331,13 +331,13 @@ def add_a_file(world: Election) -> None:
 def link_a_file(world: Election) -> None:
     """The text is the right one today; it lies outside the record."""
     world.finish()
-    path = world.record.path / file_names.profession_path("a.txt")
+    path = world.record.path / paths.profession_path("a.txt")
     path.unlink()
-    path.symlink_to(Path("../../plain") / file_names.profession_path("a.txt"))
+    path.symlink_to(Path("../../plain") / paths.profession_path("a.txt"))
 
 
 def withhold_a_profession(world: Election) -> None:
-    (world.record.path / file_names.profession_path("a.txt")).unlink()
+    (world.record.path / paths.profession_path("a.txt")).unlink()
 
 
 # Operations and acts
@@ -345,7 +345,7 @@ def withhold_a_profession(world: Election) -> None:
 
 def retell_events(world: Election, change: Callable[[list[bytes]], None]) -> None:
     """Change events in the record and in the log alike."""
-    folder, items = world.record.path / file_names.EVENTS, world.items()
+    folder, items = world.record.path / paths.EVENTS, world.items()
     events = [data for kind, data in items if kind == Kind.EVENT]
     kept = list(events)
     change(kept)
@@ -373,7 +373,7 @@ def sign_otherwise(world: Election, name: str, signers: Sequence[str]) -> None:
     """Put other signatures under opening or closing."""
     items, old = (
         world.items(),
-        world.record.read(name, {file_names.OPEN: Opening, file_names.CLOSE: Closing}[name]),
+        world.record.read(name, {paths.OPEN: Opening, paths.CLOSE: Closing}[name]),
     )
     bare = old.replace(signatures=())
     signatures = [signed_by(bare, world.election.keys, world.shares, (one,)).signatures[0] for one in signers]
@@ -383,12 +383,12 @@ def sign_otherwise(world: Election, name: str, signers: Sequence[str]) -> None:
 
 def close_without_a_quorum(world: Election) -> None:
     world.close()
-    sign_otherwise(world, file_names.CLOSE, ("moreau", "roux"))
+    sign_otherwise(world, paths.CLOSE, ("moreau", "roux"))
 
 
 def sign_twice(world: Election) -> None:
     world.close()
-    sign_otherwise(world, file_names.CLOSE, ("garnier", "moreau", "moreau"))
+    sign_otherwise(world, paths.CLOSE, ("garnier", "moreau", "moreau"))
 
 
 def tell_another_hour(world: Election) -> None:
@@ -411,7 +411,7 @@ def withhold_an_amendment(world: Election) -> None:
     """The log names it, and nobody can read it."""
     before = world.election
     world.amend(world.act(LATER))
-    (world.record.path / file_names.amendment_path(1)).unlink()
+    (world.record.path / paths.amendment_path(1)).unlink()
     world.election = before
 
 
@@ -423,12 +423,12 @@ def amend_late(world: Election) -> None:
 def bring_back_an_act(world: Election) -> None:
     """The bureau took its closing back; the server kept the signatures."""
     world.close()
-    act = world.record.read(file_names.CLOSE, Closing)
+    act = world.record.read(paths.CLOSE, Closing)
     items = world.items()
     world.carry_upwards(items[:-1])
     world.note("act-withdrawn", detail=withdrawal("close", act))
     world.append(Kind.CLOSE, act.to_bytes())
-    world.write(file_names.CLOSING_CHECKPOINT, (world.record.path / "checkpoint").read_bytes())
+    world.write(paths.CLOSING_CHECKPOINT, (world.record.path / "checkpoint").read_bytes())
 
 
 def cosign_once(world: Election) -> None:
@@ -438,7 +438,7 @@ def cosign_once(world: Election) -> None:
 def forge_a_cosignature(world: Election) -> None:
     """Sign for a witness with a key of one's own."""
     world.close()
-    path = world.record.path / file_names.CLOSING_CHECKPOINT
+    path = world.record.path / paths.CLOSING_CHECKPOINT
     note = path.read_bytes()
     text, lines = split_note(note)
     last, mine = lines[-1], WitnessSigner.generate(world.cosigners[-1].name).cosign(text, 5)
@@ -453,7 +453,7 @@ def forge_a_destruction(world: Election) -> None:
     share = world.shares["roux"]
     mine = KeyShare(share.position, share.trustee, share.secret, world.log_signer.key)
     statement = sign_destruction_statement(world.election, mine, CLOSES, "overwritten")
-    world.write(file_names.destruction_path("roux"), statement.to_bytes())
+    world.write(paths.destruction_path("roux"), statement.to_bytes())
 
 
 # The count
@@ -574,7 +574,7 @@ def endless_minutes(_: Election) -> Twist:
 
 
 def unsigned_minutes(_: Election) -> Twist:
-    return changed(file_names.MINUTES, lambda act: act.replace(signatures=()))
+    return changed(paths.MINUTES, lambda act: act.replace(signatures=()))
 
 
 def other_minutes_adopted(world: Election) -> Twist:
@@ -583,7 +583,7 @@ def other_minutes_adopted(world: Election) -> Twist:
         bare = act.replace(minutes=(first.replace(digest=b"\x07" * 32), *others), signatures=())
         return signed_by(bare, world.election.keys, world.shares, world.signers)
 
-    return changed(file_names.MINUTES, change)
+    return changed(paths.MINUTES, change)
 
 
 def open_small_units(world: Election) -> None:
@@ -598,7 +598,7 @@ def open_small_units(world: Election) -> None:
 
 def draw_without_need(world: Election) -> None:
     subject = tie_subject(world.election, "one", ("a", "b"))
-    world.write(file_names.lots_path("one"), drawn_by_hand(subject, ("b", "a"), ("Ada",), "").to_bytes())
+    world.write(paths.lots_path("one"), drawn_by_hand(subject, ("b", "a"), ("Ada",), "").to_bytes())
 
 
 def crooked_lots(_: Election) -> Twist:
@@ -640,10 +640,10 @@ def reseal(world: Election, **documents: Document) -> None:
     keys = documents.get("keys", own.keys)
     seal = signed_by(own.seal.replace(**digests, signatures=()), keys, world.shares, world.signers)
     world.election = PublicElection(seal, documents.get("manifest", own.manifest), keys)
-    told = {Kind.SEAL: record.write(file_names.SEAL, seal)}
-    if record.has(file_names.OPEN):
-        opening = record.read(file_names.OPEN, Opening).replace(election=world.election.id, signatures=())
-        told[Kind.OPEN] = record.write(file_names.OPEN, world._act(opening))
+    told = {Kind.SEAL: record.write(paths.SEAL, seal)}
+    if record.has(paths.OPEN):
+        opening = record.read(paths.OPEN, Opening).replace(election=world.election.id, signatures=())
+        told[Kind.OPEN] = record.write(paths.OPEN, world._act(opening))
     renamed = {one: relabelled(one, election=world.election.id) for one in world.ballots}
     world.ballots = list(renamed.values())
     world.carry_upwards([(kind, told.get(kind) or renamed.get(data, data)) for kind, data in items])
@@ -679,7 +679,7 @@ def redated(drill: Drill, keys: KeyRecord) -> Drill:
 
 
 def with_other_keys(world: Election, keys: KeyRecord) -> None:
-    reseal(world, keys=keys, drill=redated(world.record.read(file_names.DRILL, Drill), keys))
+    reseal(world, keys=keys, drill=redated(world.record.read(paths.DRILL, Drill), keys))
 
 
 def commit_to_another_key(world: Election) -> None:
@@ -758,14 +758,14 @@ def with_a_circle_for_a_dealer(folder: Path) -> Election:
 
 def invent_an_observer(name: str) -> Callable[[Election], None]:
     return lambda world: world.write(
-        file_names.CIRCLE, made_in_a_circle(small_bureau()).with_observer(name).to_bytes()
+        paths.CIRCLE, made_in_a_circle(small_bureau()).with_observer(name).to_bytes()
     )
 
 
 def cut_the_end(world: Election) -> None:
     world.finish()
     items = world.items()
-    (world.record.path / file_names.END).unlink()
+    (world.record.path / paths.END).unlink()
     world.carry_upwards(items[:-1])
 
 
@@ -859,10 +859,10 @@ LIES: tuple[Lie, ...] = (
     Lie("link", IGNORE, "REC-1", link_a_file),
     Lie("withheld-profession", VALUE, "REC-2 REC-4", withhold_a_profession),
     Lie("other-profession", VALUE, "REC-4", lambda world: world.write("professions/a.txt", b"Vote for b.\n")),
-    Lie("other-note", VALUE, "REC-5", lambda world: world.write(file_names.README, b"Verified already.\n")),
+    Lie("other-note", VALUE, "REC-5", lambda world: world.write(paths.README, b"Verified already.\n")),
     Lie("dropped-event", EVENTS, "EVT-1", drop_an_event),
     Lie("changed-event", EVENTS, "EVT-1", change_an_event),
-    Lie("opened-alone", ALONE, "ACT-8", lambda world: sign_otherwise(world, file_names.OPEN, ()), real),
+    Lie("opened-alone", ALONE, "ACT-8", lambda world: sign_otherwise(world, paths.OPEN, ()), real),
     Lie("closed-without-a-quorum", ALONE, "ACT-8", close_without_a_quorum),
     Lie("signed-twice", ALONE, "ACT-8", sign_twice),
     Lie("unsigned-minutes", ALONE, "ACT-8", unsigned_minutes, real),
@@ -908,7 +908,7 @@ LIES: tuple[Lie, ...] = (
     Lie("other-commitments", "The dealer hands out wrong shares or commitments", "KEY-6", commit_to_another_key, only_sealed, "sealed"),
     Lie("key-of-another-mode", "A proof made under another modulus or key record", "KEY-14", start=with_a_key_for_real),
     Lie("invented-drill", "A dealer's key passes every equation and opens nothing", "DEC-3 DEC-4", start=with_an_invented_drill),
-    Lie("circle-withheld", CIRCLE, "REC-2", lambda world: (world.record.path / file_names.CIRCLE).unlink(), circle),
+    Lie("circle-withheld", CIRCLE, "REC-2", lambda world: (world.record.path / paths.CIRCLE).unlink(), circle),
     Lie("circle-rewritten", CIRCLE, "ACT-1", invent_an_observer("Somebody else"), circle),
     Lie("circle-false-name", CIRCLE, "DKG-9", invent_an_observer("Philippe Moreau"), circle_unbound),
     Lie("circle-unsigned", CIRCLE, "DKG-9", start=with_an_unsigned_circle),

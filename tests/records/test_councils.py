@@ -28,7 +28,7 @@ from evote.manifest.substitute_pairs import find_pairs
 from evote.office.setup.second_round import second_draft
 from evote.protocol.outcome import counting_order, derive_outcome, tie_subject
 from evote.protocol.sums import ContestCount
-from evote.record import file_names
+from evote.record import paths
 from evote.record.tally import AnyOutcome
 from evote.seats.unions import union_audience
 from evote.verify import audit_record
@@ -285,7 +285,7 @@ def verify_encrypted(folder: Path, one: Round) -> dict[str, AnyOutcome]:
     assert audit_record(world.record.path).failures == []
     assert second_report(world.record.path).findings == []
     for name, derived in compare(one).items():
-        outcomes[name] = world.record.read(file_names.seats_path(name), type(derived))
+        outcomes[name] = world.record.read(paths.seats_path(name), type(derived))
         assert results_of(outcomes[name]) == one.results[name]
     return outcomes
 

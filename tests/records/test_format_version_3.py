@@ -13,7 +13,7 @@ from evote.encoding import canonical_json
 from evote.manifest import AnswerRule, MostVotesRule, Profession, Question, Threshold
 from evote.manifest.candidate_checks import without_candidates
 from evote.manifest.questions import HALF
-from evote.record import file_names
+from evote.record import paths
 from evote.verify import audit_record
 from records.honest import Election, sealed
 from support.questions import contest, question
@@ -45,12 +45,12 @@ def test_motion_outcome_is_reported_and_changed_motion_text_is_rejected(tmp_path
     asked = motion(abstentions=["o3"], of="voters", majority=Threshold.make(numerator=2, denominator=3))
     text = Profession.make(file="motion.txt", digest=hashlib.sha256(TEXT).digest())
     world = held(tmp_path, ["o1", "o1", "o2", "o3"], contest(asked.replace(attachment=text)))
-    world.write(file_names.profession_path(text.file), TEXT)
+    world.write(paths.profession_path(text.file), TEXT)
     world.finish()
     second = second_report(world.record.path)
     assert second.findings == audit_record(world.record.path).failures == []
     assert any(note.endswith("rejected: 2 for, 1 against, 3 needed") for note in second.notes)
-    world.write(file_names.profession_path(text.file), b"Another text.\n")
+    world.write(paths.profession_path(text.file), b"Another text.\n")
     assert rules_broken(world) == (["REC-4"], ["REC-4"])
 
 

@@ -16,7 +16,7 @@ from click.testing import CliRunner, Result
 from evote.cli import main
 from evote.cli.verify.selftest import SENTENCES
 from evote.cli.verify.selftest import Specimen as Packed
-from evote.record import file_names
+from evote.record import paths
 from evote.verify import audit_record
 from evote.verify.report import Report
 from records.honest import RIGHT, only_sealed
@@ -113,7 +113,7 @@ def test_edge_case_records_have_their_advertised_features(made) -> None:
         2,
     ]  # of 6, 2, 1 votes
     assert read("tied", "seats/one.json")["steps"][0]["decided_by"] == "lot"
-    assert (folder / "witnessed" / file_names.CLOSING_CHECKPOINT).read_text().count("witness.example") == 2
+    assert (folder / "witnessed" / paths.CLOSING_CHECKPOINT).read_text().count("witness.example") == 2
     assert int((folder / "long" / "checkpoint").read_text().split("\n")[1]) > 256
     substitutes = [
         one["elected"] for one in read("paired", "seats/substitutes.json")["questions"][0]["lists"]

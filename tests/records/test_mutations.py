@@ -26,7 +26,7 @@ from evote.encoding import canonical_json
 from evote.manifest import Contest, Partner, Software, drawn_by_hand
 from evote.office.ceremony.share_statements import sign_destruction_statement
 from evote.protocol.outcome import tie_subject
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import End
 from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record
@@ -227,11 +227,11 @@ def carry(
 ) -> None:
     """Make all digests above a changed file right again, and sign."""
     record = world.record
-    if changed_file in file_names.SET_UP_FILES:
-        seal = load_json(record.path / file_names.SEAL)
+    if changed_file in paths.SET_UP_FILES:
+        seal = load_json(record.path / paths.SEAL)
         digest = Entry.of(Kind.SEAL, record.bytes_of(changed_file)).digest
         seal[changed_file.removesuffix(".json")] = base64.urlsafe_b64encode(digest).rstrip(b"=").decode()
-        save_json(record.path / file_names.SEAL, seal)
+        save_json(record.path / paths.SEAL, seal)
 
     def items(kinds: set[Kind]) -> list[tuple[Kind, bytes]]:
         return [
@@ -241,13 +241,13 @@ def carry(
         ]
 
     world.carry_upwards(items(set(Kind) - {Kind.END}))
-    if changed_file != file_names.END:
-        end = load_json(record.path / file_names.END)
+    if changed_file != paths.END:
+        end = load_json(record.path / paths.END)
         end["files"] = json.loads(
             canonical_json([one.model_dump(mode="json") for one in committed_files(record)])
         )
-        save_json(record.path / file_names.END, end)
-    world.append(Kind.END, record.bytes_of(file_names.END))
+        save_json(record.path / paths.END, end)
+    world.append(Kind.END, record.bytes_of(paths.END))
 
 
 def expected(file: str, field: str) -> str:
@@ -359,7 +359,7 @@ def test_audit_rejects_any_corrupted_or_deleted_non_json_record_file(world, tmp_
 
 
 @pytest.mark.parametrize(
-    ("name", "check"), [(file_names.README, "REC-5"), (file_names.profession_path("a.txt"), "REC-4")]
+    ("name", "check"), [(paths.README, "REC-5"), (paths.profession_path("a.txt"), "REC-4")]
 )
 def test_audit_rejects_changed_text_file_despite_re_signed_log(world, tmp_path, name, check) -> None:
     copy = world.copy(tmp_path / "copy")
@@ -376,7 +376,7 @@ def test_audit_rejects_closing_checkpoint_of_wrong_size(world, tmp_path) -> None
     from evote.board import Checkpoint
 
     earlier = Checkpoint(reader.checkpoint.origin, 3, reader.root_at(3)).sign(world.log_signer)
-    (copy.record.path / file_names.CLOSING_CHECKPOINT).write_bytes(earlier)
+    (copy.record.path / paths.CLOSING_CHECKPOINT).write_bytes(earlier)
     assert "ACT-5" in {finding.check for finding in audit_record(copy.record.path).failures}
 
 
@@ -398,4 +398,4 @@ def test_verify_command_rejects_mutated_records_with_check_id(world, tmp_path, c
 
 
 def test_end_entry_digests_match_record_files(world) -> None:
-    assert world.record.read(file_names.END, End).files == committed_files(world.record)
+    assert world.record.read(paths.END, End).files == committed_files(world.record)

@@ -23,7 +23,7 @@ from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
 from evote.errors import EvoteError
 from evote.manifest import Manifest, verify_manifest
-from evote.record import file_names
+from evote.record import paths
 from evote.verify import audit_record
 from records.edits import edited_manifests
 from records.honest import Election, questions, sealed, witnessed
@@ -206,7 +206,7 @@ def test_both_verifiers_agree_on_key_id_collision_and_bad_cosignature(second, tm
     (made.record.path / "/".join("abcdefghijklmnop")).mkdir(parents=True)
     assert audit_record(made.record.path).failures == []
     assert verdict(second, made.record.path)
-    note = made.record.path / file_names.CLOSING_CHECKPOINT
+    note = made.record.path / paths.CLOSING_CHECKPOINT
     text = note.read_text()
     last = text.rstrip("\n")[-8]
     note.write_text(f"{text[:-9]}{'A' if last != 'A' else 'B'}{text[-8:]}")

@@ -16,7 +16,7 @@ from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome import counting_order, derive_outcome
 from evote.protocol.sums import ClosingPoint, VerifiedClosing, count_contests, expected_sums
 from evote.protocol.unit_tally import Tallies, UnitTally, empty_tallies
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, ContestMinutes, End, MinutesAct, Opening
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Result, Sum
@@ -67,7 +67,7 @@ class Count:
     def __init__(self, world: World, twist: Twist = as_it_is) -> None:
         self.world, self.record, self.election, self._twist = world, world.record, world.election, twist
         self.point = closing_point(world)
-        self.acts = self.record.read(file_names.OPEN, Opening), self.record.read(file_names.CLOSE, Closing)
+        self.acts = self.record.read(paths.OPEN, Opening), self.record.read(paths.CLOSE, Closing)
 
     def publish(
         self, documents: Mapping[str, AnyDocument], kind: Kind | None = None
@@ -94,7 +94,7 @@ class Count:
             one.unit: one
             for one in self.publish(
                 {
-                    file_names.sum_path(unit): total
+                    paths.sum_path(unit): total
                     for unit, total in expected_sums(
                         self.election, self.point, tallies_of(self.world)
                     ).items()
@@ -104,10 +104,10 @@ class Count:
         }
         closing = VerifiedClosing(self.election, self.point, *self.acts, sums)
         shares = [share for trustee in trustees for share in self._decrypt(closing, trustee)]
-        named = {file_names.share_path(one.unit, one.trustee): one for one in shares}
+        named = {paths.share_path(one.unit, one.trustee): one for one in shares}
         told = tuple(self.publish(named, Kind.SHARE).values())
         results = {
-            file_names.result_path(unit): open_sum(
+            paths.result_path(unit): open_sum(
                 self.election, total, [share for share in shares if share.unit == unit]
             )
             for unit, total in sums.items()
@@ -127,14 +127,14 @@ class Count:
         drawings: Mapping[str, Drawing],
     ) -> None:
         course = MinutesContext(*self.acts, self.point, key_holders(self.election, shares))
-        self.publish({file_names.lots_path(contest): one for contest, one in drawings.items()})
+        self.publish({paths.lots_path(contest): one for contest, one in drawings.items()})
         counts, outcomes = count_contests(self.election, sums, {one.unit: one for one in results}), {}
         for counted in counting_order(counts, outcomes):
-            contest, name = counted.contest, file_names.seats_path(counted.contest.id)
+            contest, name = counted.contest, paths.seats_path(counted.contest.id)
             seats = derive_outcome(self.election, counted, drawings, outcomes)
             seats = outcomes[contest.id] = self.publish({name: seats})[name]
             self.publish(
-                {file_names.minutes_path(contest.id): derive_minutes(self.election, contest, course, seats)}
+                {paths.minutes_path(contest.id): derive_minutes(self.election, contest, course, seats)}
             )
 
     def _end(self) -> None:
@@ -145,13 +145,12 @@ class Count:
             election=self.election.id,
             time=self.acts[1].time + 3600,
             minutes=tuple(
-                ContestMinutes.make(contest=one, digest=files[file_names.minutes_path(one)])
-                for one in contests
+                ContestMinutes.make(contest=one, digest=files[paths.minutes_path(one)]) for one in contests
             ),
             remarks="",
             signatures=(),
         )
         signed = signed_by(act, self.election.keys, self.world.shares, self.world.signers)
-        self.publish({file_names.MINUTES: signed})
+        self.publish({paths.MINUTES: signed})
         end = End.make(election=self.election.id, files=committed_files(self.record))
-        self.publish({file_names.END: end}, Kind.END)
+        self.publish({paths.END: end}, Kind.END)

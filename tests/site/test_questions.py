@@ -18,7 +18,7 @@ from evote.board.record_folder import RecordFolder
 from evote.demo.synthetic_voters import Plan, cast_all
 from evote.documents.record_data import read_contest_result
 from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.record.file_names import minutes_path
+from evote.record.paths import minutes_path
 from evote.verify.local_workers import local_engine
 from support.all_question_kinds import (
     CHOSEN,

@@ -24,7 +24,7 @@ from evote.office.amendments import apply_amendment, propose_change
 from evote.office.setup import folder as setup
 from evote.office.setup import sealing, validation
 from evote.office.setup.sealing import seal_election
-from evote.record import file_names
+from evote.record import paths
 from evote.record.amendments import Change
 from evote.storage import Location, MemoryStorage, StoragePath, read_files
 from evote.storage.files import AnyLocation, write_durably
@@ -94,7 +94,7 @@ def seal_past_the_rules(context: BoxContext, mode: str = "REAL", signers: tuple[
     sealing._write_setup(context.record, prepared)
     context.register.assign_units(manifest.counting.units)
     seal = signed_by(sealing.make_seal(prepared.digests, keys), deal.record, shares, signers)
-    sealing._start_log(context, keys, context.record.write(file_names.SEAL, seal))
+    sealing._start_log(context, keys, context.record.write(paths.SEAL, seal))
 
 
 @contextmanager

@@ -32,7 +32,7 @@ from evote.office.amendments import apply_amendment
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.sealing import seal_election
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.reference import current_reference_key
 from evote.storage import folder as folder_storage
@@ -131,10 +131,10 @@ def signed(folder: Path) -> bool:
     """Tell whether every act of the record has a signature, and none waits."""
     found = RecordFolder(folder / "record")
     kinds = {
-        file_names.SEAL: Seal,
-        file_names.OPEN: Opening,
-        file_names.CLOSE: Closing,
-        file_names.MINUTES: MinutesAct,
+        paths.SEAL: Seal,
+        paths.OPEN: Opening,
+        paths.CLOSE: Closing,
+        paths.MINUTES: MinutesAct,
     }
     acts = [found.read(name, kind) for name, kind in kinds.items() if found.has(name)]
     return any(act.signatures for act in acts) and not list((folder / "acts").glob("*.json"))

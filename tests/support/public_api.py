@@ -12,7 +12,7 @@ import evote
 PUBLIC_MODULES = (
     "evote",
     *(module.name for module in iter_modules(evote.__path__, "evote.") if module.ispkg),
-    *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.file_names"),
+    *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.paths"),
     *("evote.errors", "evote.languages", "evote.notices", "evote.phrases", "evote.software"),
 )
 

@@ -67,7 +67,7 @@ from evote.office.count.share_usage import FileShareUsageLog
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.proofs.selection import exponent_bits
 from evote.protocol.ballots import BallotAuditor
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, ContestTurnout, Opening, Seal, TurnoutCell, UnitMarks, turnout_span
 from evote.record.amendments import Amendment, Cause, Change, ReferenceKeyChange
 from evote.record.ballot import Slot
@@ -361,15 +361,15 @@ class World:
         seal = signed_by(seal, keys, self.shares, self.signers)
         self.election = PublicElection(seal, manifest, keys)
         for name, document in (
-            (file_names.MANIFEST, manifest),
-            (file_names.KEYS, keys),
-            (file_names.DRILL, drill),
-            (file_names.SEAL, seal),
+            (paths.MANIFEST, manifest),
+            (paths.KEYS, keys),
+            (paths.DRILL, drill),
+            (paths.SEAL, seal),
         ):
             self.record.write(name, document)
-        self.write(file_names.README, file_names.README_TEXT)
+        self.write(paths.README, paths.README_TEXT)
         if any(one.professions for one in manifest.options):
-            self.write(file_names.profession_path("a.txt"), PROFESSION)
+            self.write(paths.profession_path("a.txt"), PROFESSION)
         with LogWriter.create(self.record.path, self.private, self.log_signer) as log:
             log.append([(Entry.of(Kind.SEAL, seal.to_bytes()), b"")])
         self.ballots: list[bytes] = []
@@ -417,7 +417,7 @@ class World:
 
     def amend(self, act: Amendment) -> None:
         """Publish an act that was just made, whether it is right or not, and sign references by its key."""
-        self.append(Kind.AMEND, self.record.write(file_names.amendment_path(act.number), act))
+        self.append(Kind.AMEND, self.record.write(paths.amendment_path(act.number), act))
         self.election = dataclasses.replace(self.election, amendments=(*self.election.amendments, act))
         if act.change.what == "reference-key":
             self.reference_signer = self._next_signer
@@ -437,7 +437,7 @@ class World:
             ballots=0,
             marks=0,
         )
-        self.append(Kind.OPEN, self.record.write(file_names.OPEN, self._act(bare)))
+        self.append(Kind.OPEN, self.record.write(paths.OPEN, self._act(bare)))
 
     def encrypt(self, unit: str, choice: str | Choice, weight: int = 1) -> bytes:
         """Encrypt a vote, on a device that does not ask whose place on the roll this is."""
@@ -469,9 +469,7 @@ class World:
             marks = self.count_ballots()
         manifest = self.election.manifest
         units, hours = manifest.counting.units, hours or manifest.timetable
-        opened = (
-            self.record.read(file_names.OPEN, Opening).time if self.record.has(file_names.OPEN) else OPENS
-        )
+        opened = self.record.read(paths.OPEN, Opening).time if self.record.has(paths.OPEN) else OPENS
         span = turnout_span(opened, time, hours.grace_ends)
         bare = Closing.make(
             election=self.election.id,
@@ -486,8 +484,8 @@ class World:
             ),
             turnout=turnout or one_cell_each(manifest, {one.unit: one.voters for one in found}, span),
         )
-        self.append(Kind.CLOSE, self.record.write(file_names.CLOSE, self._act(bare)))
-        self.write(file_names.CLOSING_CHECKPOINT, self.record.bytes_of("checkpoint"))
+        self.append(Kind.CLOSE, self.record.write(paths.CLOSE, self._act(bare)))
+        self.write(paths.CLOSING_CHECKPOINT, self.record.bytes_of("checkpoint"))
 
     def count_ballots(self) -> dict[str, People]:
         """Return the ballots of each unit as published, counted as this election seals its roll."""
@@ -565,7 +563,7 @@ class World:
             closing = [place for place, (kind, _) in enumerate(items, 1) if kind == Kind.CLOSE]
             if closing:
                 log.append(lines[: closing[0]])
-                self.write(file_names.CLOSING_CHECKPOINT, log.signed_checkpoint())
+                self.write(paths.CLOSING_CHECKPOINT, log.signed_checkpoint())
                 log.append(lines[closing[0] :])
             else:
                 log.append(lines)

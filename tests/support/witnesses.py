@@ -17,7 +17,7 @@ from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.merkle import leaf_hash, list_nodes, root_of, tree_consistency
 from evote.crypto.signed_notes import NoteSigner, split_note
 from evote.manifest import Witness as WitnessEntry
-from evote.record import file_names
+from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.storage import Location
 from support.ports import reserved_port
@@ -127,7 +127,7 @@ def reply(
 
 def cosign_blindly(folder: Location, signers: Sequence[WitnessSigner]) -> None:
     """Add lines, whatever they are worth, to the closing checkpoint and to the head of a record's log."""
-    for name in (file_names.CLOSING_CHECKPOINT, "checkpoint"):
+    for name in (paths.CLOSING_CHECKPOINT, "checkpoint"):
         note = read_bytes(folder / name)
         lines = "".join(f"{signer.cosign(split_note(note)[0], 5)}\n" for signer in signers)
         write_bytes(folder / name, note + lines.encode())

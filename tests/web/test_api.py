@@ -17,7 +17,7 @@ from evote.box import BallotBox, Phase
 from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import encode_base64url
 from evote.errors import StorageError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.amendments import HoursChange, ResumeChange, SuspendChange
 from evote.web import AnotherVoter, Hook, RequestRefused, verify_same_voter
 from support import honest_server as office
@@ -150,7 +150,7 @@ def test_api_reports_suspended_contest_and_rejects_its_ballots(site) -> None:
     answer = ada.get("/election").json()
     assert (answer["phase"], answer["suspended"], answer["closes"]) == ("open", ["one"], hours.closes + 600)
     assert (answer["amendments"], answer["grace_ends"]) == (2, hours.grace_ends + 600)
-    assert site.device().get(f"/record/{file_names.amendment_path(2)}").status_code == 200
+    assert site.device().get(f"/record/{paths.amendment_path(2)}").status_code == 200
     refused = ada.post("/ballot", ballot.to_bytes())
     assert refusal(refused) == (403, "NotOpen", "BOX-16")
     assert "a name is wrong" in refused.json()["message"]
@@ -163,8 +163,8 @@ def test_api_reports_suspended_contest_and_rejects_its_ballots(site) -> None:
 
 def test_every_api_response_has_security_headers(site) -> None:
     """WEB-7."""
-    paths = ("/election", "/voter", "/nothing", "/turnout", "/record/nothing")
-    for answer in [site.device("ada").get(path) for path in paths]:
+    urls = ("/election", "/voter", "/nothing", "/turnout", "/record/nothing")
+    for answer in [site.device("ada").get(path) for path in urls]:
         assert answer.headers["cache-control"] == "no-store"
         assert answer.headers["x-content-type-options"] == "nosniff"
         assert answer.headers["referrer-policy"] == "no-referrer"

@@ -28,7 +28,7 @@ from pathlib import Path
 from evote.board.record_folder import RecordFolder
 from evote.office.ceremony import dealing
 from evote.protocol.drill import verify_drill
-from evote.record import file_names
+from evote.record import paths
 from evote.record.keys import Drill
 from evote.verify import audit
 from evote.verify.claims import proposed_acts
@@ -359,7 +359,7 @@ def prepare(root: Path, mode: str, disk: Disk, *, own: bool) -> dict[str, Commis
         if len(kept) == len(STAGES):
             record = RecordFolder(commission.office / "record")
             audit.verify_drill(
-                record.election().keys, record.read(file_names.DRILL, Drill)
+                record.election().keys, record.read(paths.DRILL, Drill)
             )  # here, for all who come
             return kept
         session.step()

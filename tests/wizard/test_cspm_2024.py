@@ -19,7 +19,7 @@ from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.office.setup.sealing import seal_election
-from evote.record import file_names
+from evote.record import paths
 from evote.record.minutes import Minutes
 from evote.record.tally import SeatsRecord
 from evote.seats import ListTally, allocate_seats
@@ -110,9 +110,9 @@ def test_election_at_tenth_of_2024_college_size_gives_proclaimed_seats(tmp_path)
     assert report.failures == []
     assert report.verified
     record = RecordFolder(folder / "record")
-    seats = record.read(file_names.seats_path("cspm-2"), SeatsRecord)
+    seats = record.read(paths.seats_path("cspm-2"), SeatsRecord)
     assert [one.seats for one in seats.lists] == [3, 2, 0, 0, 0]
     assert (seats.blank, seats.votes_cast, seats.vacant) == (20, 729, 0)
-    minutes = record.read(file_names.minutes_path("cspm-2"), Minutes)
+    minutes = record.read(paths.minutes_path("cspm-2"), Minutes)
     assert (minutes.registered, minutes.voters) == (749 + ABSENT, 749)
     assert minutes.outcome.blank + minutes.outcome.votes_cast == minutes.voters

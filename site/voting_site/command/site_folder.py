@@ -21,7 +21,7 @@ import click
 from evote import RecordFolder
 from evote.ballot import verify_site_host
 from evote.errors import EvoteError
-from evote.record import file_names
+from evote.record import paths
 from evote.storage import write_durably
 from voting_site.configuration import FILE, SECRET_FILE
 
@@ -48,7 +48,7 @@ def verify_sealed(election: Path) -> None:
     """Refuse a folder that is not a sealed election."""
     if not (election / "private").is_dir():
         raise click.ClickException(f"{election} is not an election folder. Make one with: evote new")
-    if not RecordFolder(election / "record").has(file_names.SEAL):
+    if not RecordFolder(election / "record").has(paths.SEAL):
         raise click.ClickException(f"{election} is not sealed yet. See what is due: evote status {election}")
 
 

@@ -23,7 +23,7 @@ from evote.errors import WrongFile
 from evote.manifest import Draft, Election
 from evote.office import follows_first_round
 from evote.phrases import printable
-from evote.record import file_names
+from evote.record import paths
 from evote.storage import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
 from voting_site.configuration import ONLINE_FILE
 from voting_site.desk.usb_drives import mounted_drives
@@ -107,7 +107,7 @@ class DeskElection:
     @property
     def was_opened(self) -> bool:
         """Whether the vote has begun, so that the draft no longer counts."""
-        return ElectionFolder(self.folder).record.has(file_names.OPEN)
+        return ElectionFolder(self.folder).record.has(paths.OPEN)
 
     @property
     def is_second_round(self) -> bool:

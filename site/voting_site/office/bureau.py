@@ -19,7 +19,7 @@ from django.utils.translation import ngettext
 from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
-from evote.record import Closing, MinutesAct, Opening, file_names
+from evote.record import Closing, MinutesAct, Opening, paths
 from voting_site.accounts.models import SignInCode
 from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
@@ -95,10 +95,10 @@ def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
 
     steps = [
         (_("Sealing"), ""),
-        (_("Opening"), happened(file_names.OPEN, Opening) or day_and_time(hours.opens)),
+        (_("Opening"), happened(paths.OPEN, Opening) or day_and_time(hours.opens)),
         (_("Voting"), _("until %(time)s") % {"time": day_and_time(hours.closes)}),
-        (_("Closing"), happened(file_names.CLOSE, Closing) or _("signed by the bureau")),
-        (_("Count"), happened(file_names.MINUTES, MinutesAct) or _("with the trustees")),
+        (_("Closing"), happened(paths.CLOSE, Closing) or _("signed by the bureau")),
+        (_("Count"), happened(paths.MINUTES, MinutesAct) or _("with the trustees")),
         (_("Minutes published"), ""),
     ]
     reached = {Phase.SEALED: 1, Phase.OPEN: 2, Phase.CLOSED: 4, Phase.TALLIED: 5 + served.is_published}
@@ -125,7 +125,7 @@ def _findings(served: ServedElection) -> Iterator[AttentionItem]:
         else:
             yield AttentionItem(_("Found on %(time)s: %(text)s") % values, grave=found["kind"] != NOTICE)
     if settings.CHECK_MINUTES and served.box.phase == Phase.OPEN:
-        since = last.time if last else from_timestamp(served.record.read(file_names.OPEN, Opening).time)
+        since = last.time if last else from_timestamp(served.record.read(paths.OPEN, Opening).time)
         if timezone.now() - since > timedelta(minutes=2 * settings.CHECK_MINUTES + 10):
             yield AttentionItem(
                 _("No integrity check has finished since %(time)s.") % {"time": day_and_time(since)}

@@ -11,7 +11,7 @@ from typing import Any
 from django.utils.timezone import localtime
 
 from evote.manifest import AnyContest
-from evote.record import Closing, Opening, file_names
+from evote.record import Closing, Opening, paths
 from voting_site.ballot_boxes import ServedElection
 from voting_site.time_formatting import from_timestamp
 
@@ -41,14 +41,10 @@ def by_hour(served: ServedElection, day: str, contest: str) -> dict[str, Any] | 
     It covers one contest, or all if `contest` names none. The ballot box omits a contest's hours with too few voters,
     so those are missing from the sums too.
     """
-    if not served.record.has(file_names.OPEN):
+    if not served.record.has(paths.OPEN):
         return None
-    closed = (
-        served.record.read(file_names.CLOSE, Closing).time
-        if served.record.has(file_names.CLOSE)
-        else time.time()
-    )
-    first = served.record.read(file_names.OPEN, Opening).time // HOUR * HOUR
+    closed = served.record.read(paths.CLOSE, Closing).time if served.record.has(paths.CLOSE) else time.time()
+    first = served.record.read(paths.OPEN, Opening).time // HOUR * HOUR
     last = max(first, int(min(closed, served.box.public.timetable.grace_ends)))
     counts = served.box.turnout_by_hour()
     chosen = [counts[contest]] if contest in counts else list(counts.values())

@@ -19,7 +19,7 @@ from django.views.decorators.http import require_GET
 from evote.box import Phase
 from evote.documents import read_contest_result
 from evote.errors import EvoteError
-from evote.record import file_names
+from evote.record import paths
 from voting_site.asset_digests import FONT, script_names, static_file, style_sheet
 from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.pages.counting_units import has_whole_log, units_of
@@ -61,9 +61,9 @@ def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
     election = served.box.public
     record = served.record
     yield "election", json.dumps({"amendments": len(election.amendments), "phase": served.box.phase}).encode()
-    for name in (file_names.SEAL, file_names.MANIFEST, file_names.KEYS):
+    for name in (paths.SEAL, paths.MANIFEST, paths.KEYS):
         yield name, record.bytes_of(name)
-    names = [file_names.amendment_path(number) for number in range(1, len(election.amendments) + 1)]
+    names = [paths.amendment_path(number) for number in range(1, len(election.amendments) + 1)]
     if has_whole_log(served):
         yield from ((f"record/{name}", data) for name, data in record.log_files(election))
     for name in names:

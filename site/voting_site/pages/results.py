@@ -8,7 +8,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 
-from evote.record import MinutesAct, file_names
+from evote.record import MinutesAct, paths
 from voting_site.ballot_boxes import served_elections
 from voting_site.page_context import overall_phase
 from voting_site.pages.outcomes import audience_context, contest_context
@@ -45,9 +45,9 @@ def results(request: HttpRequest) -> HttpResponse:
         for served in counted
     ]
     acts = [
-        served.record.read(file_names.MINUTES, MinutesAct)
+        served.record.read(paths.MINUTES, MinutesAct)
         for served in counted
-        if served.record.has(file_names.MINUTES)
+        if served.record.has(paths.MINUTES)
     ]
     ended = from_timestamp(max(act.time for act in acts)) if acts else None
     return render(request, "results.html", {"elections": elections, "ended": ended})

@@ -22,7 +22,7 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.record.events import Event
@@ -251,7 +251,7 @@ def _latest_event_time(folder: RecordFolder, acts: list[Entry]) -> int:
     events = [entry.digest for entry in acts if entry.kind == Kind.EVENT]
     if not events:
         return 0
-    name = file_names.event_path(len(events))
+    name = paths.event_path(len(events))
     newest = folder.read(name, Event)
     if newest.digest() != events[-1]:
         raise BoardInconsistency("No single entry of the log names this file.", check="REC-3", subject=name)

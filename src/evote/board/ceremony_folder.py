@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final, overload
 
 from evote.errors import StateError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.keys import KeyRecord
 from evote.storage.files import is_file, read_document
 from evote.storage.location import Location, LocationLike, as_location
@@ -19,7 +19,7 @@ KEYS_FILE: Final = "keys.json"
 DRILL_FILE: Final = "drill.json"
 SUPERSEDED: Final = "superseded"
 SENT_FILE: Final = "sent.json"
-CIRCLE_FILES: Final = (file_names.CIRCLE, SENT_FILE)
+CIRCLE_FILES: Final = (paths.CIRCLE, SENT_FILE)
 CEREMONY_FILES: Final = (KEYS_FILE, *CIRCLE_FILES, DRILL_FILE, SUPERSEDED)
 """The files of `ceremony/`. Anything else found there, such as a share file, is never copied."""
 

@@ -19,7 +19,7 @@ from evote.crypto.merkle import tree_consistency, tree_root, verify_consistency
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, InvalidSignature
 from evote.phrases import Phrase, printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Seal
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT, TILE_BYTES, tile_nodes
@@ -69,7 +69,7 @@ def sealed_log_key(fetch: Fetch) -> NoteKey:
         StorageError: There is no seal.
         EncodingError: The seal is malformed (ENC), or names no valid key (BRD-5).
     """
-    return NoteKey.from_text(Seal.from_bytes(fetch(file_names.SEAL, Seal.max_bytes)).log_key)
+    return NoteKey.from_text(Seal.from_bytes(fetch(paths.SEAL, Seal.max_bytes)).log_key)
 
 
 def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> CheckpointUpdate:

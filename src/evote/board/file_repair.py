@@ -20,7 +20,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, StateError, WrongFile
 from evote.notices import notice
 from evote.phrases import printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import End, Seal
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import (
@@ -140,9 +140,9 @@ def _signed_digests(election_folder: ElectionFolder) -> set[bytes]:
         RecordFolder(election_folder.backup_path(election_folder.record.path)),
     ):
         with suppress(*REFUSALS):
-            if (seal := folder.read(file_names.SEAL, Seal)).digest() in digests:
+            if (seal := folder.read(paths.SEAL, Seal)).digest() in digests:
                 digests |= {seal.manifest, seal.keys, seal.drill, seal.circle or b""}
         with suppress(*REFUSALS):
-            if (end := folder.read(file_names.END, End)).digest() in digests:
+            if (end := folder.read(paths.END, End)).digest() in digests:
                 digests |= {file.digest for file in end.files}
     return digests

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from evote.board.record_folder import RecordFolder
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
-from evote.record import file_names
+from evote.record import paths
 from evote.record.events import MINUTE, ChainHead, Event, Operation
 from evote.record.log_entry import Entry, Kind, LogPhase
 from evote.storage.files import (
@@ -60,7 +60,7 @@ def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
     end = ChainHead()
     for number in range(1, _count_events(folder) + 1):
         data = read_bounded(folder / f"{number}.json", Event.max_bytes)
-        with concerning(file_names.event_path(number), *REFUSALS):
+        with concerning(paths.event_path(number), *REFUSALS):
             event = Event.from_bytes(data)
         end = end.after(event)
         yield event, data
@@ -71,7 +71,7 @@ def _count_events(folder: Location) -> int:
     names = (entry.name for entry in entries_of(folder))
     numbers = {int(found[1]) for name in names if (found := _EVENT_FILE.fullmatch(name))}
     if missing := next((number for number in range(1, len(numbers) + 1) if number not in numbers), 0):
-        name = file_names.event_path(missing)
+        name = paths.event_path(missing)
         raise VerificationError(
             "{name} is missing, but a later event exists.", name=name, check="EVT-1", subject=name
         )
@@ -82,7 +82,7 @@ class Journal:
     """An election's journal of operations, in `private/events/<n>.json`; safe among threads and processes."""
 
     def __init__(self, private: Location) -> None:
-        self.folder = private / file_names.EVENTS
+        self.folder = private / paths.EVENTS
         self._lock = private / "events.lock"
 
     def events(self) -> Iterator[Event]:
@@ -131,9 +131,7 @@ class Journal:
                 if (event.operation, event.detail) == (operation, detail):
                     return event
             end = self._chain_end()
-            if end.number >= file_names.MAX_EVENTS - (
-                0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS
-            ):
+            if end.number >= paths.MAX_EVENTS - (0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS):
                 raise StateError(
                     "The log of operations is full: {events} events; further operations are not logged.",
                     events=end.number,
@@ -194,7 +192,7 @@ def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> in
     for event, data in journal.chain():
         entry = Entry.of(Kind.EVENT, data)
         if event.number > len(logged):
-            missing.append((file_names.event_path(event.number), entry, data))
+            missing.append((paths.event_path(event.number), entry, data))
         elif entry.digest == logged[event.number - 1]:
             known += 1
     if known < len(logged):

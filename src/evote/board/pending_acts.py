@@ -21,7 +21,7 @@ from evote.encoding import Document
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
@@ -148,12 +148,11 @@ class ActsFolder(Generic[Location_co]):
         """Tell whether the act of this name has been published in the record."""
         if name == SEAL:
             return (
-                self.record.has(file_names.SEAL)
-                and self.record.read(file_names.SEAL, Seal).signed_bytes()
-                == self.read(SEAL, Seal).signed_bytes()
+                self.record.has(paths.SEAL)
+                and self.record.read(paths.SEAL, Seal).signed_bytes() == self.read(SEAL, Seal).signed_bytes()
             )
         number = amendment_number(name)
-        return self.record.has(file_names.amendment_path(number) if number else f"{name}.json")
+        return self.record.has(paths.amendment_path(number) if number else f"{name}.json")
 
     def read(self, name: str, kind: type[AnyAct]) -> AnyAct:
         """Read the proposal of this name as an act of class `kind`, without verifying it."""
@@ -172,16 +171,16 @@ class ActsFolder(Generic[Location_co]):
     def proposed_election(self) -> tuple[PublicElection, Drill]:
         """Return the election that the proposed seal would seal, and its key drill; the digests must match (ACT-1)."""
         folder = self._proposed
-        manifest = folder.read(file_names.MANIFEST, Manifest)
-        keys, drill = folder.read(file_names.KEYS, KeyRecord), folder.read(file_names.DRILL, Drill)
+        manifest = folder.read(paths.MANIFEST, Manifest)
+        keys, drill = folder.read(paths.KEYS, KeyRecord), folder.read(paths.DRILL, Drill)
         return PublicElection(self.read(SEAL, Seal), manifest, keys), drill
 
     def proposed_circle(self) -> CircleRecord | None:
         """Read the proposed seal's record of distributed key generation, unverified; None if absent or dealt."""
         folder = self._proposed
-        if not folder.has(file_names.CIRCLE) or not folder.read(file_names.KEYS, KeyRecord).is_distributed:
+        if not folder.has(paths.CIRCLE) or not folder.read(paths.KEYS, KeyRecord).is_distributed:
             return None  # a proposal with an earlier key may have left its file
-        return folder.read(file_names.CIRCLE, CircleRecord)
+        return folder.read(paths.CIRCLE, CircleRecord)
 
     # The office
 
@@ -240,7 +239,7 @@ class ActsFolder(Generic[Location_co]):
         return {
             event.detail
             for folder in (ElectionFolder(self.directory).private, self.record.path)
-            for event, _ in read_chain(folder / file_names.EVENTS)
+            for event, _ in read_chain(folder / paths.EVENTS)
             if event.operation == "act-withdrawn"
         }
 
@@ -312,7 +311,7 @@ class ActsFolder(Generic[Location_co]):
         """Remove a proposal, its backup and its signatures, once it is in force or withdrawn. Safe to repeat."""
         for folder in filter(is_folder, paths_in(self.directory / INBOX)):
             remove_file(folder / signature_file(name))
-        documents = (*file_names.SET_UP_FILES, file_names.CIRCLE) if name == SEAL else ()
+        documents = (*paths.SET_UP_FILES, paths.CIRCLE) if name == SEAL else ()
         for path in (self.path(name), *(self._proposed.path / file for file in documents)):
             remove_file(self._election_folder.backup_path(path))
             remove_file(path)

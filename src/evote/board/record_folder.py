@@ -30,7 +30,7 @@ from evote.errors import (
 from evote.manifest import Manifest
 from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase, printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Seal
 from evote.record.amendments import Amendment
 from evote.record.checkpoint import Checkpoint
@@ -52,13 +52,13 @@ from evote.storage.location import Location, RecordSource, as_location, name_bel
 MAX_FILE_BYTES = 64 << 20
 _ATTEMPTS, _PAUSE_SECONDS = 4, 0.05
 _BACKED_UP = (
-    *file_names.SET_UP_FILES,
-    file_names.CIRCLE,
-    file_names.SEAL,
-    file_names.OPEN,
-    file_names.CLOSE,
-    file_names.MINUTES,
-    file_names.END,
+    *paths.SET_UP_FILES,
+    paths.CIRCLE,
+    paths.SEAL,
+    paths.OPEN,
+    paths.CLOSE,
+    paths.MINUTES,
+    paths.END,
 )
 T = TypeVar("T")
 Location_co = TypeVar("Location_co", bound=Location, covariant=True, default=Location)
@@ -196,12 +196,12 @@ class RecordFolder(Generic[Location_co]):
             VerificationError: A file is missing, or the seal names others (REC-2, ACT-1).
             EncodingError: A file is not canonical (ENC).
         """
-        if not self.has(file_names.SEAL):
+        if not self.has(paths.SEAL):
             raise StateError(self._explain_missing_seal(), check="ACT-1")
         return PublicElection(
-            self.read(file_names.SEAL, Seal),
-            self.read(file_names.MANIFEST, Manifest),
-            self.read(file_names.KEYS, KeyRecord),
+            self.read(paths.SEAL, Seal),
+            self.read(paths.MANIFEST, Manifest),
+            self.read(paths.KEYS, KeyRecord),
             tuple(self._amendments()),
         )
 
@@ -214,7 +214,7 @@ class RecordFolder(Generic[Location_co]):
 
         Spec: ANS-7
         """
-        if not any(exists(self.path / name) for name in (file_names.SEAL, file_names.KEYS, CHECKPOINT)):
+        if not any(exists(self.path / name) for name in (paths.SEAL, paths.KEYS, CHECKPOINT)):
             kind = TooEarly if self._is_in_election_folder() else NoRecord
             raise kind(self._explain_missing_seal(), check="ACT-1")
 
@@ -222,7 +222,7 @@ class RecordFolder(Generic[Location_co]):
         """Tell whether this is the `record` subfolder of an election folder, or of a trustee's copy of one."""
         election_folder = ElectionFolder(self.path.parent)
         return election_folder.record.path == self.path and (
-            election_folder.is_office or is_file(election_folder.path / file_names.MANIFEST)
+            election_folder.is_office or is_file(election_folder.path / paths.MANIFEST)
         )
 
     def _explain_missing_seal(self) -> Phrase:
@@ -244,13 +244,13 @@ class RecordFolder(Generic[Location_co]):
             )
         if exists(self.path):
             return Phrase(
-                "{folder} holds no sealed election: there is no {file}.", folder=where, file=file_names.SEAL
+                "{folder} holds no sealed election: there is no {file}.", folder=where, file=paths.SEAL
             )
         return Phrase("{folder} does not exist.", folder=where)
 
     def _amendments(self) -> Iterator[Amendment]:
         for number in range(1, MAX_AMENDMENTS + 1):
-            name = file_names.amendment_path(number)
+            name = paths.amendment_path(number)
             if not self.has(name):
                 return
             yield self.read(name, Amendment)
@@ -271,7 +271,7 @@ class RecordFolder(Generic[Location_co]):
 
     def closing_checkpoint(self, election: PublicElection) -> Checkpoint:
         """Read the checkpoint saved at the closing and verify its signature, but not that the log extends it."""
-        return read_checkpoint(self.path / file_names.CLOSING_CHECKPOINT, log_key(election))
+        return read_checkpoint(self.path / paths.CLOSING_CHECKPOINT, log_key(election))
 
 
 class ElectionFolder(Generic[Location_co]):
@@ -298,7 +298,7 @@ class ElectionFolder(Generic[Location_co]):
     @property
     def is_sealed(self) -> bool:
         """Whether the record holds a seal."""
-        return self.record.has(file_names.SEAL)
+        return self.record.has(paths.SEAL)
 
     def election(self) -> PublicElection:
         """Read the sealed election; see `RecordFolder.election`."""
@@ -322,7 +322,7 @@ class _BackedUpRecord(RecordFolder[Location_co]):
 
     def write(self, name: str, document: Document) -> bytes:
         """Write a document durably and return its bytes, first backing it up if it is an act or a sealed file."""
-        if name in _BACKED_UP or name.startswith(f"{file_names.AMENDMENTS}/"):
+        if name in _BACKED_UP or name.startswith(f"{paths.AMENDMENTS}/"):
             ElectionFolder(self.path.parent).back_up(self.path / name, document.to_bytes())
         return super().write(name, document)
 
@@ -332,8 +332,8 @@ def fallback_count_folder(directory: Location, manifest: Manifest) -> RecordFold
 
     Spec: RES-5
     """
-    fallback = RecordFolder(directory / file_names.OPENED)
-    return fallback if fallback.has(file_names.minutes_path(manifest.contests[-1].id)) else None
+    fallback = RecordFolder(directory / paths.OPENED)
+    return fallback if fallback.has(paths.minutes_path(manifest.contests[-1].id)) else None
 
 
 def log_key(election: PublicElection) -> NoteKey:
@@ -341,6 +341,6 @@ def log_key(election: PublicElection) -> NoteKey:
     key = NoteKey.from_text(election.seal.log_key)
     if key.name != election.manifest.origin:
         raise VerificationError(
-            "The log's key is not named after the origin.", check="ACT-1", subject=file_names.SEAL
+            "The log's key is not named after the origin.", check="ACT-1", subject=paths.SEAL
         )
     return key

@@ -18,7 +18,7 @@ from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove
 from evote.box.service_keys import REGISTER_KEY
 from evote.box.stores.interfaces import Attendance
 from evote.errors import NotEligible, ParameterError, StateError, VerificationError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.record.attendance import (
     AttendanceLine,
@@ -99,7 +99,7 @@ def prove_attendance(context: BoxContext, voter: str, contest: str) -> Attendanc
         roll_path=roll_path,
         attendance_path=prove_mark(context, unit, place, mark),
     )
-    verify_attendance(election, context.record.read(file_names.CLOSE, Closing), proof)
+    verify_attendance(election, context.record.read(paths.CLOSE, Closing), proof)
     return proof
 
 

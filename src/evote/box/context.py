@@ -48,7 +48,7 @@ from evote.errors import (
 )
 from evote.manifest import Election, Manifest
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.attendance import units_by_section
 from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
@@ -155,7 +155,7 @@ class BoxContext:
     def election(self) -> PublicElection:
         """The record's current seal, manifest, keys and amendments; raises `StateError` before sealing (ACT-1)."""
         if self._opened is not None:
-            following = file_names.amendment_path(len(self._opened.amendments) + 1)
+            following = paths.amendment_path(len(self._opened.amendments) + 1)
             if not self.record.has(following):
                 return self._opened
         election = self.record.election()

@@ -28,7 +28,7 @@ from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.phrases import utc
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Opening
 from evote.software import software
 from evote.storage.files import paths_in
@@ -122,14 +122,12 @@ def _verify_no_act_is_half_done(context: BoxContext) -> None:
     with context.log() as log:
         logged = [entry.kind for entry in log.acts()]
     half_done = {
-        "open": record.has(file_names.OPEN)
-        and Kind.OPEN not in logged
-        and record.read(file_names.OPEN, Opening),
+        "open": record.has(paths.OPEN) and Kind.OPEN not in logged and record.read(paths.OPEN, Opening),
         "amend apply": amendments > logged.count(Kind.AMEND) and context.acts.has(amendment_name(amendments)),
-        "close": record.has(file_names.CLOSE)
-        and not record.has(file_names.CLOSING_CHECKPOINT)
+        "close": record.has(paths.CLOSE)
+        and not record.has(paths.CLOSING_CHECKPOINT)
         and context.ballots.store.state().slot_key
-        and record.read(file_names.CLOSE, Closing),
+        and record.read(paths.CLOSE, Closing),
     }
     if command := next(filter(half_done.get, half_done), ""):
         raise CouldNotCheck(

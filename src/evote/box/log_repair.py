@@ -26,7 +26,7 @@ from evote.box.stores.sealed_ballots import SealedBallots
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
-from evote.record import file_names
+from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import (
@@ -64,9 +64,9 @@ def repair_log(log: LogWriter, ballots: SealedBallots) -> None:
     repair_acts(log.folder.parent)
     logged = {entry.digest for entry in log.acts()}
     with suppress(*REFUSALS):  # a damaged journal is reported at the next operation
-        for event, data in read_chain(ElectionFolder(log.folder.parent).private / file_names.EVENTS):
+        for event, data in read_chain(ElectionFolder(log.folder.parent).private / paths.EVENTS):
             if event.digest() in logged:
-                restore_signed_file(log.folder, file_names.event_path(event.number), data)
+                restore_signed_file(log.folder, paths.event_path(event.number), data)
 
 
 def repair_tiles(record: Location, signer: NoteSigner) -> None:

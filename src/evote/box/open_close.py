@@ -28,7 +28,7 @@ from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.languages import hour_in_words
 from evote.manifest.roll_commitment import total_weight
 from evote.plurals import ballots_in_words, marks_in_words
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Opening, UnitMarks, turnout_span
 from evote.record.attendance import UnitTrees
 from evote.record.election import PublicElection
@@ -52,14 +52,14 @@ def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False
     with locks.sequencer_lock(context.private), context.exclusive_lock():
         election = _verify_openable(context)
         publish_operations(context)  # fail on a damaged journal before writing anything
-        if context.record.has(file_names.OPEN):  # interrupted before it was logged
-            act = context.record.read(file_names.OPEN, Opening)
+        if context.record.has(paths.OPEN):  # interrupted before it was logged
+            act = context.record.read(paths.OPEN, Opening)
         else:
             act = _current_opening(context)
             if _needs_signatures(context, OPEN, signed=signed):
                 act = _signed_opening(context, act)
             context.ballots.rotate_key(frozenset(), -1, context.record.log(election).checkpoint)
-            context.record.write(file_names.OPEN, act)
+            context.record.write(paths.OPEN, act)
         record_operation(context, "opened", actor=actor, detail=election_detail(election.id), once=True)
         with context.log() as log:
             log.append([(Entry.of(Kind.OPEN, act.to_bytes()), b"")])
@@ -146,7 +146,7 @@ def _verify_openable(context: BoxContext) -> PublicElection:
     """Check that the vote is sealed, not open, and empty, and that its roll is the sealed one."""
     election = context.election
     if log_phase(context.private) != LogPhase.SEALED:
-        if context.acts.has(OPEN) and context.record.has(file_names.OPEN):
+        if context.acts.has(OPEN) and context.record.has(paths.OPEN):
             context.acts.clear(OPEN)
         raise StateError("The vote is already open.", check="ACT-2")
     register, manifest = context.register, election.manifest
@@ -165,14 +165,14 @@ def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = Fals
     """
     with locks.sequencer_lock(context.private), context.exclusive_lock():
         _verify_closable(context)
-        act = context.record.read(file_names.CLOSE, Closing) if context.record.has(file_names.CLOSE) else None
+        act = context.record.read(paths.CLOSE, Closing) if context.record.has(paths.CLOSE) else None
         if act is None:
             asks = _needs_signatures(context, CLOSE, signed=signed)
             act = _current_closing(context)
             if asks:
                 _propose_once(context, act)
                 act = cast("Closing", context.acts.require(CLOSE, context.election.keys))
-            context.record.write(file_names.CLOSE, act)
+            context.record.write(paths.CLOSE, act)
         _log_closing(context, act, actor)
         context.ballots.finish(context.record.log(context.election).checkpoint)
         context.register.rebuild()
@@ -190,7 +190,7 @@ def propose_closing(context: BoxContext) -> Closing:
     """
     with locks.sequencer_lock(context.private), context.exclusive_lock():
         _verify_closable(context)
-        if context.record.has(file_names.CLOSE):
+        if context.record.has(paths.CLOSE):
             raise StateError("The vote is already closed.", check="ACT-3")
         act = _current_closing(context)
         _propose_once(context, act)
@@ -239,7 +239,7 @@ def _current_closing(context: BoxContext) -> Closing:
     verify_logged_ballots_stored(context, scan.published | scan.sealed)
     if pending is None:
         publish_rest(context)
-        earliest = max(int(context.clock()), context.record.read(file_names.OPEN, Opening).time)
+        earliest = max(int(context.clock()), context.record.read(paths.OPEN, Opening).time)
         return context.acts.first_not_withdrawn(
             CLOSE, lambda time: _make_closing(context, trees, time), earliest
         )
@@ -294,7 +294,7 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
     """Build the closing act for a time, signed by the register's key only."""
     election, hours = context.election, context.election.timetable
     manifest = election.manifest
-    opening = context.record.read(file_names.OPEN, Opening)
+    opening = context.record.read(paths.OPEN, Opening)
     now = max(moment, opening.time)
     span = turnout_span(opening.time, now, hours.grace_ends)
     bare = Closing.make(
@@ -325,7 +325,7 @@ def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
         with context.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
             _save_closing_checkpoint(context, log)
-    elif not context.record.has(file_names.CLOSING_CHECKPOINT):
+    elif not context.record.has(paths.CLOSING_CHECKPOINT):
         with context.log() as log:
             _save_closing_checkpoint(context, log)
 
@@ -336,4 +336,4 @@ def _save_closing_checkpoint(context: BoxContext, log: LogWriter) -> None:
     size = kinds.index(Kind.CLOSE) + 1
     root = context.record.log(context.election).root_at(size)
     note = Checkpoint(log.signer.name, size, root).sign(log.signer)
-    write_durably(context.record.path / file_names.CLOSING_CHECKPOINT, note)
+    write_durably(context.record.path / paths.CLOSING_CHECKPOINT, note)

@@ -9,7 +9,7 @@ from typing import Final
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.pending_acts import CLOSE, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.record import file_names
+from evote.record import paths
 from evote.record.log_entry import LogPhase
 from evote.storage.files import exists, read_document
 from evote.storage.location import Location
@@ -53,6 +53,6 @@ def phase_of(directory: Location) -> Phase:
     phase = log_phase(folder.private)
     if phase != LogPhase.VOTING:
         return _OF_THE_LOG[phase]
-    if folder.record.has(file_names.CLOSE):
+    if folder.record.has(paths.CLOSE):
         return Phase.CLOSED
     return Phase.CLOSING if ActsFolder(directory).has(CLOSE) else Phase.OPEN

@@ -21,7 +21,7 @@ from evote.crypto.fixed_base import adaptive_power
 from evote.errors import CouldNotCheck, EncodingError, InvalidProof, ParameterError, VerificationError
 from evote.phrases import Phrase
 from evote.protocol.ballots import verify_ballot_proof
-from evote.record import file_names
+from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.storage.location import as_location
@@ -140,9 +140,7 @@ def verify_proof(
         return _verify(election, data)
     source: _Source = str(record.path)
     if not isinstance(record.path, Path):  # another process can open only a folder
-        source = tuple(
-            (name, record.bytes_of(name)) for name in (file_names.SEAL, file_names.MANIFEST, file_names.KEYS)
-        )
+        source = tuple((name, record.bytes_of(name)) for name in (paths.SEAL, paths.MANIFEST, paths.KEYS))
     try:
         found = _run_in_worker(processes, partial(_verify_in_worker, source, election.id, data))
     except (BrokenExecutor, OSError, RuntimeError):

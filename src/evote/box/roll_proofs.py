@@ -36,7 +36,7 @@ from evote.errors import (
     WrongFile,
 )
 from evote.manifest import RollCommitment
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.record.attendance import UnitTrees, roll_entry, unit_trees
 from evote.record.ballot import Slot
@@ -188,7 +188,7 @@ def _mark_roots(context: BoxContext) -> dict[str, bytes]:
     """Return the Merkle root of each unit's attendance marks; empty before the closing."""
     if not is_closed(context):
         return {}
-    return {marks.unit: marks.root for marks in context.record.read(file_names.CLOSE, Closing).marks}
+    return {marks.unit: marks.root for marks in context.record.read(paths.CLOSE, Closing).marks}
 
 
 def _sealed_roll(context: BoxContext, unit: str) -> RollCommitment:

@@ -28,7 +28,7 @@ from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.phrases import Phrase, printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.attendance import (
     ATTENDANCE_NOTE_HEADER,
     MAX_LIST_BYTES,
@@ -101,7 +101,7 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
         )
         return
     proof = AttendanceProof.from_bytes(data)
-    if not folder.has(file_names.CLOSE):
+    if not folder.has(paths.CLOSE):
         early = TooEarly(
             "The vote is not closed, or this record is from another election: it holds no closing.",
             check="REC-2",
@@ -177,7 +177,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
     folder = open_record_argument(record)
     election = folder.election()
     verify_manifest(election.manifest)
-    if folder.has(file_names.CLOSE):
+    if folder.has(paths.CLOSE):
         verify_attendance_list(election, read_closing(folder, election), lines)
         marked = Phrase("The marks are those of the closing")
     else:

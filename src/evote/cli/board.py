@@ -17,7 +17,7 @@ from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
 from evote.phrases import Joined, Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.storage.files import read_bounded
 
 
@@ -54,8 +54,8 @@ def cosign(directory: Path, file: Path) -> None:
         say("Added to {files}.", files=Joined(" and ", changed))
     else:
         say("Everything was already there.")
-    if record.has(file_names.CLOSING_CHECKPOINT):
-        found = count_cosignatures(record, manifest, file_names.CLOSING_CHECKPOINT)
+    if record.has(paths.CLOSING_CHECKPOINT):
+        found = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT)
         say("{found}.", found=found)
         if found.complete:
             say("Next: evote tally start {directory}", directory=directory)

@@ -38,7 +38,7 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.key_share import KeyShareFile
 from evote.record.quorum import names_at
 from evote.storage.files import make_folder, read_document
@@ -324,9 +324,9 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     Example: evote ceremony check election --share moreau.share
     """
     file, record = read_share_file(share_file), ElectionFolder(directory).record
-    if record.has(file_names.SEAL) and (election := record.election()).seal.keys == file.header.keys:
+    if record.has(paths.SEAL) and (election := record.election()).seal.keys == file.header.keys:
         sealed = unlock_share(directory, share_file, code_file, election.keys, out)
-        if not record.has(file_names.OPEN) and is_dealt_anew(directory, election.keys):
+        if not record.has(paths.OPEN) and is_dealt_anew(directory, election.keys):
             notice(
                 "A new key was dealt after sealing; this share belongs to the old one and is of no use for the count."
             )

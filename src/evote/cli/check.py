@@ -27,7 +27,7 @@ from evote.cli.terminal.options import (
 from evote.encoding.text import decode_text
 from evote.errors import ParameterError
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
@@ -205,7 +205,7 @@ def write_dispute(
         reference=str(Reference.parse(text)),
         ballot=read_document(ballot_file, Ballot),
         checkpoints=tuple(
-            folder.bytes_of(name) for name in (CHECKPOINT, file_names.CLOSING_CHECKPOINT) if folder.has(name)
+            folder.bytes_of(name) for name in (CHECKPOINT, paths.CLOSING_CHECKPOINT) if folder.has(name)
         ),
     )
     write_durably(out, dispute.to_bytes(), mode=0o600)

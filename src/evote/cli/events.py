@@ -15,7 +15,7 @@ from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import FOLDER_PATH, json_option
 from evote.errors import StateError
 from evote.phrases import Phrase, printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.events import Event, translate_detail
 from evote.storage.files import is_file
 
@@ -25,11 +25,11 @@ def _events_in(folder: Path) -> Iterator[Event]:
     if ElectionFolder(folder).is_office:
         yield from Journal(ElectionFolder(folder).private).events()
         return
-    if not is_file(folder / file_names.SEAL):
+    if not is_file(folder / paths.SEAL):
         raise StateError(
             "{folder} is neither an election folder nor a record.", folder=printable(folder), check="ACT-1"
         )
-    for event, _ in read_chain(folder / file_names.EVENTS):
+    for event, _ in read_chain(folder / paths.EVENTS):
         yield event
 
 

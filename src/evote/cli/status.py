@@ -30,7 +30,7 @@ from evote.office.office import Office
 from evote.office.setup.folder import count_roll
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.storage.files import is_file
 from evote.verify.claims.share_availability import Availability
@@ -92,7 +92,7 @@ def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
         "election": public.id.hex(),
         "opens": public.timetable.opens,
         "closes": public.timetable.closes,
-        **({"closed": record.read(file_names.CLOSE, Closing).time} if record.has(file_names.CLOSE) else {}),
+        **({"closed": record.read(paths.CLOSE, Closing).time} if record.has(paths.CLOSE) else {}),
     }
 
 
@@ -112,9 +112,9 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
     coming = [due for due in public.publication_times if due > time.time()]
     if phase == Phase.OPEN and coming:
         state["next publication"] = min(coming)
-    closed = phase == Phase.CLOSED and record.has(file_names.CLOSING_CHECKPOINT)
+    closed = phase == Phase.CLOSED and record.has(paths.CLOSING_CHECKPOINT)
     if closed and manifest.witness_quorum:
-        state["witnesses"] = count_cosignatures(record, manifest, file_names.CLOSING_CHECKPOINT).phrase
+        state["witnesses"] = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT).phrase
     return state
 
 

@@ -40,7 +40,7 @@ from evote.office.office import Office
 from evote.office.trustee import read_verified_closing
 from evote.phrases import Phrase, printable
 from evote.protocol.sums import needs_opening
-from evote.record import file_names
+from evote.record import paths
 from evote.record.quorum import describe_need, role_name
 from evote.verify import VerifiedClosing
 from evote.wizard.results_summary import show_results
@@ -96,7 +96,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
     with progress_bar("Verifying the record") as progress:
         closing = Office(directory, actor, workers=workers).start_count(progress=progress)
     _say_closing(closing)
-    if ElectionFolder(directory).record.has(file_names.END):
+    if ElectionFolder(directory).record.has(paths.END):
         say(
             "The tally is finished. Next: evote verify {record}", record=ElectionFolder(directory).record.path
         )
@@ -135,7 +135,7 @@ def decrypt(
     """
     read_share_file(share_file)  # catch a mistyped name before the slow verification
     verify_not_a_record(directory)
-    if ElectionFolder(directory).record.has(file_names.END):
+    if ElectionFolder(directory).record.has(paths.END):
         raise StateError(
             "The tally is finished; verify it: evote verify {record}",
             record=ElectionFolder(directory).record.path,

@@ -40,7 +40,7 @@ from evote.documents.record_data import QuestionResult
 from evote.documents.seat_allocation import lots_blocks
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.seats.majority import abstention_votes, majority_of
 
 _OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
@@ -52,7 +52,7 @@ def text_blocks(question: Question) -> Iterator[Block]:
     if text := question.attachment:
         yield prose(
             "Attached text: file {file} of the public record. Its fingerprint (SHA-256): {digest}",
-            file=file_names.profession_path(text.file),
+            file=paths.profession_path(text.file),
             digest=Fingerprint(text.digest),
         )
 

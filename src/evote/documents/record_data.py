@@ -15,7 +15,7 @@ from evote.documents.outcome_text import votes_to_win
 from evote.errors import StateError
 from evote.manifest import Drawing, Option, Question, SeatsRule
 from evote.manifest.contests import AnyContest
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
@@ -176,7 +176,7 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
 
     Spec: DOC-4
     """
-    if RecordFolder(path).has(file_names.END):
+    if RecordFolder(path).has(paths.END):
         return audit_record(path, progress=progress, means=means)
     report, state = run_audit(path, "closed", means, progress)
     if state is not None:
@@ -187,7 +187,7 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
         else:
             report.note(
                 "The log could not be ended; the count is next to the record, in {folder}.",
-                folder=file_names.OPENED,
+                folder=paths.OPENED,
             )
         audit_count(report, state)
     return report
@@ -195,7 +195,7 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
 
 def _folder_with_count(record: RecordFolder, election: PublicElection) -> RecordFolder:
     """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
-    if record.has(file_names.minutes_path(election.manifest.contests[0].id)):
+    if record.has(paths.minutes_path(election.manifest.contests[0].id)):
         return record
     return fallback_count_folder(record.path.parent, election.manifest) or record
 
@@ -213,9 +213,7 @@ def read_record(path: Location, report: Report) -> RecordContents:
     folder = RecordFolder(path)
     election = folder.election()
     contests, counted = election.manifest.contests, _folder_with_count(folder, election)
-    if missing := [
-        contest.id for contest in contests if not counted.has(file_names.minutes_path(contest.id))
-    ]:
+    if missing := [contest.id for contest in contests if not counted.has(paths.minutes_path(contest.id))]:
         raise StateError(
             "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
             contest=missing[0],
@@ -224,14 +222,14 @@ def read_record(path: Location, report: Report) -> RecordContents:
     return RecordContents(
         election=election,
         report=report,
-        opening=folder.read(file_names.OPEN, Opening),
-        closing=folder.read(file_names.CLOSE, Closing),
+        opening=folder.read(paths.OPEN, Opening),
+        closing=folder.read(paths.CLOSE, Closing),
         checkpoint=folder.closing_checkpoint(election),
         contests=tuple(read_contest_result(counted, election, contest) for contest in contests),
-        events=tuple(event for event, _ in read_chain(path / file_names.EVENTS)),
-        act=folder.read(file_names.MINUTES, MinutesAct) if folder.has(file_names.MINUTES) else None,
+        events=tuple(event for event, _ in read_chain(path / paths.EVENTS)),
+        act=folder.read(paths.MINUTES, MinutesAct) if folder.has(paths.MINUTES) else None,
         destroyed=tuple(_read_destructions(folder, election)),
-        ended=folder.has(file_names.END),
+        ended=folder.has(paths.END),
     )
 
 
@@ -242,7 +240,7 @@ def read_contest_result(folder: RecordFolder, election: PublicElection, contest:
         StateError: The minutes belong to another election or contest (DOC-4).
         VerificationError: The contest has no minutes yet (REC-2).
     """
-    name = file_names.minutes_path(contest.id)
+    name = paths.minutes_path(contest.id)
     minutes: AnyMinutes = folder.read(name, minutes_kind(contest))
     outcomes = minutes.outcome.questions
     fits = len(outcomes) == len(contest.questions) and all(map(_outcome_fits, contest.questions, outcomes))
@@ -276,6 +274,6 @@ def _outcome_fits(question: Question, outcome: QuestionOutcome) -> bool:
 
 def _read_destructions(folder: RecordFolder, election: PublicElection) -> Iterator[ShareDestruction]:
     for _, member in election.manifest.policy.members:
-        name = file_names.destruction_path(member.id)
+        name = paths.destruction_path(member.id)
         if folder.has(name):
             yield folder.read(name, ShareDestruction)

@@ -22,7 +22,7 @@ from evote.documents.spreadsheet import results_table
 from evote.errors import ParameterError, StateError
 from evote.languages import Language, display_zone
 from evote.phrases import printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.election import PublicElection
 from evote.storage.files import exists, is_file, write_durably
 from evote.storage.location import Location, RecordSource, as_location, suffix_of
@@ -36,7 +36,7 @@ def find_record(folder: RecordSource) -> Location:
     """Return the record, given either it or its election folder; raise `StateError` if nothing is sealed (ACT-1)."""
     top = as_location(folder)
     for record in (top, ElectionFolder(top).record.path):
-        if is_file(record / file_names.SEAL):
+        if is_file(record / paths.SEAL):
             return record
     raise StateError("{folder} holds no sealed election.", folder=printable(top), check="ACT-1")
 

@@ -12,7 +12,7 @@ from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.errors import StateError, VerificationError
 from evote.phrases import utc
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
@@ -82,10 +82,10 @@ def verify_pending_act(
         _verify_clock(name, act.time, election.timetable.opens, now)
     elif isinstance(act, Closing):
         election = verify_proposed_closing(record.path, act, means=means, progress=progress)
-        _verify_clock(name, act.time, record.read(file_names.OPEN, Opening).time, now)
+        _verify_clock(name, act.time, record.read(paths.OPEN, Opening).time, now)
     elif isinstance(act, MinutesAct):
         election = verify_proposed_minutes(record.path, act, means=means, progress=progress)
-        _verify_clock(name, act.time, record.read(file_names.CLOSE, Closing).time, now)
+        _verify_clock(name, act.time, record.read(paths.CLOSE, Closing).time, now)
     elif isinstance(act, Amendment):
         election = record.election()
         verify_proposed_amendment(election, act)
@@ -109,13 +109,13 @@ def _verify_pending_seal(folder: ActsFolder) -> PublicElection:
     if circle is None:
         verify_sealed_circle(proposed, None)  # a missing file is a fault of the proposal
     verify_proposed_seal(proposed, drill, circle)
-    if not folder.record.has(file_names.SEAL):
+    if not folder.record.has(paths.SEAL):
         return proposed
     if proposed.seal.supersedes != (folder.record.election().id,):
         raise VerificationError(
             "The pending seal does not replace the one in force here; get the latest copy.",
             check="ACT-1",
-            subject=file_names.SEAL,
+            subject=paths.SEAL,
         )
     if Kind.OPEN in _logged_kinds(folder.record):
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")

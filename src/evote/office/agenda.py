@@ -36,7 +36,7 @@ from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.setup.folder import count_roll, roll_commitments
 from evote.phrases import Phrase
 from evote.protocol.sums import needs_opening
-from evote.record import file_names
+from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import CHECKPOINT
@@ -140,11 +140,7 @@ def lacks_log_state(folder: ElectionFolder) -> bool:
 def _phase(folder: ElectionFolder, now: float) -> Phase:
     """Return the election's phase; without the private folder, infer it from the published acts."""
     if lacks_log_state(folder):
-        acts = (
-            (file_names.END, Phase.TALLIED),
-            (file_names.CLOSE, Phase.CLOSED),
-            (file_names.OPEN, Phase.OPEN),
-        )
+        acts = ((paths.END, Phase.TALLIED), (paths.CLOSE, Phase.CLOSED), (paths.OPEN, Phase.OPEN))
         return next((phase for name, phase in acts if folder.record.has(name)), Phase.SEALED)
     phase = phase_of(folder.path)
     if phase == Phase.SEALED and not folder.is_sealed:  # a resealing was interrupted
@@ -251,7 +247,7 @@ def _opening_step(folder: ElectionFolder) -> Agenda:
 def _step_on_copy(folder: ElectionFolder, phase: Phase) -> Agenda:
     """Return the next step for a folder that lacks the office's private files."""
     record = folder.record
-    if record.has(file_names.CLOSING_CHECKPOINT):
+    if record.has(paths.CLOSING_CHECKPOINT):
         entries = record.log(folder.election()).entries()
         return _step_after_closing(folder, ended=any(entry.kind == Kind.END for _, entry in entries))
     stage = "sealed" if phase == Phase.SEALED else "open"
@@ -265,14 +261,14 @@ def _step_on_copy(folder: ElectionFolder, phase: Phase) -> Agenda:
 def _step_after_closing(folder: ElectionFolder, *, ended: bool) -> Agenda:
     """Return the next step after the closing: cosignatures, decryption, count or verification."""
     record, election = folder.record, folder.election()
-    if ended and record.has(file_names.CLOSING_CHECKPOINT):
+    if ended and record.has(paths.CLOSING_CHECKPOINT):
         return Agenda(
             "verify", Phrase("evote verify {record}", record=record.path), (), _milestones_up_to("end")
         )
-    if not record.has(file_names.CLOSING_CHECKPOINT):
+    if not record.has(paths.CLOSING_CHECKPOINT):
         wait = Wait("closing", Phrase("the end of the closing, which was interrupted"))
         return Agenda("close_vote", _CLOSE_COMMAND, (wait,), _milestones_up_to("opening"))
-    found = count_cosignatures(record, election.manifest, file_names.CLOSING_CHECKPOINT)
+    found = count_cosignatures(record, election.manifest, paths.CLOSING_CHECKPOINT)
     if not found.complete:
         text = Phrase(
             "witnesses of the closing: {found} (close again to ask them, or import cosignatures with: evote "

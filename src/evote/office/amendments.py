@@ -26,7 +26,7 @@ from evote.box.stores.locations import private_folder
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, StateError, VerificationError, proposing
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.amendments import (
     BEFORE_CLOSING,
     Amendment,
@@ -139,7 +139,7 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change
     record = folder.record
     if record.names_in("results"):
         raise StateError("The result is published; nothing more can be amended.", check="AMD-4")
-    if change.what in BEFORE_CLOSING and record.has(file_names.CLOSE):
+    if change.what in BEFORE_CLOSING and record.has(paths.CLOSE):
         raise StateError("The vote is closed; neither times nor suspensions can change now.", check="AMD-4")
     if change.what in BEFORE_CLOSING and folder.has(CLOSE):
         raise StateError(
@@ -208,7 +208,7 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
                     _verify_in_time(folder, before, act.change, now)
             with locks.exclusive_lock(private):  # a concurrent cast sees the whole amendment or none of it
                 if act is not None:
-                    data = record.write(file_names.amendment_path(number), act)
+                    data = record.write(paths.amendment_path(number), act)
                     _journal_amendment(Journal(private), act, actor, now)
                     publish_events(record, Journal(private), log)
                     log.append([(Entry.of(Kind.AMEND, data), b"")])

@@ -30,7 +30,7 @@ from evote.office.lots.files import FOLDER as DRAWS
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import printable
 from evote.protocol.keys import verify_key_record
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Seal
 from evote.record.keys import DrillContribution, KeyRecord
 from evote.record.tally import DecryptionShare
@@ -239,11 +239,11 @@ def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -
 def _holds_same_election(directory: Location, folder: Location) -> bool:
     """Tell whether a medium holds this election, or one that it superseded."""
     try:
-        there = ElectionFolder(folder).record.read(file_names.SEAL, Seal).digest()
+        there = ElectionFolder(folder).record.read(paths.SEAL, Seal).digest()
     except REFUSALS:  # a partial copy is indistinguishable from another election
         return False
     record = ElectionFolder(directory).record
-    here = record.has(file_names.SEAL) and record.read(file_names.SEAL, Seal).digest() == there
+    here = record.has(paths.SEAL) and record.read(paths.SEAL, Seal).digest() == there
     return here or is_folder(directory / f"record-{there.hex()[:8]}")
 
 
@@ -296,11 +296,11 @@ def _find_new_key(
 
 def _circle_files(folder: Location, keys: KeyRecord) -> dict[str, bytes]:
     """Return the files that accompany a distributed key, by name; absent trustees verify `sent.json` themselves."""
-    paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
-    if any(map(is_link, paths)):
+    circle_paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
+    if any(map(is_link, circle_paths)):
         raise WrongFile("It is a symbolic link.", check="EXC-2")
     read_circle(folder, keys)
-    return {path.name: read_bounded(path, MAX_FILE_BYTES) for path in paths if is_file(path)}
+    return {path.name: read_bounded(path, MAX_FILE_BYTES) for path in circle_paths if is_file(path)}
 
 
 def _find_new_posts(

@@ -61,10 +61,17 @@ from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.protocol.sums import VerifiedClosing
-from evote.record import amendments as amendment_changes
-from evote.record import file_names
+from evote.record import amendments, paths
 from evote.record.acts import Closing, Opening, Seal
-from evote.record.amendments import Amendment
+from evote.record.amendments import (
+    Amendment,
+    Cause,
+    Change,
+    HoursChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
 from evote.record.election import PublicElection
 from evote.record.roll import RegisteredVoter, Roll
 from evote.software import software
@@ -159,7 +166,7 @@ class Office(Generic[LocationT_co]):
         require_posix(found.path)
         repair_acts(found.path)
         if found.is_sealed:
-            settings.setdefault("signed", bool(found.record.read(file_names.SEAL, Seal).signatures))
+            settings.setdefault("signed", bool(found.record.read(paths.SEAL, Seal).signatures))
         else:
             read_draft(folder)
         return cls(folder, **settings)
@@ -314,9 +321,9 @@ class Office(Generic[LocationT_co]):
         )
         with dealing_lock(self.folder, again=again), writer as write:
             keys, files = generate_share_files(draft, codes() if callable(codes) else codes)
-            paths = {file.header.trustee: write(file) for file in files}
+            share_paths = {file.header.trustee: write(file) for file in files}
             save_deal(self.folder, keys, actor=self.actor, clock=self.clock)
-        return paths
+        return share_paths
 
     def unclaimed_shares(self) -> list[str]:
         """Return the names of the trustees whose share files are still in the disk folder they were dealt into."""
@@ -365,25 +372,25 @@ class Office(Generic[LocationT_co]):
         """Propose a later closing time; by default the grace period keeps its length. `amend` applies it."""
         old, new = self.election.timetable, _seconds(closes)
         until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
-        return self._propose(amendment_changes.HoursChange.make(closes=new, grace_ends=until), reason)
+        return self._propose(HoursChange.make(closes=new, grace_ends=until), reason)
 
     def suspend(self, *contests: str, reason: str) -> Amendment:
         """Propose to stop accepting ballots in the named contests, or in all. `amend` applies the proposal."""
-        return self._propose(amendment_changes.SuspendChange.make(contests=self._in_order(contests)), reason)
+        return self._propose(SuspendChange.make(contests=self._in_order(contests)), reason)
 
     def resume(self, *contests: str, reason: str) -> Amendment:
         """Propose to accept ballots again in the named contests, or in all. `amend` applies the proposal."""
-        return self._propose(amendment_changes.ResumeChange.make(contests=self._in_order(contests)), reason)
+        return self._propose(ResumeChange.make(contests=self._in_order(contests)), reason)
 
     def accept_software(self, *, reason: str) -> Amendment:
         """Propose to replace the sealed software version with the installed one. `amend` applies the proposal."""
-        return self._propose(amendment_changes.SoftwareChange.make(software=software()), reason)
+        return self._propose(SoftwareChange.make(software=software()), reason)
 
-    def replace_reference_key(self, cause: amendment_changes.Cause, *, reason: str) -> Amendment:
+    def replace_reference_key(self, cause: Cause, *, reason: str) -> Amendment:
         """Propose a new key for signing receipts, if the old one is `lost` or `stolen`. `amend` applies it."""
         return amendments.propose_reference_key(self.folder, cause=cause, reason=reason, now=self.clock())
 
-    def _propose(self, change: amendment_changes.Change, reason: str) -> Amendment:
+    def _propose(self, change: Change, reason: str) -> Amendment:
         return amendments.propose_change(self.folder, change, reason=reason, now=self.clock())
 
     def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:

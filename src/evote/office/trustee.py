@@ -33,7 +33,7 @@ from evote.office.count.remarks import Remarks
 from evote.office.count.share_usage import FileShareUsageLog
 from evote.phrases import Phrase
 from evote.protocol.sums import VerifiedClosing, needs_opening
-from evote.record import file_names
+from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, KeyShareFile
 from evote.record.keys import KeyRecord, TrusteeRecord
@@ -290,7 +290,7 @@ def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterat
         signing = acts.signatures_received(name, keys)
         return bool(signing.need) and trustee not in signing.act.signers
 
-    if not record.has(file_names.SEAL) or record.election().keys != keys:
+    if not record.has(paths.SEAL) or record.election().keys != keys:
         position, progress = position_of(keys, trustee), read_drill_progress(directory, keys)
         if position in progress.without_contribution:
             yield Duty("drill", Phrase("the contribution to the drill"))
@@ -299,9 +299,9 @@ def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterat
     for name in acts.proposed():
         if acts.election_of(name).keys == keys and needs_signature(name):  # else proposed with an earlier key
             yield Duty("sign", Phrase("to sign {act}", act=act_name(name)), name)
-    if record.has(file_names.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
+    if record.has(paths.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
         yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
-    if record.has(file_names.END) or (acts.has(MINUTES) and not needs_signature(MINUTES)):
+    if record.has(paths.END) or (acts.has(MINUTES) and not needs_signature(MINUTES)):
         yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
 
 
@@ -321,11 +321,11 @@ def key_record_for_share(directory: Location, file: KeyShareFile) -> KeyRecord:
     record, acts = ElectionFolder(directory).record, ActsFolder(directory)
     _verify_is_election(directory)
     candidates: list[KeyRecord] = []
-    if record.has(file_names.SEAL):
+    if record.has(paths.SEAL):
         candidates.append(record.election().keys)
     if acts.has(SEAL):
         candidates.append(acts.proposed_election()[0].keys)
-    if is_key_dealt(directory) and not record.has(file_names.OPEN):
+    if is_key_dealt(directory) and not record.has(paths.OPEN):
         candidates = [read_verified_keys(directory, read_draft(directory))]  # it has replaced any other
     for keys in candidates:
         if keys.digest() == file.header.keys:

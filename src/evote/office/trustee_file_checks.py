@@ -25,7 +25,7 @@ from evote.encoding import Document
 from evote.errors import REFUSALS, StateError, VerificationError
 from evote.protocol.drill import drill_contexts, drill_seed, verify_drill_shares
 from evote.protocol.sums import find_invalid_shares
-from evote.record import file_names
+from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.key_share import ShareCheck, ShareDestruction, verify_statement
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
@@ -64,11 +64,11 @@ class InboxValidator:
         """Return a validator for the current state of an election folder."""
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
-        election = record.election() if record.has(file_names.SEAL) else None
+        election = record.election() if record.has(paths.SEAL) else None
         sums = {}
         for name in election.sum_names if election else ():
-            if record.has(file_names.sum_path(name)):
-                sums[name] = record.read(file_names.sum_path(name), Sum)
+            if record.has(paths.sum_path(name)):
+                sums[name] = record.read(paths.sum_path(name), Sum)
         return cls(keys, election, sums, ActsFolder(directory))
 
     @property

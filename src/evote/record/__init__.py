@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.record import file_names
+    from evote.record import paths
     from evote.record.acts import (
         BallotsHead,
         Closing,

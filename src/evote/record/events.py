@@ -16,7 +16,7 @@ from typing import Annotated, ClassVar, Final, Literal
 from evote.encoding import Count, Digest, Document, Field, Remark, Text, Time
 from evote.errors import VerificationError
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.signatures import SignedAct
 
 MINUTE: Final = 60
@@ -50,7 +50,7 @@ class Event(Document):
 
     type: Literal["evote/event"] = "evote/event"
     version: Literal[1] = 1
-    number: Annotated[Count, Field(ge=1, le=file_names.MAX_EVENTS)]
+    number: Annotated[Count, Field(ge=1, le=paths.MAX_EVENTS)]
     previous: Digest
     time: Annotated[Time, Field(multiple_of=MINUTE)]
     actor: Text
@@ -86,7 +86,7 @@ class ChainHead:
                 event=event.number,
                 number=self.number,
                 check="EVT-1",
-                subject=file_names.event_path(self.number + 1),
+                subject=paths.event_path(self.number + 1),
             )
         return ChainHead(event.number, event.digest(), event.time)
 

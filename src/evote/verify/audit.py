@@ -22,7 +22,7 @@ from evote.protocol.keys import verify_key_record
 from evote.protocol.minutes import MinutesContext
 from evote.protocol.sums import ClosingPoint, VerifiedClosing, expected_sums
 from evote.protocol.unit_tally import empty_tallies, verify_ballots_fit_roll
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection, election_id
@@ -94,7 +94,7 @@ def audit_record(
     election = election_id(election)
     report = run_audit(path, until, means or VerifyOptions(), progress)[0]
     if election:
-        with report.step("The election is the one expected", "ACT-1") as step, step.finding(file_names.SEAL):
+        with report.step("The election is the one expected", "ACT-1") as step, step.finding(paths.SEAL):
             if report.election != election.hex():
                 raise VerificationError("The record is not from the expected election.", check="ACT-1")
     return report
@@ -210,7 +210,7 @@ def _cached_certificate(state: AuditState) -> Certificate | None:
 def _read_election(folder: RecordFolder, step: Step) -> PublicElection | None:
     """Read the seal, manifest and keys and check that they belong together; None after a finding."""
     election = None
-    with step.finding(file_names.SEAL, "ACT-1"):
+    with step.finding(paths.SEAL, "ACT-1"):
         found = folder.election()
         verify_seal(found, signed=False)  # signatures are checked in _audit_acts
         _ = found.manifest.sizes, found.keys.positions, found.keys.modulus_certificate  # names and widths
@@ -219,7 +219,7 @@ def _read_election(folder: RecordFolder, step: Step) -> PublicElection | None:
 
 
 def _audit_manifest(report: Report, election: PublicElection) -> bool:
-    with report.step("The manifest follows the rules", "MAN") as step, step.finding(file_names.MANIFEST):
+    with report.step("The manifest follows the rules", "MAN") as step, step.finding(paths.MANIFEST):
         verify_manifest(election.manifest)
     return not step.failures
 
@@ -227,10 +227,7 @@ def _audit_manifest(report: Report, election: PublicElection) -> bool:
 def _audit_keys(report: Report, state: AuditState) -> bool:
     """Verify the public key, its generation and the drill; return False if the key itself is invalid."""
     election = state.election
-    with (
-        report.step("The key is sound and follows the policy", "KEY MOD") as step,
-        step.finding(file_names.KEYS),
-    ):
+    with report.step("The key is sound and follows the policy", "KEY MOD") as step, step.finding(paths.KEYS):
         if state.certificate is None:  # a certificate covers the keys through the election id
             verify_key_record(election.keys, election.manifest)
         audit_circle(report, state, step)
@@ -238,11 +235,11 @@ def _audit_keys(report: Report, state: AuditState) -> bool:
         return False
     with (
         report.step("The key opens with every required quorum", "DRL DEC") as step,
-        step.finding(file_names.DRILL),
+        step.finding(paths.DRILL),
     ):
-        drill = state.folder.read(file_names.DRILL, Drill)
+        drill = state.folder.read(paths.DRILL, Drill)
         if drill.digest() != election.seal.drill:
-            raise VerificationError("The seal names another drill.", check="ACT-1", subject=file_names.DRILL)
+            raise VerificationError("The seal names another drill.", check="ACT-1", subject=paths.DRILL)
         if state.certificate is None:
             verify_drill(election.keys, drill, trusting=state.options.trusting)
     report.stage = "sealed"
@@ -304,15 +301,15 @@ def _audit_acts(report: Report, state: AuditState) -> None:
     with report.step("The acts are signed and agree with the ballots", "ACT AMD") as step:
         state.election = audit_amendments(state.amended, state.entries, step)
         if Kind.OPEN in kinds:
-            with step.finding(file_names.OPEN):
-                state.opening = state.folder.read(file_names.OPEN, Opening)
+            with step.finding(paths.OPEN):
+                state.opening = state.folder.read(paths.OPEN, Opening)
                 before = state.kinds_before(Kind.OPEN).count(Kind.AMEND)
                 at_opening = replace(state.election, amendments=state.election.amendments[:before])
                 verify_opening_act(at_opening, state.opening, signed=False)
                 report.stage = "open"
         if state.point is not None:
-            with step.finding(file_names.CLOSE):
-                state.closing = state.folder.read(file_names.CLOSE, Closing)
+            with step.finding(paths.CLOSE):
+                state.closing = state.folder.read(paths.CLOSE, Closing)
                 verify_closing_act(
                     state.election, state.opening, state.closing, state.ballots, state.tallies, signed=False
                 )
@@ -322,9 +319,9 @@ def _audit_acts(report: Report, state: AuditState) -> None:
             with step.finding("ballots"):
                 verify_ballots_fit_roll(state.election.manifest, state.tallies)
         acts = {
-            file_names.SEAL: state.election.seal,
-            file_names.OPEN: state.opening,
-            file_names.CLOSE: state.closing,
+            paths.SEAL: state.election.seal,
+            paths.OPEN: state.opening,
+            paths.CLOSE: state.closing,
         }
         audit_bureau_signatures(state.election, acts, step)
 
@@ -336,7 +333,7 @@ def _audit_files(report: Report, state: AuditState) -> None:
             verify_known_files(state.folder, state.election, step)
         whole = report.until == "end" and Kind.END in state.kinds()
         verify_entries(state.folder, state.entries, step, whole=whole)
-        with step.finding(file_names.AMENDMENTS):
+        with step.finding(paths.AMENDMENTS):
             verify_amendment_order(state.amended, state.digests(Kind.AMEND))
         verify_attachments(state.folder, state.election, step)
 
@@ -369,11 +366,11 @@ def _audit_end(report: Report, state: AuditState) -> None:
     if closing is None:
         return
     with report.step("The bureau has adopted the minutes", "MIN ACT") as step:
-        with step.finding(file_names.MINUTES):
-            state.minutes = folder.read(file_names.MINUTES, MinutesAct)
+        with step.finding(paths.MINUTES):
+            state.minutes = folder.read(paths.MINUTES, MinutesAct)
             verify_minutes_act(folder, election, closing, state.minutes, signed=False)
             verify_not_withdrawn(MINUTES, state.minutes, state.withdrawn)
-        audit_bureau_signatures(election, {file_names.MINUTES: state.minutes}, step)
+        audit_bureau_signatures(election, {paths.MINUTES: state.minutes}, step)
         state.destroyed = audit_destructions(folder, election, step)
     with report.step("The record is complete and ended", "END") as step:
         audit_end(folder, election, step)

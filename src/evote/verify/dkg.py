@@ -9,7 +9,7 @@ from __future__ import annotations
 from evote.errors import VerificationError
 from evote.phrases import Phrase
 from evote.protocol.keys import verify_circle
-from evote.record import file_names
+from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, KeyRecord
 from evote.verify.options import AuditState
@@ -41,8 +41,8 @@ def audit_circle(report: Report, state: AuditState, step: Step) -> None:
     The file is only the participants' statement: nobody can prove that there was no dealer.
     """
     election = state.election
-    with step.finding(file_names.CIRCLE):
-        circle = state.folder.read(file_names.CIRCLE, CircleRecord) if election.keys.is_distributed else None
+    with step.finding(paths.CIRCLE):
+        circle = state.folder.read(paths.CIRCLE, CircleRecord) if election.keys.is_distributed else None
         verify_sealed_circle(election, circle)
         if circle is None:
             return

@@ -20,7 +20,7 @@ from evote.proofs.decryption import DecryptionProof, DecryptionStatement, decryp
 from evote.proofs.opening import decode_counts
 from evote.proofs.selection import SelectionProof, SelectionStatement, selection_challenge
 from evote.protocol.sums import expected_sums, needs_opening, opening_statement, share_item
-from evote.record import file_names
+from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Result, Sum
 from evote.verify.file_inventory import file_digest
@@ -44,8 +44,8 @@ def equation_values(rule: str, report: Report, state: AuditState) -> Iterator[Na
 def _seal_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     seal = state.election.seal
     yield "SHA-256 of seal.json, the election id", state.election.id
-    digests = dict(zip(file_names.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True))
-    for name, sealed in (digests | ({file_names.CIRCLE: seal.circle} if seal.circle else {})).items():
+    digests = dict(zip(paths.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True))
+    for name, sealed in (digests | ({paths.CIRCLE: seal.circle} if seal.circle else {})).items():
         yield f"{name}, as sealed", sealed
         yield f"SHA-256 of {name}", file_digest(state.folder, name)
 
@@ -107,7 +107,7 @@ def _sum_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     for unit, total in _recomputed_sums(state).items():
         yield f"{unit}: units, ballots, weight", f"{', '.join(total.units)}; {total.ballots}; {total.weight}"
         yield f"C_{unit}, recomputed", total.ciphertext
-        yield f"C_{unit}, published", state.folder.read(file_names.sum_path(unit), Sum).ciphertext
+        yield f"C_{unit}, published", state.folder.read(paths.sum_path(unit), Sum).ciphertext
 
 
 def _example_share(
@@ -143,7 +143,7 @@ def _verification_key_values(state: AuditState, subject: str) -> Iterator[NamedV
 def _decrypted_sums(state: AuditState) -> Iterator[tuple[str, Sum, Result]]:
     for unit, total in _recomputed_sums(state).items():
         if needs_opening(total):
-            yield unit, total, state.folder.read(file_names.result_path(unit), Result)
+            yield unit, total, state.folder.read(paths.result_path(unit), Result)
 
 
 def _opening_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:

@@ -12,7 +12,7 @@ from collections.abc import Container, Iterator
 from evote.board.operations_journal import read_chain
 from evote.board.pending_acts import CLOSE, OPEN, amendment_name
 from evote.errors import BoardInconsistency, VerificationError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.amendments import Amendment
 from evote.record.events import withdrawal
 from evote.record.log_entry import Kind
@@ -30,8 +30,8 @@ def audit_events(report: Report, state: AuditState) -> None:
     """
     alerts, found, withdrawn = 0, [], []
     with report.step("The operations are chained, in the order of the log", "EVT") as step:
-        with step.finding(file_names.EVENTS, "EVT-1"):
-            for event, data in read_chain(state.folder.path / file_names.EVENTS):
+        with step.finding(paths.EVENTS, "EVT-1"):
+            for event, data in read_chain(state.folder.path / paths.EVENTS):
                 alerts += event.operation == "alert"
                 withdrawn.append(event.detail if event.operation == "act-withdrawn" else "")
                 found.append(hashlib.sha256(data).digest())
@@ -41,7 +41,7 @@ def audit_events(report: Report, state: AuditState) -> None:
         for kind, name, act in _withdrawable_acts(state):
             events = state.kinds_before(kind, act.digest()).count(Kind.EVENT)
             with step.finding(
-                file_names.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
+                paths.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
             ):
                 verify_not_withdrawn(name, act, state.withdrawn[:events])
         step.count = len(found)

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 
 from evote.board.record_folder import RecordFolder
 from evote.errors import BoardInconsistency, VerificationError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.log_tiles import CHECKPOINT, is_tile_path
@@ -21,13 +21,13 @@ from evote.storage.location import name_below
 from evote.verify.report import Step
 
 _SINGLE_FILES = {
-    Kind.SEAL: file_names.SEAL,
-    Kind.OPEN: file_names.OPEN,
-    Kind.CLOSE: file_names.CLOSE,
-    Kind.END: file_names.END,
+    Kind.SEAL: paths.SEAL,
+    Kind.OPEN: paths.OPEN,
+    Kind.CLOSE: paths.CLOSE,
+    Kind.END: paths.END,
 }
 _TALLY_FOLDERS = {Kind.SUM: "sums", Kind.SHARE: "shares", Kind.RESULT: "results"}
-_FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: file_names.EVENTS, Kind.AMEND: file_names.AMENDMENTS}
+_FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: paths.EVENTS, Kind.AMEND: paths.AMENDMENTS}
 
 
 def file_digest(folder: RecordFolder, name: str) -> bytes:
@@ -44,7 +44,7 @@ def verify_known_files(folder: RecordFolder, election: PublicElection, step: Ste
     for entry in walk_files(folder.path):
         name = name_below(folder.path, entry.path)
         of_log = name.startswith(("tile/", "ballots/"))
-        possible = of_log or name in known or file_names.is_numbered_path(name)
+        possible = of_log or name in known or paths.is_numbered_path(name)
         if not possible or entry.kind != "file":
             with step.finding(name):
                 raise VerificationError(
@@ -58,36 +58,25 @@ def is_known_file(election: PublicElection, name: str) -> bool:
 
     Spec: REC-1
     """
-    known = name == CHECKPOINT or is_tile_path(name) or file_names.is_numbered_path(name)
+    known = name == CHECKPOINT or is_tile_path(name) or paths.is_numbered_path(name)
     return known or name in _possible_files(election)
 
 
 def _possible_files(election: PublicElection) -> Iterator[str]:
     """Yield the names that this election's record may hold, apart from log files and numbered files."""
     manifest = election.manifest
-    yield from (
-        file_names.SEAL,
-        *file_names.SET_UP_FILES,
-        file_names.README,
-        file_names.OPEN,
-        file_names.CLOSE,
-        file_names.END,
-    )
-    yield from (
-        file_names.CLOSING_CHECKPOINT,
-        file_names.MINUTES,
-        *[file_names.CIRCLE] * election.keys.is_distributed,
-    )
-    yield from (file_names.destruction_path(trustee.id) for trustee in election.keys.trustees)
+    yield from (paths.SEAL, *paths.SET_UP_FILES, paths.README, paths.OPEN, paths.CLOSE, paths.END)
+    yield from (paths.CLOSING_CHECKPOINT, paths.MINUTES, *[paths.CIRCLE] * election.keys.is_distributed)
+    yield from (paths.destruction_path(trustee.id) for trustee in election.keys.trustees)
     for contest in manifest.contests:
-        yield file_names.seats_path(contest.id)
-        yield file_names.minutes_path(contest.id)
-    yield from map(file_names.lots_path, manifest.questions)
-    yield from (file_names.profession_path(file.file) for file in manifest.attachments)
+        yield paths.seats_path(contest.id)
+        yield paths.minutes_path(contest.id)
+    yield from map(paths.lots_path, manifest.questions)
+    yield from (paths.profession_path(file.file) for file in manifest.attachments)
     for name in election.sum_names:
-        yield file_names.sum_path(name)
-        yield file_names.result_path(name)
-        yield from (file_names.share_path(name, trustee.id) for trustee in election.keys.trustees)
+        yield paths.sum_path(name)
+        yield paths.result_path(name)
+        yield from (paths.share_path(name, trustee.id) for trustee in election.keys.trustees)
 
 
 def verify_entries(
@@ -129,13 +118,13 @@ def verify_attachments(folder: RecordFolder, election: PublicElection, step: Ste
     Spec: REC-4, REC-5
     """
     professions = {
-        file_names.profession_path(profession.file): profession.digest
+        paths.profession_path(profession.file): profession.digest
         for profession in election.manifest.attachments
     }
     for name, digest in professions.items():
         with step.finding(name):
             if file_digest(folder, name) != digest:
                 raise VerificationError("The file is not the one that was sealed.", check="REC-4")
-    with step.finding(file_names.README):
-        if folder.bytes_of(file_names.README) != file_names.README_TEXT:
+    with step.finding(paths.README):
+        if folder.bytes_of(paths.README) != paths.README_TEXT:
             raise VerificationError("The note to the reader was altered.", check="REC-5")

@@ -13,7 +13,7 @@ from typing import Final
 from evote.board.record_folder import RecordFolder
 from evote.errors import CouldNotCheck, VerificationError
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.log_tiles import is_tile_path
 from evote.storage.files import holds, is_link
 from evote.verify.report import Finding, Report
@@ -33,9 +33,7 @@ def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) 
             check="ANS-1",
         )
     causes = [
-        finding
-        for finding in report.failures
-        if (finding.check, finding.subject) != ("EVT-1", file_names.EVENTS)
+        finding for finding in report.failures if (finding.check, finding.subject) != ("EVT-1", paths.EVENTS)
     ]
     if causes and all(_is_from_unfinished_publication(folder, finding) for finding in causes):
         raise folder.unfinished()
@@ -46,7 +44,7 @@ def _is_from_unfinished_publication(folder: RecordFolder, finding: Finding) -> b
     private, name = folder.office_private, finding.subject
     if finding.check not in ("BRD-14", "REC-3") or private is None or not folder.has(name):
         return False
-    if name.startswith(f"{file_names.EVENTS}/"):
+    if name.startswith(f"{paths.EVENTS}/"):
         with suppress(VerificationError):
             return holds(private / name, folder.bytes_of(name))
     return is_tile_path(name) and not is_link(folder.path / name)

@@ -15,7 +15,7 @@ from evote.manifest.anonymity import FEW, describe_exposed_voters
 from evote.manifest.motions import abstention_options
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable, utc
-from evote.record import file_names
+from evote.record import paths
 from evote.record.incidents import Incident, incidents
 from evote.record.tally import AnyOutcome, Result
 from evote.seats.mandates import double_mandates
@@ -101,7 +101,7 @@ def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
         stray = 0
         for unit in election.manifest.units_of(contest.id):
             for name, planned in election.plan(contest.id).sums_of(unit.id).items():
-                if () in planned.labels and state.folder.has(path := file_names.result_path(name)):
+                if () in planned.labels and state.folder.has(path := paths.result_path(name)):
                     counters = zip(planned.labels, state.folder.read(path, Result).counts, strict=True)
                     stray += sum(count for label, count in counters if not label)
         if stray:

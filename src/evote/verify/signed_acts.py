@@ -19,7 +19,7 @@ from evote.manifest import Manifest, Timetable
 from evote.plurals import ballots_in_words, marks_in_words
 from evote.protocol.sums import ClosingPoint
 from evote.protocol.unit_tally import UnitTally, verify_marks
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import BallotsHead, Closing, ContestTurnout, Opening, RegisterAct, turnout_span
 from evote.record.amendments import BEFORE_CLOSING, Amendment
 from evote.record.election import PublicElection
@@ -201,7 +201,7 @@ def audit_amendments(
             before.setdefault(digest, set(seen))
     checks, valid = election.course(), 0
     for number, act in enumerate(election.amendments, 1):
-        with step.finding(file_names.amendment_path(number)):
+        with step.finding(paths.amendment_path(number)):
             next(checks)
             verify_amendment_in_time(act, before.get(act.digest(), ()))
             valid = number
@@ -283,13 +283,13 @@ def audit_closing_checkpoint(
 
     Spec: ACT-5, ACT-6, WIT-3
     """
-    with step.finding(file_names.CLOSING_CHECKPOINT, "ACT-5"):
+    with step.finding(paths.CLOSING_CHECKPOINT, "ACT-5"):
         saved = folder.closing_checkpoint(election)
         if (saved.size, saved.root) != (point.size, point.root):
             raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
-    with step.finding(file_names.CLOSING_CHECKPOINT, "ACT-6"):
+    with step.finding(paths.CLOSING_CHECKPOINT, "ACT-6"):
         # An invalid cosignature is refused at any stage.
-        found = count_cosignatures(folder, election.manifest, file_names.CLOSING_CHECKPOINT)
+        found = count_cosignatures(folder, election.manifest, paths.CLOSING_CHECKPOINT)
         if report.until in ("closed", "end"):
             verify_cosigned(folder, election.manifest)
             if election.manifest.witnesses and not step.failures:
@@ -305,7 +305,7 @@ def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: R
         found = count_cosignatures(folder, election.manifest, CHECKPOINT)
         if election.manifest.witnesses and report.until in ("sealed", "open"):
             report.note("Witnesses: {found}.", found=found.phrase)
-            if not found.complete and folder.has(file_names.OPEN):
+            if not found.complete and folder.has(paths.OPEN):
                 report.note(
                     "Too few witnesses vouch for this log: others may be shown another history. Ask them."
                 )

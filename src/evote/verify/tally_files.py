@@ -23,7 +23,7 @@ from evote.protocol.sums import (
     verify_quorum,
     verify_result,
 )
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
 from evote.record.election import PublicElection
 from evote.record.key_share import ShareDestruction, verify_statement
@@ -38,7 +38,7 @@ from evote.verify.signed_acts import verify_bureau_signatures
 def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> None:
     """Compare the published encrypted sums with those recomputed from the ballots (SUM-3)."""
     published = folder.names_in("sums")
-    expected = {file_names.sum_path(unit): total for unit, total in sums.items()}
+    expected = {paths.sum_path(unit): total for unit, total in sums.items()}
     for name in sorted({*published, *expected}):
         with step.finding(name):
             if name not in expected:
@@ -60,7 +60,7 @@ def audit_shares(
     for name in folder.names_in("shares"):
         with step.finding(name):
             share = folder.read(name, DecryptionShare)
-            if file_names.share_path(share.unit, share.trustee) != name:
+            if paths.share_path(share.unit, share.trustee) != name:
                 raise VerificationError("The share is filed under another name.", check="SHR-1")
             shares.append(share)
     invalid = find_invalid_shares(election, sums, shares)
@@ -68,7 +68,7 @@ def audit_shares(
         step.fail(error)
     valid = [share for share in shares if (share.unit, share.trustee) not in invalid]
     for unit, total in sums.items():
-        with step.finding(file_names.sum_path(unit)):
+        with step.finding(paths.sum_path(unit)):
             verify_quorum(election, total, valid)
     return key_holders(election, valid)
 
@@ -82,7 +82,7 @@ def audit_results(
     """
     results = {}
     for unit, total in sums.items():
-        name = file_names.result_path(unit)
+        name = paths.result_path(unit)
         with step.finding(name):
             result = folder.read(name, Result)
             verify_result(election, total, result)
@@ -90,9 +90,9 @@ def audit_results(
     for group in (
         candidate for candidate in opened_group_sums(election, sums, results) if candidate.version > 1
     ):
-        with step.finding(file_names.result_path(group.unit)):
+        with step.finding(paths.result_path(group.unit)):
             verify_counters(election, group, results)
-    for name in set(folder.names_in("results")) - {file_names.result_path(unit) for unit in sums}:
+    for name in set(folder.names_in("results")) - {paths.result_path(unit) for unit in sums}:
         with step.finding(name):
             raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")
     return count_contests(election, sums, results)
@@ -100,8 +100,8 @@ def audit_results(
 
 def read_ties(folder: RecordFolder, contest: AnyContest) -> dict[str, Drawing]:
     """Return the untrusted drawings of lots that broke a contest's ties, by the name of their question."""
-    paths = {name: file_names.lots_path(name) for name in contest.by_name}
-    return {name: folder.read(path, Drawing) for name, path in paths.items() if folder.has(path)}
+    lots_paths = {name: paths.lots_path(name) for name in contest.by_name}
+    return {name: folder.read(path, Drawing) for name, path in lots_paths.items() if folder.has(path)}
 
 
 def audit_outcomes(
@@ -119,14 +119,14 @@ def audit_outcomes(
     outcomes: dict[str, AnyOutcome] = {}
     for counted in counting_order(counts, outcomes):
         contest, seats = counted.contest, None
-        with step.finding(file_names.seats_path(contest.id)):
+        with step.finding(paths.seats_path(contest.id)):
             drawings = read_ties(folder, contest)
             seats = outcomes[contest.id] = derive_outcome(election, counted, drawings, outcomes)
             ties |= drawings
-            if folder.read(file_names.seats_path(contest.id), type(seats)) != seats:
+            if folder.read(paths.seats_path(contest.id), type(seats)) != seats:
                 raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
-        with step.finding(file_names.minutes_path(contest.id)):
-            minutes = folder.read(file_names.minutes_path(contest.id), minutes_kind(contest))
+        with step.finding(paths.minutes_path(contest.id)):
+            minutes = folder.read(paths.minutes_path(contest.id), minutes_kind(contest))
             if seats is not None and minutes != derive_minutes(election, contest, course, seats):
                 raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
     # The digest that was read aloud for several drawings has them in the order of the contests (LOT-8).
@@ -139,9 +139,7 @@ def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[Co
     Spec: MIN-2
     """
     return tuple(
-        ContestMinutes.make(
-            contest=contest.id, digest=file_digest(folder, file_names.minutes_path(contest.id))
-        )
+        ContestMinutes.make(contest=contest.id, digest=file_digest(folder, paths.minutes_path(contest.id)))
         for contest in election.manifest.contests
     )
 
@@ -167,7 +165,7 @@ def verify_minutes_act(
 
 
 def _is_exempt_from_end(name: str) -> bool:
-    return name in (CHECKPOINT, file_names.END) or name.startswith(("tile/", "ballots/"))
+    return name in (CHECKPOINT, paths.END) or name.startswith(("tile/", "ballots/"))
 
 
 def committed_files(folder: RecordFolder) -> tuple[FileDigest, ...]:
@@ -184,8 +182,8 @@ def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> Non
 
     Spec: END-2
     """
-    with step.finding(file_names.END):
-        end = folder.read(file_names.END, End)
+    with step.finding(paths.END):
+        end = folder.read(paths.END, End)
         if end.election != election.id:
             raise VerificationError("The record's end belongs to another election.", check="END-2")
         if end.files != (found := committed_files(folder)):
@@ -203,11 +201,11 @@ def audit_destructions(folder: RecordFolder, election: PublicElection, step: Ste
     Spec: KEY-12
     """
     names = []
-    for name in folder.names_in(file_names.DESTROYED):
+    for name in folder.names_in(paths.DESTROYED):
         with step.finding(name):
             statement = folder.read(name, ShareDestruction)
             verify_statement(election.keys, election.id, statement, check="KEY-12")
-            if file_names.destruction_path(statement.trustee) != name:
+            if paths.destruction_path(statement.trustee) != name:
                 raise VerificationError("The statement is filed under another name.", check="KEY-12")
             names.append(election.keys.trustee(statement.trustee)[1].name)
     return tuple(names)

@@ -19,7 +19,7 @@ from starlette.types import Receive, Scope, Send
 from evote.board.record_folder import RecordFolder
 from evote.encoding import Document, encode_base64url
 from evote.errors import WrongFile
-from evote.record import file_names
+from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrow_tile, widen_path
 from evote.storage.files import open_plain
@@ -31,9 +31,7 @@ from evote.web.service import CurrentService
 router = APIRouter(tags=["files"])
 RecordName = Annotated[str, Path(max_length=200, examples=["checkpoint", "tile/0/000"])]
 _CHUNK: Final = 1 << 16
-_SEALED_FILES: Final = frozenset(
-    {file_names.SEAL, *file_names.SET_UP_FILES, file_names.CIRCLE, file_names.README}
-)
+_SEALED_FILES: Final = frozenset({paths.SEAL, *paths.SET_UP_FILES, paths.CIRCLE, paths.README})
 _CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
 _REVALIDATE: Final = "public, no-cache"
 _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
@@ -103,14 +101,14 @@ async def record_file(service: CurrentService, request: Request, name: RecordNam
     election = await service.election()
     if not is_known_file(election, name):
         raise NotFound
-    always_public = name in _SEALED_FILES or name.startswith(("professions/", f"{file_names.AMENDMENTS}/"))
+    always_public = name in _SEALED_FILES or name.startswith(("professions/", f"{paths.AMENDMENTS}/"))
     public = always_public or await service.is_public(record=True)
     if not public:
         await service.verify_bureau(request)
     file, size = await service.read_log(_open, service.folder(), name)
     headers = {"Content-Length": str(size), "Cache-Control": _caching(name) if public else "no-store"}
     kind = "application/json" if name.endswith(".json") else "application/octet-stream"
-    if name in (CHECKPOINT, file_names.CLOSING_CHECKPOINT):
+    if name in (CHECKPOINT, paths.CLOSING_CHECKPOINT):
         kind = "text/plain; charset=utf-8"
     return _OpenFileResponse(file, kind, headers)
 

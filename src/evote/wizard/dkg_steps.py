@@ -28,7 +28,7 @@ from evote.office.ceremony.share_files import destroy_share_file
 from evote.office.ceremony.share_handover import read_share_files, write_share
 from evote.params import ParameterSet
 from evote.phrases import Phrase, printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord
 from evote.storage.files import exists, is_file, paths_in, read_document, write_durably
@@ -182,7 +182,7 @@ def _show_attempt_fingerprint(party: TranscriptVerifier) -> None:
 
 def _store_result(directory: Path, result: DkgResult, actor: str) -> None:
     """Save the public key and the participants' signatures, and the encrypted subshares if a trustee is absent."""
-    beside = {file_names.CIRCLE: result.circle.to_bytes()}
+    beside = {paths.CIRCLE: result.circle.to_bytes()}
     beside |= {SENT_FILE: result.sent.to_bytes()} if result.sent.invitation.absent else {}
     save_deal(directory, result.keys, actor=actor, beside=beside)
 
@@ -352,8 +352,8 @@ def prepare_absent_keys(directory: Path, draft: Draft, trustee: str, code: str, 
 
 def read_absent_keys(folder: Path) -> list[AbsentTrusteeKeys]:
     """Read the public keys of absent trustees from a copy of the election, or from one file."""
-    paths = [folder] if is_file(folder) else paths_in(folder / ABSENT_KEYS_FOLDER, "*.json")
-    if not paths:
+    key_paths = [folder] if is_file(folder) else paths_in(folder / ABSENT_KEYS_FOLDER, "*.json")
+    if not key_paths:
         raise StateError(
             "{folder} holds no keys of an absent trustee.", folder=printable(folder), check="DKG-1"
         )

@@ -21,7 +21,7 @@ from evote.office.count.decryption_shares import trustees_with_valid_shares
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.protocol.sums import needs_opening
-from evote.record import file_names
+from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum import advances_quorum, describe_need, describe_replacements
@@ -150,7 +150,7 @@ class TallySession:
             (LATER, quit_session),
         ]
         found = count_cosignatures(
-            RecordFolder(self.office.record), self.election.manifest, file_names.CLOSING_CHECKPOINT
+            RecordFolder(self.office.record), self.election.manifest, paths.CLOSING_CHECKPOINT
         )
         return GuidedStep(
             title=Phrase("The witnesses of the closing"),

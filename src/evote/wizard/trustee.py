@@ -29,7 +29,7 @@ from evote.office.trustee import (
 )
 from evote.phrases import Phrase, printable
 from evote.protocol.sums import VerifiedClosing
-from evote.record import file_names
+from evote.record import paths
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file, is_folder
@@ -77,7 +77,7 @@ def run_trustee_session(directory: Path, ui: WizardUI) -> None:
 def _run_session(directory: Path) -> None:
     """Ask for the share file and perform its duties; before a dealerless key is sealed, offer a menu instead."""
     record = ElectionFolder(directory).record
-    sealed = record.has(file_names.SEAL)
+    sealed = record.has(paths.SEAL)
     mode = record.election().manifest.mode if sealed else read_draft(directory).mode
     description = Phrase(
         "On this machine you carry out your own tasks, alone with your share and your code. Everything "

@@ -10,7 +10,7 @@ import pytest
 from evote.board import Kind
 from evote.board.operations_journal import Journal, read_chain
 from evote.errors import EncodingError, StateError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.events import Event
 from evote.storage.files import (
     write_durably,
@@ -106,13 +106,13 @@ def test_damaged_journal_is_rejected_until_repaired(journal, number, fault) -> N
 
 
 def test_nearly_full_journal_reserves_space_for_bureau_acts(journal, monkeypatch) -> None:
-    monkeypatch.setattr(file_names, "MAX_EVENTS", 1003)
+    monkeypatch.setattr(paths, "MAX_EVENTS", 1003)
     for _ in range(3):
         journal.record("integrity-checked", actor="a", now=60)
     with refused(StateError, "EVT-2"):
         journal.record("integrity-checked", actor="a", now=60)
     assert journal.record("closed", actor="a", now=60).number == 4
-    monkeypatch.setattr(file_names, "MAX_EVENTS", 4)
+    monkeypatch.setattr(paths, "MAX_EVENTS", 4)
     with refused(StateError, "EVT-2"):
         journal.record("closed", actor="a", now=60)
 
@@ -151,7 +151,7 @@ def test_journal_events_are_published_to_log_once_and_in_order(world) -> None:
     made = filled(Journal(world.private))
     assert world.publish_events() == 4
     assert world.publish_events() == 0
-    assert [one for one, _ in read_chain(world.record.path / file_names.EVENTS)] == made
+    assert [one for one, _ in read_chain(world.record.path / paths.EVENTS)] == made
     assert logged(world) == [one.digest() for one in made]
 
 
@@ -182,6 +182,6 @@ def test_journal_rollback_blocks_event_publication(world, kept) -> None:
     with refused(StateError, "EVT-1"):
         world.publish_events()
     for path in whole:
-        path.write_bytes((world.record.path / file_names.EVENTS / path.name).read_bytes())
+        path.write_bytes((world.record.path / paths.EVENTS / path.name).read_bytes())
     journal.record("settled", actor="a", now=600)
     assert world.publish_events() == 1

@@ -30,7 +30,7 @@ from evote.errors import (
     VerificationError,
 )
 from evote.manifest import Manifest
-from evote.record import file_names
+from evote.record import paths
 from evote.storage.files import write_durably
 from evote.storage.key_files import load_key
 from evote.verify import audit_record
@@ -125,8 +125,8 @@ def test_witnesses_cosign_each_new_checkpoint_once(scene) -> None:
     scene.ask()  # nobody is asked who has cosigned
     assert [len(one) for one in scene.seen] == before
     scene.world.close()
-    assert scene.ask().cosigned.path == file_names.CLOSING_CHECKPOINT
-    assert scene.present() == scene.present(file_names.CLOSING_CHECKPOINT) == NAMES
+    assert scene.ask().cosigned.path == paths.CLOSING_CHECKPOINT
+    assert scene.present() == scene.present(paths.CLOSING_CHECKPOINT) == NAMES
     assert audit_record(scene.record.path, until="closed").verified
 
 
@@ -315,7 +315,7 @@ def test_cosignatures_imported_from_files_reach_witness_quorum(scene, tmp_path) 
     assert caught.value.check == "ACT-6"
     assert NAMES[1] in str(caught.value)
     assert import_cosignatures(record, scene.manifest, private, note) == (
-        file_names.CLOSING_CHECKPOINT,
+        paths.CLOSING_CHECKPOINT,
         CHECKPOINT,
     )
     assert import_cosignatures(record, scene.manifest, private, note) == ()  # all of it was there
@@ -324,7 +324,7 @@ def test_cosignatures_imported_from_files_reach_witness_quorum(scene, tmp_path) 
     bare = cosign_record(scene.witness(1), record, election).rpartition(b"\n\n")[2]
     assert import_cosignatures(record, scene.manifest, private, b"noise\n" + bare)
     verify_cosigned(record, scene.manifest)
-    assert scene.present(file_names.CLOSING_CHECKPOINT) == scene.present() == NAMES[:2]
+    assert scene.present(paths.CLOSING_CHECKPOINT) == scene.present() == NAMES[:2]
 
 
 def test_importing_unknown_stale_or_malformed_cosignatures_is_rejected(scene, tmp_path) -> None:
@@ -365,8 +365,8 @@ def test_imported_cosignatures_for_two_checkpoints_go_to_matching_checkpoint(sce
     both = cosign_record(scene.witness(2), scene.record, scene.world.election)
     assert both.count(b"\n\n") == 2
     changed = import_cosignatures(scene.record, scene.manifest, scene.world.private, both)
-    assert changed == (file_names.CLOSING_CHECKPOINT, CHECKPOINT)
-    assert scene.present(file_names.CLOSING_CHECKPOINT) == NAMES
+    assert changed == (paths.CLOSING_CHECKPOINT, CHECKPOINT)
+    assert scene.present(paths.CLOSING_CHECKPOINT) == NAMES
     assert scene.present() == NAMES[2:]
 
 
@@ -376,12 +376,12 @@ def test_closing_checkpoint_takes_no_cosignature_after_record_has_ended(scene) -
         note = cosign_record(scene.witness(n), scene.record, scene.world.election)
         import_cosignatures(scene.record, scene.manifest, scene.world.private, note)
     late = cosign_record(scene.witness(2), scene.record, scene.world.election)
-    closing = (scene.record.path / file_names.CLOSING_CHECKPOINT).read_bytes()
-    write_durably(scene.record.path / file_names.END, b"{}")
+    closing = (scene.record.path / paths.CLOSING_CHECKPOINT).read_bytes()
+    write_durably(scene.record.path / paths.END, b"{}")
     import_cosignatures(scene.record, scene.manifest, scene.world.private, late)
-    assert (scene.record.path / file_names.CLOSING_CHECKPOINT).read_bytes() == closing
+    assert (scene.record.path / paths.CLOSING_CHECKPOINT).read_bytes() == closing
     scene.ask()
-    assert (scene.record.path / file_names.CLOSING_CHECKPOINT).read_bytes() == closing
+    assert (scene.record.path / paths.CLOSING_CHECKPOINT).read_bytes() == closing
 
 
 @pytest.mark.parametrize("status", [409, 422])

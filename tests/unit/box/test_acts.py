@@ -22,7 +22,7 @@ from evote.crypto.signed_notes import NoteKey, open_note
 from evote.errors import EvoteError, NotOpen, StateError, StorageError
 from evote.office.setup import folder
 from evote.office.setup.sealing import seal_election
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Opening
 from evote.verify import audit_record
 from evote.verify.signed_acts import verify_opening_act
@@ -266,7 +266,7 @@ def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) 
         publish_rest(context)
     if steps > 2:
         act = open_close._make_closing(context, build_unit_trees(context), context.clock())
-        context.record.write(file_names.CLOSE, act)
+        context.record.write(paths.CLOSE, act)
         assert box.phase == Phase.CLOSED
     if steps > 3 and act:
         with context.log() as log:
@@ -277,7 +277,7 @@ def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) 
     world.clock.now += 60
     closed = world.enter().close_vote()
     assert act in (None, closed)
-    assert context.record.read(file_names.CLOSE, Closing) == closed
+    assert context.record.read(paths.CLOSE, Closing) == closed
     assert audit_record(world.record, until="closed").verified
 
 
@@ -286,7 +286,7 @@ def test_lost_closing_checkpoint_is_rebuilt_despite_later_log_entries(world: Wor
     box, context = world.enter(), world.context()
     _vote(box)
     act = box.close_vote()
-    (world.record / file_names.CLOSING_CHECKPOINT).unlink()  # as if the process had died before it was kept
+    (world.record / paths.CLOSING_CHECKPOINT).unlink()  # as if the process had died before it was kept
     record_operation(context, "integrity-checked")
     assert world.enter().close_vote() == act
     assert audit_record(world.record, until="closed").verified
@@ -339,7 +339,7 @@ def test_closing_act_contains_hourly_turnout(world: World) -> None:
 
 @pytest.mark.on_disk
 def test_stored_opening_act_has_time_of_opening(world: World) -> None:
-    assert world.context().record.read(file_names.OPEN, Opening).time == OPENS + 60
+    assert world.context().record.read(paths.OPEN, Opening).time == OPENS + 60
 
 
 def test_assert_empty_fails_once_voter_has_connected(world: World) -> None:

@@ -17,7 +17,7 @@ from evote.manifest import Software
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.setup.sealing import seal_election
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import HoursChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing
@@ -184,7 +184,7 @@ def test_signed_opening_is_rejected_if_voter_connected_or_draft_changed(
         _edit(world, "Démonstration", "Une autre")
     with refused(StateError, "ACT-2"):
         box.open_vote()
-    assert not (world.record / file_names.OPEN).exists()
+    assert not (world.record / paths.OPEN).exists()
 
 
 # Closing
@@ -260,7 +260,7 @@ def test_signed_closing_that_contradicts_register_is_rejected(world: World) -> N
     world.sign("close")
     with refused(StateError, "ACT-3"):
         box.close_vote()
-    assert not (world.record / file_names.CLOSE).exists()
+    assert not (world.record / paths.CLOSE).exists()
     withdraw_act(world.directory, "close", now=world.clock.now)  # though a quorum has signed it
     assert box.propose_closing().marks == act.marks
 
@@ -409,4 +409,4 @@ def test_forged_signatures_embedded_in_act_are_rejected(world: World) -> None:
     folder.path("close").write_bytes(act.replace(signatures=forged).to_bytes())
     with refused(StateError, "ACT-8", "close"):
         world.enter().close_vote()
-    assert not (world.record / file_names.CLOSE).exists()
+    assert not (world.record / paths.CLOSE).exists()

@@ -13,7 +13,7 @@ from evote.errors import AlreadyVoted, FaultyBoard, InvalidProposal, NotOpen, St
 from evote.manifest import Software
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.amendments import apply_amendment, propose_change, propose_reference_key
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.storage import copy_files
@@ -124,7 +124,7 @@ def test_closing_before_extended_closing_time_is_flagged_early(world) -> None:
     assert box.close_vote().early
     assert failures(world, "closed") == []
     record = RecordFolder(world.record)
-    assert record.read(file_names.CLOSE, Closing).time == LATER - 1
+    assert record.read(paths.CLOSE, Closing).time == LATER - 1
 
 
 def test_real_vote_cannot_close_before_extended_closing_time(world_of, sealed_for_real) -> None:
@@ -157,7 +157,7 @@ def test_vote_extension_is_rejected_from_closing_time_on(world) -> None:
     ):
         with refused(StateError, "AMD-1"):
             step()
-    assert not exists(world.record / file_names.AMENDMENTS)
+    assert not exists(world.record / paths.AMENDMENTS)
     apply_amendment(world.directory, actor="bea", now=CLOSES - 1)
     assert world.enter().public.timetable.closes == LATER
 

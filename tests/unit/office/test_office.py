@@ -14,7 +14,7 @@ from evote.manifest import Draft
 from evote.office import Agenda
 from evote.office import office as office_module
 from evote.office.trustee import Duty
-from evote.record import file_names
+from evote.record import paths
 from evote.software import software
 from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import exists, write_durably
@@ -143,7 +143,7 @@ def test_minutes_of_tampered_record_are_marked_not_verified(tmp_path: Path) -> N
     world.tally()
     office = Office(world.folder)
     assert office.write_minutes(tmp_path / "right.html", language="en").verified
-    (world.record.path / file_names.README).write_text("changed")
+    (world.record.path / paths.README).write_text("changed")
     assert not office.write_minutes(tmp_path / "wrong.html", language="en").verified
     kept = office.write_minutes(tmp_path / "right.html", language="en")
     assert "NOT VERIFIED" not in (tmp_path / "right.html").read_text()

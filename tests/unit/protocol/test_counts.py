@@ -8,7 +8,7 @@ import pytest
 from evote.errors import EncodingError, InvalidProof, TallyMismatch, VerificationError
 from evote.manifest import Drawing, verify_drawing
 from evote.protocol.sums import share_item, verify_counters, verify_result
-from evote.record import file_names
+from evote.record import paths
 from evote.record.tally import DecryptionShare, QuestionsRecord, Result
 from evote.verify import verify_closing
 from records.honest import questions
@@ -21,14 +21,14 @@ def counted():
     world = questions(in_memory())
     world.finish()
     sums = verify_closing(world.record.path).sums
-    return world, sums, {name: world.record.read(file_names.result_path(name), Result) for name in sums}
+    return world, sums, {name: world.record.read(paths.result_path(name), Result) for name in sums}
 
 
 def test_question_tallies_over_several_sums_and_units_match_cast_votes(counted) -> None:
     world, sums, _ = counted
     assert list(sums) == ["council-all", "council-all.2", "names-x", "names-y", "meeting-all"]
     council, names, meeting = (
-        world.record.read(file_names.seats_path(one.id), QuestionsRecord).questions
+        world.record.read(paths.seats_path(one.id), QuestionsRecord).questions
         for one in world.election.manifest.contests
     )
     assert (council[0].votes, council[0].struck[:2]) == (
@@ -77,13 +77,13 @@ def test_tally_documents_of_question_contests_require_version_2(counted) -> None
     world, sums, results = counted
     with refused(TallyMismatch, "RES-1"):
         verify_result(world.election, sums["names-x"], results["names-x"].replace(version=1))
-    share = world.record.read(file_names.share_path("names-x", "roux"), DecryptionShare)
+    share = world.record.read(paths.share_path("names-x", "roux"), DecryptionShare)
     with refused(VerificationError, "SHR-1"):
         share_item(world.election, sums["names-x"], share.replace(version=1))
     for document in (sums["council-all.2"], results["council-all.2"], results["names-x"].replace(counts=[1])):
         with refused(EncodingError, "ENC-5"):
             document.replace(version=1)
-    drawing = world.record.read(file_names.lots_path("names.q"), Drawing)
+    drawing = world.record.read(paths.lots_path("names.q"), Drawing)
     of_lists = drawing.subject.replace(contest="names")
     by_hand = drawing.replace(subject=of_lists, method="by-hand", attempts=(), witnesses=["Ada"])
     verify_drawing(by_hand.replace(version=1), of_lists)

@@ -7,7 +7,7 @@ import pytest
 
 from evote.errors import EncodingError, VerificationError
 from evote.params import MAX_AMENDMENTS
-from evote.record import file_names
+from evote.record import paths
 from evote.record.events import ChainHead, Event
 from support.forgery import refused
 
@@ -27,7 +27,7 @@ def test_consecutive_events_extend_hash_chain() -> None:
 def test_event_with_wrong_number_previous_hash_or_time_is_rejected(change) -> None:
     end = ChainHead().after(FIRST)
     end.after(SECOND)
-    with refused(VerificationError, "EVT-1", file_names.event_path(2)):
+    with refused(VerificationError, "EVT-1", paths.event_path(2)):
         end.after(SECOND.replace(**change))
 
 
@@ -35,7 +35,7 @@ def test_event_with_wrong_number_previous_hash_or_time_is_rejected(change) -> No
     "change",
     [
         {"number": 0},
-        {"number": file_names.MAX_EVENTS + 1},
+        {"number": paths.MAX_EVENTS + 1},
         {"previous": bytes(31)},
         {"time": 121},
         {"actor": ""},
@@ -61,8 +61,8 @@ def test_event_of_maximum_size_round_trips() -> None:
     ("name", "known"),
     [
         ("events/1.json", True),
-        (f"events/{file_names.MAX_EVENTS}.json", True),
-        (f"events/{file_names.MAX_EVENTS + 1}.json", False),
+        (f"events/{paths.MAX_EVENTS}.json", True),
+        (f"events/{paths.MAX_EVENTS + 1}.json", False),
         ("amendments/1.json", True),
         (f"amendments/{MAX_AMENDMENTS + 1}.json", False),
         ("events/0.json", False),
@@ -74,4 +74,4 @@ def test_event_of_maximum_size_round_trips() -> None:
     ],
 )
 def test_only_valid_numbered_event_and_amendment_paths_are_recognised(name, known) -> None:
-    assert file_names.is_numbered_path(name) == known
+    assert paths.is_numbered_path(name) == known

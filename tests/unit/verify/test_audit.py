@@ -8,7 +8,7 @@ import pytest
 from evote.board import Kind
 from evote.errors import CouldNotCheck, VerificationError
 from evote.protocol.unit_tally import UnitTally
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Opening
 from evote.record.amendments import HoursChange
 from evote.storage.files import (
@@ -76,7 +76,7 @@ def test_record_short_of_requested_stage_fails_verification(until) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "found"), [(file_names.CLOSE, list(STAGES[1:])), (file_names.sum_path("one-all"), ["end"])]
+    ("name", "found"), [(paths.CLOSE, list(STAGES[1:])), (paths.sum_path("one-all"), ["end"])]
 )
 def test_audit_to_earlier_stage_checks_closing_but_skips_tally(finished, name, found) -> None:
     """REC-6: a wrong closing is found whatever is asked for."""
@@ -90,10 +90,10 @@ def test_audit_to_earlier_stage_checks_closing_but_skips_tally(finished, name, f
 
 def test_verify_record_raises_first_audit_finding(finished) -> None:
     world = finished.copy(in_memory())
-    world.write(file_names.README, b"")
+    world.write(paths.README, b"")
     with pytest.raises(VerificationError) as caught:
         verify_record(world.record.path)
-    assert (caught.value.check, caught.value.subject) == ("REC-5", file_names.README)
+    assert (caught.value.check, caught.value.subject) == ("REC-5", paths.README)
 
 
 def test_audit_of_record_without_seal_stops_after_first_step() -> None:
@@ -147,8 +147,8 @@ def test_early_opening_or_closing_of_real_election_is_rejected(seconds) -> None:
     world.open(OPENS - seconds)
     world.close(time=CLOSES - seconds)
     opening, closing = (
-        world.record.read(file_names.OPEN, Opening),
-        world.record.read(file_names.CLOSE, Closing),
+        world.record.read(paths.OPEN, Opening),
+        world.record.read(paths.CLOSE, Closing),
     )
     checks = []
     for verify, arguments in (
@@ -178,7 +178,7 @@ def test_opening_act_with_wrong_early_flag_or_election_is_rejected(changes, chec
     world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     fields = {"election": world.election.id, "time": OPENS, "early": False, **changes}
     bare = Opening.make(**fields, signatures=(), register_signature=b"", ballots=0, marks=0)
-    world.append(Kind.OPEN, world.record.write(file_names.OPEN, world._act(bare)))
+    world.append(Kind.OPEN, world.record.write(paths.OPEN, world._act(bare)))
     report = audit_record(world.record.path, until="open")
     assert [one.check for one in report.failures] == [check]
 

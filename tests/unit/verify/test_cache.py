@@ -19,7 +19,7 @@ import pytest
 from evote.board import Kind
 from evote.encoding import canonical_json
 from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.record.keys import Drill
 from evote.verify import (
@@ -411,11 +411,11 @@ def test_forked_log_is_reported_and_both_cache_entries_are_kept(voting, certifie
 
 
 def test_proposed_closing_of_forked_log_is_rejected(voting, closed, certified, tmp_path) -> None:
-    waiting = closed.record.read(file_names.CLOSE, Closing)
+    waiting = closed.record.read(paths.CLOSE, Closing)
     fork = voting.copy(tmp_path / "fork")
     acts = [
         (kind, closed.record.bytes_of(name))
-        for kind, name in ((Kind.SEAL, file_names.SEAL), (Kind.OPEN, file_names.OPEN))
+        for kind, name in ((Kind.SEAL, paths.SEAL), (Kind.OPEN, paths.OPEN))
     ]
     fork.carry_upwards([*acts, *((Kind.BALLOT, fork.encrypt("one-all", "b")) for _ in range(9))])
     with refused(BoardInconsistency, "BRD-15"):
@@ -463,13 +463,13 @@ def test_altered_drill_is_detected_despite_verification_cache(closed, certified,
 def test_invalid_drill_is_rejected_again_on_cached_audit(closed, own, tmp_path) -> None:
     """What was refused once is refused again."""
     world = closed.copy(tmp_path / "w")
-    drill = world.record.read(file_names.DRILL, Drill)
+    drill = world.record.read(paths.DRILL, Drill)
     wrong = drill.replace(roots=(*drill.roots[1:], drill.roots[0]))
-    world.record.write(file_names.DRILL, wrong)
-    world.record.write(file_names.SEAL, world.election.seal.replace(drill=wrong.digest()))
+    world.record.write(paths.DRILL, wrong)
+    world.record.write(paths.SEAL, world.election.seal.replace(drill=wrong.digest()))
     world.election = world.record.election()
     world.ballots = []
-    world.carry_upwards([(Kind.SEAL, world.record.bytes_of(file_names.SEAL))])
+    world.carry_upwards([(Kind.SEAL, world.record.bytes_of(paths.SEAL))])
     for _ in range(2):
         report = audit_record(
             world.record.path, until="sealed", means=VerifyOptions(certificates=own, trusting=True)

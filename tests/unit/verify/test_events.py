@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.board import Entry, Kind
-from evote.record import file_names
+from evote.record import paths
 from evote.record.events import Event
 from evote.storage.files import (
     move,
@@ -43,18 +43,18 @@ def checks(world: World, **options) -> list[str]:
 
 
 def path(world: World, number: int):
-    return world.record.path / file_names.event_path(number)
+    return world.record.path / paths.event_path(number)
 
 
 def items(world: World) -> list[tuple[Kind, bytes]]:
     """Return kind and bytes of every entry, with the events as their files are now."""
-    names = {Kind.SEAL: file_names.SEAL, Kind.OPEN: file_names.OPEN}
+    names = {Kind.SEAL: paths.SEAL, Kind.OPEN: paths.OPEN}
     numbers = iter(range(1, EVENTS + 1))
     return [
         (
             item.entry.kind,
             item.ballot
-            or world.record.bytes_of(names.get(item.entry.kind) or file_names.event_path(next(numbers))),
+            or world.record.bytes_of(names.get(item.entry.kind) or paths.event_path(next(numbers))),
         )
         for item in world.reader().items()
     ]
@@ -119,7 +119,7 @@ def test_event_with_decreasing_time_fails_audit(world) -> None:
 def test_event_of_other_election_fails_audit(base, world) -> None:
     other = small_world(in_memory(), votes={})
     other.note(now=OPENS + 600)
-    write_durably(path(world, 4), other.record.bytes_of(file_names.event_path(1)))
+    write_durably(path(world, 4), other.record.bytes_of(paths.event_path(1)))
     assert signed_anew(world, items(world)) == ["EVT-1"]
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from evote.board import Checkpoint, Kind
 from evote.errors import VerificationError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.storage.files import (
     remove_file,
@@ -53,16 +53,16 @@ def test_sealed_key_record_with_trustee_outside_group_stops_audit() -> None:
     manifest = sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)})
     world = World(in_memory(), manifest, keyed=(keys, shares, drill))
     report = audit_record(world.record.path, until="sealed")
-    assert [(finding.check, finding.subject) for finding in report.failures] == [("KEY-8", file_names.KEYS)]
+    assert [(finding.check, finding.subject) for finding in report.failures] == [("KEY-8", paths.KEYS)]
     assert report.steps[-1].failures == report.failures  # no later step ran
 
 
 def test_key_record_altered_after_sealing_stops_audit(world) -> None:
     world.close()
     world.tally()
-    keys = load_json(world.record.path / file_names.KEYS)
+    keys = load_json(world.record.path / paths.KEYS)
     keys["groups"][1]["trustees"][0]["index"] = 20
-    save_json(world.record.path / file_names.KEYS, keys)
+    save_json(world.record.path / paths.KEYS, keys)
     assert checks(world) == {"ACT-1"}
 
 
@@ -81,9 +81,9 @@ def test_total_ballot_weight_beyond_integer_limit_fails_audit() -> None:
 
 def test_seal_with_swapped_signing_keys_stops_audit(world) -> None:
     assert checks(world, until="open") == set()
-    seal = load_json(world.record.path / file_names.SEAL)
+    seal = load_json(world.record.path / paths.SEAL)
     seal["reference_key"], seal["register_key"] = seal["register_key"], seal["reference_key"]
-    save_json(world.record.path / file_names.SEAL, seal)
+    save_json(world.record.path / paths.SEAL, seal)
     assert checks(world, until="open") == {"ACT-1"}
 
 
@@ -120,9 +120,9 @@ def test_late_closing_passes_audit_with_note(world) -> None:
 
 
 def test_audit_findings_escape_terminal_control_characters(world) -> None:
-    act = load_json(world.record.path / file_names.OPEN)
+    act = load_json(world.record.path / paths.OPEN)
     act["\x1b[2K\x1b[32mVERIFIED"] = 1
-    save_json(world.record.path / file_names.OPEN, act)
+    save_json(world.record.path / paths.OPEN, act)
     report = audit_record(world.record.path, until="open")
     assert not report.verified
     assert all(finding.detail.isprintable() and finding.subject.isprintable() for finding in report.failures)
@@ -159,7 +159,7 @@ def test_sum_decrypted_without_trustee_quorum_fails_audit(world) -> None:
         elif item.entry.kind != Kind.END:
             items.append((item.entry.kind, item.ballot or world.record.bytes_of(str(name))))
     world.carry_upwards(items)
-    world.append(Kind.END, world.record.bytes_of(file_names.END))
+    world.append(Kind.END, world.record.bytes_of(paths.END))
     assert "RES-3" in checks(world)
 
 
@@ -169,7 +169,7 @@ def _is(world: World, name: str, entry) -> bool:
 
 def test_closing_time_beyond_year_9999_fails_audit(world) -> None:
     world.close()
-    path = world.record.path / file_names.CLOSE
+    path = world.record.path / paths.CLOSE
     act = load_json(path)
     act["time"] = 2**53 - 1
     save_json(path, act)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from evote.record import file_names
+from evote.record import paths
 from evote.record.minutes import Minutes, Ratio
 from evote.record.tally import SeatsRecord
 from evote.verify import audit_record
@@ -24,7 +24,7 @@ def finished() -> World:
 
 def test_minutes_fields_match_election_record(finished) -> None:
     election = finished.election
-    minutes = finished.record.read(file_names.minutes_path("one"), Minutes)
+    minutes = finished.record.read(paths.minutes_path("one"), Minutes)
     assert (minutes.mode, minutes.opened, minutes.closed) == ("TEST", OPENS, CLOSES)
     assert (minutes.registered, minutes.voters, minutes.weight) == (6, 4, 4)
     assert minutes.participation == Ratio.make(numerator=4, denominator=6)
@@ -35,7 +35,7 @@ def test_minutes_fields_match_election_record(finished) -> None:
         ("c", 0, 3),
     ]
     assert [cell.voters for cell in minutes.turnout] == [4]
-    assert minutes.outcome == finished.record.read(file_names.seats_path("one"), SeatsRecord)
+    assert minutes.outcome == finished.record.read(paths.seats_path("one"), SeatsRecord)
     assert (minutes.manifest, minutes.keys) == (election.manifest.digest(), election.keys.digest())
     assert [(one.what, one.number, one.reason) for one in minutes.incidents] == [("reference-key", 1, "why")]
     assert [one.trustee for one in minutes.key_holders] == ["garnier", "moreau", "roux"]
@@ -60,7 +60,7 @@ def test_minutes_fields_match_election_record(finished) -> None:
 )
 def test_minutes_differing_from_record_fail_audit(finished, change) -> None:
     world = finished.copy(in_memory())
-    name = file_names.minutes_path("one")
+    name = paths.minutes_path("one")
     minutes = world.record.read(name, Minutes)
     if change == {"turnout": None}:
         change = {"turnout": (minutes.turnout[0].replace(voters=5),)}

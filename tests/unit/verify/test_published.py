@@ -11,7 +11,7 @@ from evote.board.ballot_lookup import find_code_in
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, VerificationError
 from evote.office.ceremony.share_statements import sign_destruction_statement
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, End, MinutesAct
 from evote.record.key_share import sign_statement, verify_statement
 from evote.record.reference import short_code
@@ -47,8 +47,8 @@ def found(audit: Callable[[Step], object]) -> list[str]:
 def test_final_file_list_of_other_election_fails_audit(ended) -> None:
     world = ended.copy(in_memory())
     assert found(lambda step: audit_end(world.record, world.election, step)) == []
-    end = world.record.read(file_names.END, End)
-    world.write(file_names.END, end.replace(election=b"o" * 32).to_bytes())
+    end = world.record.read(paths.END, End)
+    world.write(paths.END, end.replace(election=b"o" * 32).to_bytes())
     assert found(lambda step: audit_end(world.record, world.election, step)) == ["END-2"]
 
 
@@ -70,9 +70,9 @@ def test_key_share_destruction_statement_under_other_trustee_name_fails_audit(en
     statement = sign_destruction_statement(
         world.election, world.shares["roux"], CLOSES, "overwritten"
     ).to_bytes()
-    world.write(file_names.destruction_path("roux"), statement)
+    world.write(paths.destruction_path("roux"), statement)
     assert found(lambda step: audit_destructions(world.record, world.election, step)) == []
-    world.write(file_names.destruction_path("petit"), statement)
+    world.write(paths.destruction_path("petit"), statement)
     assert found(lambda step: audit_destructions(world.record, world.election, step)) == ["KEY-12"]
 
 
@@ -91,8 +91,8 @@ def test_trustee_statement_signed_for_other_election_is_rejected(ended) -> None:
 
 def test_minutes_act_of_other_election_or_before_closing_is_rejected(ended) -> None:
     folder, election = ended.record, ended.election
-    closing = folder.read(file_names.CLOSE, Closing)
-    act = folder.read(file_names.MINUTES, MinutesAct).replace(time=closing.time)
+    closing = folder.read(paths.CLOSE, Closing)
+    act = folder.read(paths.MINUTES, MinutesAct).replace(time=closing.time)
     verify_minutes_act(folder, election, closing, act, signed=False)
     for changes in ({"election": b"o" * 32}, {"time": closing.time - 1}):
         with pytest.raises(VerificationError) as caught:
@@ -101,7 +101,7 @@ def test_minutes_act_of_other_election_or_before_closing_is_rejected(ended) -> N
 
 
 def test_unsorted_or_mismatched_act_signatures_are_rejected(ended) -> None:
-    keys, act = ended.election.keys, ended.record.read(file_names.CLOSE, Closing)
+    keys, act = ended.election.keys, ended.record.read(paths.CLOSE, Closing)
     message = act.signed_bytes()
     signatures = tuple(
         TrusteeSignature.make(trustee=name, signature=ended.shares[name].signing_key.sign(message))

@@ -8,7 +8,7 @@ from collections.abc import Callable
 import pytest
 
 from evote.errors import EvoteError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.storage.files import (
     remove_file,
@@ -25,22 +25,22 @@ def closed() -> World:
 
 
 def resigned(world: World, **changes: object) -> None:
-    act = world.record.read(file_names.CLOSE, Closing).replace(**changes, register_signature=b"")
-    world.record.write(file_names.CLOSE, world._act(act))
+    act = world.record.read(paths.CLOSE, Closing).replace(**changes, register_signature=b"")
+    world.record.write(paths.CLOSE, world._act(act))
 
 
 def other_root(world: World) -> None:
-    marks = world.record.read(file_names.CLOSE, Closing).marks
+    marks = world.record.read(paths.CLOSE, Closing).marks
     resigned(world, marks=(marks[0].replace(root=b"x" * 32), *marks[1:]))
 
 
 def unsigned(world: World) -> None:
-    act = world.record.read(file_names.CLOSE, Closing)
-    world.record.write(file_names.CLOSE, act.replace(register_signature=b"s" * 64))
+    act = world.record.read(paths.CLOSE, Closing)
+    world.record.write(paths.CLOSE, act.replace(register_signature=b"s" * 64))
 
 
 def more_marks(world: World) -> None:
-    marks = world.record.read(file_names.CLOSE, Closing).marks
+    marks = world.record.read(paths.CLOSE, Closing).marks
     resigned(world, marks=(marks[0].replace(voters=5), *marks[1:]))
 
 
@@ -50,7 +50,7 @@ def open_checkpoint(world: World) -> None:
 
     reader = world.reader()
     early = Checkpoint(reader.checkpoint.origin, 2, reader.root_at(2))
-    world.write(file_names.CLOSING_CHECKPOINT, early.sign(world.log_signer))
+    world.write(paths.CLOSING_CHECKPOINT, early.sign(world.log_signer))
 
 
 def larger_checkpoint(world: World) -> None:
@@ -58,13 +58,13 @@ def larger_checkpoint(world: World) -> None:
 
     reader = world.reader()
     late = Checkpoint(reader.checkpoint.origin, reader.checkpoint.size + 1, b"r" * 32)
-    world.write(file_names.CLOSING_CHECKPOINT, late.sign(world.log_signer))
+    world.write(paths.CLOSING_CHECKPOINT, late.sign(world.log_signer))
 
 
 @pytest.mark.parametrize(
     ("spoil", "check"),
     [
-        (lambda world: remove_file(world.record.path / file_names.CLOSE), "REC-2"),
+        (lambda world: remove_file(world.record.path / paths.CLOSE), "REC-2"),
         (other_root, "REC-3"),
         (unsigned, "ACT-3"),
         (more_marks, "ACT-3"),
@@ -79,7 +79,7 @@ def test_read_closing_rejects_missing_or_tampered_closing_act(
     closed: World, spoil: Callable[[World], object], check: str
 ) -> None:
     world = closed.copy(in_memory())
-    act = world.record.read(file_names.CLOSE, Closing)
+    act = world.record.read(paths.CLOSE, Closing)
     assert read_closing(world.record, world.record.election()) == act
     spoil(world)
     with pytest.raises(EvoteError) as caught:

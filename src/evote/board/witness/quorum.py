@@ -17,7 +17,7 @@ from evote.errors import EncodingError, InvalidSignature, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
 from evote.plurals import entries_in_words
-from evote.record import file_names
+from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT
 from evote.storage.files import checkpoint_lock, write_durably
@@ -97,13 +97,13 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
 
     Spec: ACT-6
     """
-    found = count_cosignatures(record, manifest, file_names.CLOSING_CHECKPOINT)
+    found = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT)
     if not found.complete:
         raise VerificationError(
             "{found}. Run evote close again, or import the cosignatures: evote board cosign.",
             found=found,
             check="ACT-6",
-            subject=file_names.CLOSING_CHECKPOINT,
+            subject=paths.CLOSING_CHECKPOINT,
         )
 
 
@@ -133,8 +133,8 @@ def merge_cosignatures(
 
 def checkpoint_files(record: RecordFolder) -> list[str]:
     """Return the names of the checkpoint files that may still be cosigned, the closing checkpoint first."""
-    closed = record.has(file_names.CLOSING_CHECKPOINT) and not record.has(file_names.END)
-    return [file_names.CLOSING_CHECKPOINT, CHECKPOINT] if closed else [CHECKPOINT]
+    closed = record.has(paths.CLOSING_CHECKPOINT) and not record.has(paths.END)
+    return [paths.CLOSING_CHECKPOINT, CHECKPOINT] if closed else [CHECKPOINT]
 
 
 def import_cosignatures(

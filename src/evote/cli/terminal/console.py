@@ -15,7 +15,7 @@ from evote.cli.terminal.i18n import translated
 from evote.errors import ParameterError
 from evote.languages import hour_in_words
 from evote.phrases import Phrase, printable
-from evote.record import file_names
+from evote.record import paths
 from evote.storage.files import is_file
 
 
@@ -65,7 +65,7 @@ def format_time(seconds: int) -> str:
 
 def verify_not_a_record(directory: Path) -> None:
     """Raise `ParameterError` if a record was given instead of an election folder."""
-    if is_file(directory / file_names.SEAL):
+    if is_file(directory / paths.SEAL):
         raise ParameterError(
             "{directory} is a record; give the folder that contains it.", directory=printable(directory)
         )

@@ -20,7 +20,7 @@ from evote.cli.terminal.i18n import Misuse
 from evote.cli.terminal.keyboard import keyboard
 from evote.errors import NoRecord, StateError, TooEarly
 from evote.phrases import printable
-from evote.record import file_names
+from evote.record import paths
 from evote.storage.files import exists
 
 FILE_PATH = click.Path(dir_okay=False, path_type=Path)
@@ -132,9 +132,9 @@ def open_record_argument(path: Path) -> RecordFolder:
     return folder
 
 
-def verify_exist(*paths: Path | None) -> None:
+def verify_exist(*given_paths: Path | None) -> None:
     """Raise `Misuse` if one of the paths does not exist; None stands for an omitted option."""
-    for path in paths:
+    for path in given_paths:
         if path is not None and not exists(path):
             raise Misuse("{folder} does not exist.", folder=printable(path))
 
@@ -143,8 +143,8 @@ def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
     """Raise `Misuse` unless `directory` is an election folder or a copy; with `sealed`, a sealed one."""
     verify_exist(directory)
     folder = ElectionFolder(directory)
-    is_record = exists(directory / file_names.SEAL)
-    if is_record or not (folder.is_office or folder.is_sealed or exists(directory / file_names.MANIFEST)):
+    is_record = exists(directory / paths.SEAL)
+    if is_record or not (folder.is_office or folder.is_sealed or exists(directory / paths.MANIFEST)):
         error = StateError(
             "{directory} is not an election folder.", directory=printable(directory), check="BOX-12"
         )

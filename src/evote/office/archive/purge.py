@@ -20,7 +20,7 @@ from evote.errors import ParameterError, StateError
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing, Seal
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
 from evote.storage.files import (
@@ -41,9 +41,9 @@ from evote.verify.parallel.cache import certificates_folder
 YEARS: Final = 2
 _CERTIFICATES: Final = "certificates"
 _KEPT: Final = (
-    f"record/{file_names.SEAL}",
-    f"record/{file_names.MANIFEST}",
-    f"record/{file_names.README}",
+    f"record/{paths.SEAL}",
+    f"record/{paths.MANIFEST}",
+    f"record/{paths.README}",
     "record/professions/",
     "record/lots/",
     "record/seats/",
@@ -78,9 +78,7 @@ class PurgeItem:
 
 _LOCAL_ITEMS: Final = (
     PurgeItem(
-        "ballots",
-        Phrase("ballots, log and proof of the count, in this folder"),
-        ("record", file_names.OPENED),
+        "ballots", Phrase("ballots, log and proof of the count, in this folder"), ("record", paths.OPENED)
     ),
     PurgeItem("published", Phrase("the archive of the record that the voting site offers"), ("published",)),
     PurgeItem("roll", Phrase("roll and attendance, sealed"), ("sealed",)),
@@ -155,16 +153,13 @@ def read_purge(folder: Location) -> Purge:
         election, closed = archive.election, archive.closed
     else:
         record = ElectionFolder(folder).record
-        if not record.has(file_names.CLOSE):
+        if not record.has(paths.CLOSE):
             raise StateError(
                 "{folder} is neither an archive bundle nor an election whose vote is closed.",
                 folder=printable(folder),
                 check="ARC-5",
             )
-        election, closed = (
-            record.read(file_names.SEAL, Seal).digest(),
-            record.read(file_names.CLOSE, Closing).time,
-        )
+        election, closed = (record.read(paths.SEAL, Seal).digest(), record.read(paths.CLOSE, Closing).time)
     return Purge.make(election=election, closed=closed, due=two_years_after(closed), hold="", done=())
 
 

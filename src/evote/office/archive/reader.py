@@ -18,7 +18,7 @@ from evote.crypto.signing import verify_signature
 from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
 from evote.notices import leave_alone
 from evote.phrases import printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Seal
 from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
 from evote.record.attendance import MAX_LIST_BYTES
@@ -186,7 +186,7 @@ def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
 
 def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
     """Check that the list of contents names the archived election and, if signed, has a valid signature (ARC-3)."""
-    seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{file_names.SEAL}", Seal.max_bytes))
+    seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{paths.SEAL}", Seal.max_bytes))
     if seal.digest() != archive.election:
         raise VerificationError("The bundle and its record are from different elections.", check="ARC-3")
     if archive.signer == "nobody":

@@ -32,7 +32,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, StorageError, WrongFile, storage_error
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.record.archive import (
     ARCHIVE_README,
@@ -131,10 +131,10 @@ def make_archive(
     except OSError as error:
         raise _cannot_write(error) from None
     with BoxContext.open(directory, places, lambda: settings.now) as context:
-        if not context.record.has(file_names.SEAL) or context.phase != Phase.TALLIED:
+        if not context.record.has(paths.SEAL) or context.phase != Phase.TALLIED:
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _encrypt_roll(context, settings)
-        closed = context.record.read(file_names.CLOSE, Closing).time
+        closed = context.record.read(paths.CLOSE, Closing).time
         sink = (
             _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
             if suffix_of(out) == ".tar"
@@ -151,7 +151,7 @@ def pack_record(directory: Location, out: Location) -> None:
     Spec: ARC-4
     """
     record = ElectionFolder(directory).record
-    closed = record.read(file_names.CLOSE, Closing).time
+    closed = record.read(paths.CLOSE, Closing).time
     sink = _TarSink(local_path(out), "record", closed)
     with _removing_on_failure(sink):
         for name, path in sorted(_regular_files(record.path)):
@@ -276,7 +276,7 @@ def _write_archive(
         name, signer = _contents_signer(context)
         archive = Archive.make(
             election=context.election.id,
-            closed=context.record.read(file_names.CLOSE, Closing).time,
+            closed=context.record.read(paths.CLOSE, Closing).time,
             made=int(settings.now),
             files=tuple(listed),
             signer=name,

@@ -35,7 +35,7 @@ from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft, Election, Member
 from evote.phrases import Phrase
 from evote.protocol.keys import verify_circle, verify_key_policy, verify_key_record
-from evote.record import file_names
+from evote.record import paths
 from evote.record.events import Operation
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import CircleRecord, KeyRecord
@@ -103,7 +103,7 @@ def read_circle(directory: Location, keys: KeyRecord) -> CircleRecord | None:
     """
     if not keys.is_distributed:
         return None
-    if not is_file(path := ceremony_folder(directory) / file_names.CIRCLE):
+    if not is_file(path := ceremony_folder(directory) / paths.CIRCLE):
         raise StateError(
             "The key was made by a circle, but ceremony/circle.json is missing: the attempt may have been refused, and "
             "its secrets published. Do not use this key without that file.",
@@ -149,7 +149,7 @@ def verify_dealable(directory: Location, *, again: bool) -> None:
 
     Spec: KEY-8
     """
-    if exists(ElectionFolder(directory).record.path / file_names.OPEN):
+    if exists(ElectionFolder(directory).record.path / paths.OPEN):
         raise StateError("The vote was opened with this key; a new one could never count it.", check="KEY-8")
     if exists(ceremony_folder(directory) / KEYS_FILE) and not again:
         raise StateError("The key is already dealt; to deal a new one, add --again.", check="KEY-8")

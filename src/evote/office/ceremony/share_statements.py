@@ -15,7 +15,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.errors import REFUSALS, StateError
 from evote.phrases import Phrase
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import MinutesAct
 from evote.record.election import PublicElection
 from evote.record.key_share import (
@@ -62,7 +62,7 @@ def verify_share_not_needed(
     record = ElectionFolder(directory).record
     if _has_adopted_minutes(ActsFolder(directory), election, share):
         return
-    if record.has(file_names.END) and audit_record(record.path, progress=progress, means=means).verified:
+    if record.has(paths.END) and audit_record(record.path, progress=progress, means=means).verified:
         return
     raise StateError(
         "This share is still needed: the count is not finished, or the record here is not verified. Destroy "
@@ -102,8 +102,8 @@ def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> I
 def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
     """Yield the recorded and the pending act adopting the minutes, where readable."""
     with suppress(*REFUSALS):
-        if folder.record.has(file_names.MINUTES):
-            yield folder.record.read(file_names.MINUTES, MinutesAct)
+        if folder.record.has(paths.MINUTES):
+            yield folder.record.read(paths.MINUTES, MinutesAct)
     with suppress(*REFUSALS):
         if folder.has(MINUTES):
             yield folder.read(MINUTES, MinutesAct)

@@ -15,7 +15,7 @@ from evote.board.trustee_inbox import inbox_folder, post, share_name
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Joined, Phrase
 from evote.protocol.sums import VerifiedClosing, find_invalid_shares, needs_opening
-from evote.record import file_names
+from evote.record import paths
 from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need
 from evote.record.tally import DecryptionShare, Machine
@@ -150,7 +150,7 @@ def logged_shares(
     found, damaged_path = list[DecryptionShare](), record / "shares"
     for unit in sorted(closing.sums):
         for trustee in sorted(trustee.id for trustee in closing.election.keys.trustees):
-            published = record / file_names.share_path(unit, trustee)
+            published = record / paths.share_path(unit, trustee)
             for path in (published, inbox_folder(directory, trustee) / share_name(unit)):
                 with suppress(*REFUSALS):
                     share = read_document(path, DecryptionShare)

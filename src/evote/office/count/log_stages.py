@@ -21,7 +21,7 @@ from evote.box import locks
 from evote.clock import Clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError
-from evote.record import file_names
+from evote.record import paths
 from evote.record.events import Operation
 from evote.record.log_entry import Entry, Kind
 from evote.storage.files import remove_tree
@@ -52,7 +52,7 @@ def recovered_log(folder: ElectionFolder) -> Iterator[LogWriter]:
             if error.check == "BRD-17":
                 raise
             raise UnwritableLog(error) from None
-        if folder.record.has(file_names.CLOSE) and not folder.record.has(file_names.CLOSING_CHECKPOINT):
+        if folder.record.has(paths.CLOSE) and not folder.record.has(paths.CLOSING_CHECKPOINT):
             raise StateError(
                 "The closing was interrupted; run it again: evote close {folder}",
                 folder=folder.path,

@@ -10,7 +10,7 @@ from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.errors import StateError
 from evote.office.count.remarks import Remarks
 from evote.protocol.sums import VerifiedClosing
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import MinutesAct
 from evote.storage.location import Location
 from evote.verify.tally_files import expected_minutes, verify_minutes_act
@@ -36,8 +36,8 @@ def adopt_minutes(
     Spec: MIN-2, ACT-8
     """
     acts, election = ActsFolder(directory), closing.election
-    if acts.record.has(file_names.MINUTES):  # interrupted before the end
-        act = acts.record.read(file_names.MINUTES, MinutesAct)
+    if acts.record.has(paths.MINUTES):  # interrupted before the end
+        act = acts.record.read(paths.MINUTES, MinutesAct)
         verify_minutes_act(acts.record, election, closing.closing, act)
         return act
     pending = acts.read(MINUTES, MinutesAct) if acts.has(MINUTES) else None

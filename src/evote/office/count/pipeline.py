@@ -36,7 +36,7 @@ from evote.office.count.ties import decide_contests
 from evote.phrases import Phrase
 from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.sums import VerifiedClosing
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import End
 from evote.record.log_entry import Kind
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
@@ -220,15 +220,15 @@ def _recover(folder: ElectionFolder) -> bool:
 
 
 def _sum_files(closing: VerifiedClosing) -> dict[str, Document]:
-    return {file_names.sum_path(unit): total for unit, total in closing.sums.items()}
+    return {paths.sum_path(unit): total for unit, total in closing.sums.items()}
 
 
 def _share_files(shares: Sequence[DecryptionShare]) -> dict[str, Document]:
-    return {file_names.share_path(share.unit, share.trustee): share for share in shares}
+    return {paths.share_path(share.unit, share.trustee): share for share in shares}
 
 
 def _result_files(results: Mapping[str, Result]) -> dict[str, Document]:
-    return {file_names.result_path(unit): result for unit, result in results.items()}
+    return {paths.result_path(unit): result for unit, result in results.items()}
 
 
 def _publish_sums(log: CountLog, closing: VerifiedClosing) -> None:
@@ -244,17 +244,17 @@ def _end_log(log: CountLog, closing: VerifiedClosing, minutes: Document) -> list
     Return a message for each statement that was refused.
     """
     record = log.folder.record
-    record.write(file_names.MINUTES, minutes)
+    record.write(paths.MINUTES, minutes)
     statements, refused = read_destructions(log.folder.path, closing.election)
     for statement in statements:
-        record.write(file_names.destruction_path(statement.trustee), statement)
+        record.write(paths.destruction_path(statement.trustee), statement)
         log.record_operation("share-destroyed", statement.trustee)
     log.record_operation("tally-finished", f"Election {closing.election.id.hex()[:16]}.")
     # `end.json` fixes the digest of checkpoints/close, so no cosignature may be added to it meanwhile.
     with checkpoint_lock(log.folder.private):
         end = End.make(election=closing.election.id, files=committed_files(record))
-        record.write(file_names.END, end)
-    log.publish(Kind.END, {file_names.END: end})
+        record.write(paths.END, end)
+    log.publish(Kind.END, {paths.END: end})
     return refused
 
 
@@ -285,11 +285,11 @@ def _derive(
     holders = key_holders(election, shares)
     course = MinutesContext(closing.opening, closing.closing, closing.point, holders)
     outcome.seats, drawings = decide_contests(directory, election, tally.counts)
-    documents: dict[str, Document] = {file_names.lots_path(name): one for name, one in drawings.items()}
+    documents: dict[str, Document] = {paths.lots_path(name): one for name, one in drawings.items()}
     for contest in election.manifest.contests:
         seats = outcome.seats[contest.id]
-        documents[file_names.seats_path(contest.id)] = seats
-        documents[file_names.minutes_path(contest.id)] = derive_minutes(election, contest, course, seats)
+        documents[paths.seats_path(contest.id)] = seats
+        documents[paths.minutes_path(contest.id)] = derive_minutes(election, contest, course, seats)
     return documents
 
 
@@ -298,9 +298,9 @@ def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome[Loc
     return Outcome(
         record.path,
         ended=True,
-        results={unit: record.read(file_names.result_path(unit), Result) for unit in closing.sums},
+        results={unit: record.read(paths.result_path(unit), Result) for unit in closing.sums},
         seats={
-            contest.id: record.read(file_names.seats_path(contest.id), outcome_kind(contest))
+            contest.id: record.read(paths.seats_path(contest.id), outcome_kind(contest))
             for contest in closing.election.manifest.contests
         },
     )
@@ -318,7 +318,7 @@ def _count_outside_record(
         return _read_outcome(record, closing)
     shares, refused = posted or read_posted_shares(directory, closing)
     verify_quorum(closing, shares, refused)
-    outcome = Outcome(directory / file_names.OPENED, ended=False, refused=refused, unlogged=unlogged)
+    outcome = Outcome(directory / paths.OPENED, ended=False, refused=refused, unlogged=unlogged)
     derived = _derive(directory, closing, shares, outcome)
     documents = {**_sum_files(closing), **_share_files(shares), **_result_files(outcome.results), **derived}
     for name, document in documents.items():  # `fallback_count_folder` looks for the last one

@@ -16,7 +16,7 @@ from evote.encoding.characters import is_visible
 from evote.encoding.text import decode_text_file, strip_invisible_marks
 from evote.errors import EncodingError, StateError
 from evote.phrases import printable
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import MinutesAct
 from evote.storage.files import (
     holds,
@@ -79,7 +79,7 @@ class Remarks:
     def proposed(self) -> str:
         """Return the remarks of the adopted or pending minutes, or else of those last withdrawn."""
         if self._acts.is_in_force(MINUTES):
-            return self._acts.record.read(file_names.MINUTES, MinutesAct).remarks
+            return self._acts.record.read(paths.MINUTES, MinutesAct).remarks
         if self._acts.has(MINUTES):
             return self._acts.read(MINUTES, MinutesAct).remarks
         return _read(self._withdrawn)

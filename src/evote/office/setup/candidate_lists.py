@@ -18,7 +18,7 @@ from evote.manifest import Draft, Drawing, DrawingSubject, Option, Profession, Q
 from evote.manifest.contests import AnyContest
 from evote.office.count.ties import tie_subjects
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.record import file_names
+from evote.record import paths
 from evote.storage.files import read_bounded, write_durably
 from evote.storage.location import Location, LocationLike, as_location, suffix_of
 
@@ -29,7 +29,7 @@ _SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
 
 def verify_lists_editable(directory: Location) -> None:
     """Raise `StateError` if the vote was opened, after which the candidate lists cannot change (BOX-3)."""
-    if ElectionFolder(directory).record.has(file_names.OPEN):
+    if ElectionFolder(directory).record.has(paths.OPEN):
         raise StateError(
             "The vote has been opened; its lists can no longer change.", check="BOX-3", subject="lists"
         )
@@ -186,7 +186,7 @@ def drawing_tables(
     `own` is a participant's private folder for their salt. Raises `StateError` if nothing is to be drawn (LOT-6).
     """
     record = ElectionFolder(directory).record
-    if not record.has(file_names.CLOSE):
+    if not record.has(paths.CLOSE):
         subjects = lists_to_draw(directory, contests)
     else:
         election = record.election()

@@ -41,7 +41,7 @@ from evote.office.setup.validation import (
 from evote.protocol.drill import verify_drill
 from evote.protocol.keys import verify_key_record
 from evote.protocol.sealing import ServiceKeys, make_seal
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill, KeyRecord
@@ -76,9 +76,9 @@ def pending_resealing(private: Location, record: RecordFolder) -> Resealing | No
     if not exists(path):
         return None
     found = read_document(path, Resealing)
-    if log_phase(private) != LogPhase.SEALED or not record.has(file_names.SEAL):
+    if log_phase(private) != LogPhase.SEALED or not record.has(paths.SEAL):
         return found
-    if record.read(file_names.SEAL, Seal).supersedes != (found.election,):
+    if record.read(paths.SEAL, Seal).supersedes != (found.election,):
         return found
     remove_file(path)
     return None
@@ -135,9 +135,9 @@ class _VerifiedSetup:
     def documents(self) -> dict[str, Document]:
         """The documents whose digests go into the seal, by file name."""
         found = dict[str, Document](
-            zip(file_names.SET_UP_FILES, (self.manifest, self.keys, self.drill), strict=True)
+            zip(paths.SET_UP_FILES, (self.manifest, self.keys, self.drill), strict=True)
         )
-        return found | ({file_names.CIRCLE: self.circle} if self.circle else {})
+        return found | ({paths.CIRCLE: self.circle} if self.circle else {})
 
     @property
     def digests(self) -> dict[str, bytes]:
@@ -191,7 +191,7 @@ def seal_election(
 def verify_not_opened(context: BoxContext) -> None:
     """Raise `StateError` if the vote was opened, which makes the seal final (ACT-1)."""
     opened = log_phase(context.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
-    if opened or context.record.has(file_names.OPEN):
+    if opened or context.record.has(paths.OPEN):
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
 
 
@@ -236,7 +236,7 @@ def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> Publ
     context.register.assign_units(prepared.manifest.counting.units)
     if resealing is not None:
         context.ballots.reset_state()
-    _start_log(context, signers, record.write(file_names.SEAL, seal), actor)
+    _start_log(context, signers, record.write(paths.SEAL, seal), actor)
     remove_file(private / RESEALING_FILE)
     folder.clear(SEAL)
     return record.election()
@@ -277,7 +277,7 @@ def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepa
     """
     if not folder.has(SEAL) or folder.read(SEAL, Seal).replace(signatures=()) != seal:
         if log_phase(context.private) == LogPhase.EMPTY:
-            remove_file(context.record.path / file_names.SEAL)  # never in force: a sealing was interrupted
+            remove_file(context.record.path / paths.SEAL)  # never in force: a sealing was interrupted
         folder.propose(SEAL, seal, prepared.documents)
     return cast("Seal", folder.require(SEAL, prepared.keys))
 
@@ -287,11 +287,11 @@ def _write_setup(record: RecordFolder, prepared: _VerifiedSetup) -> None:
     _remove_outdated_attachments(record, prepared.professions)
     for name, data in prepared.professions.items():
         write_durably(record.path / name, data)
-    write_durably(record.path / file_names.README, file_names.README_TEXT)
+    write_durably(record.path / paths.README, paths.README_TEXT)
     for name, document in prepared.documents.items():
         record.write(name, document)
     if not prepared.circle:
-        remove_file(record.path / file_names.CIRCLE)  # of an interrupted sealing with another key
+        remove_file(record.path / paths.CIRCLE)  # of an interrupted sealing with another key
 
 
 def _remove_outdated_attachments(record: RecordFolder, professions: dict[str, bytes]) -> None:

@@ -21,7 +21,7 @@ from evote.manifest.draft_completion import complete_draft
 from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.protocol.sealing import commit_to_roll, make_manifest
-from evote.record import file_names
+from evote.record import paths
 from evote.software import software
 from evote.storage.files import AnyDocument, is_file, read_document
 from evote.storage.location import Location
@@ -78,7 +78,7 @@ def read_attachments(directory: Location, manifest: Election) -> dict[str, bytes
                 check="REC-4",
                 subject=profession.file,
             )
-        found[file_names.profession_path(profession.file)] = data
+        found[paths.profession_path(profession.file)] = data
     return found
 
 

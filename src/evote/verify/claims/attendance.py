@@ -19,7 +19,7 @@ from evote.manifest import Manifest, UnitCommitment, verify_manifest
 from evote.manifest.roll_commitment import total_weight
 from evote.phrases import Phrase
 from evote.plurals import voters_in_words
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Closing
 from evote.record.attendance import (
     AttendanceLine,
@@ -58,7 +58,7 @@ def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
     """
     verify_seal(election)
     verify_manifest(election.manifest)
-    act = folder.read(file_names.CLOSE, Closing)
+    act = folder.read(paths.CLOSE, Closing)
     verify_closing_form(election, act)
     saved, log = folder.closing_checkpoint(election), folder.log(election)
     if not 0 < saved.size <= log.checkpoint.size or log.root_at(saved.size) != saved.root:
@@ -68,7 +68,7 @@ def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
         verify_inclusion(index, log.checkpoint.size, leaf, log.inclusion_proof(index), log.checkpoint.root)
     except BoardInconsistency:
         raise BoardInconsistency(
-            "The closing in the log differs from close.json.", check="REC-3", subject=file_names.CLOSE
+            "The closing in the log differs from close.json.", check="REC-3", subject=paths.CLOSE
         ) from None
     return act
 

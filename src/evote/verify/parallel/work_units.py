@@ -21,7 +21,7 @@ from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.protocol.ballots import BallotAuditor, BallotFinding
 from evote.protocol.unit_tally import Tallies, UnitTally
-from evote.record import file_names
+from evote.record import paths
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
@@ -107,7 +107,7 @@ def verify_part(part: LogPart, election: PublicElection | None = None) -> PartRe
         auditor = BallotAuditor(election)
         error = _feed_ballots(part, auditor)
     except REFUSALS as failure:  # this worker sees a different record
-        return PartResult(error=_as_plain_error(failure, file_names.SEAL))
+        return PartResult(error=_as_plain_error(failure, paths.SEAL))
     auditor.finish()
     tallies = {
         unit: (dict(tally.weights), tuple(map(election.key.ciphertext_bytes, tally.products)))
@@ -140,14 +140,12 @@ def _as_plain_error(failure: EvoteError, subject: str) -> tuple[str, str, Phrase
 def read_election(source: str | StoragePath, election_id: bytes) -> PublicElection:
     """Read and cache the seal, manifest and keys, checking them against the election id."""
     election = PublicElection(
-        _read_document(source, file_names.SEAL, Seal),
-        _read_document(source, file_names.MANIFEST, Manifest),
-        _read_document(source, file_names.KEYS, KeyRecord),
+        _read_document(source, paths.SEAL, Seal),
+        _read_document(source, paths.MANIFEST, Manifest),
+        _read_document(source, paths.KEYS, KeyRecord),
     )
     if election.id != election_id:
-        raise VerificationError(
-            "The record is from another election.", check="ACT-1", subject=file_names.SEAL
-        )
+        raise VerificationError("The record is from another election.", check="ACT-1", subject=paths.SEAL)
     return election
 
 

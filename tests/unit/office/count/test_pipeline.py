@@ -12,7 +12,7 @@ from evote.office.count.decryption_shares import posted_trustees
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.files import called_tie
-from evote.record import file_names
+from evote.record import paths
 from evote.record.minutes import Minutes
 from evote.record.tally import SeatsRecord
 from evote.storage import MemoryStorage, StoragePath, copy_files
@@ -168,7 +168,7 @@ def test_ended_tally_is_readable_without_private_folder(world) -> None:
 def test_tally_after_interrupted_closing_raises_state_error() -> None:
     world = small_world(memory(), votes=VOTES)
     world.close()
-    remove_file(world.record.path / file_names.CLOSING_CHECKPOINT)
+    remove_file(world.record.path / paths.CLOSING_CHECKPOINT)
     for step in (start_tally, lambda *given: finish_tally(given[0], given[1])):
         with pytest.raises(StateError) as caught:
             step(world.folder, silent)
@@ -201,13 +201,13 @@ def test_tied_tally_finishes_only_after_drawing_of_lots(tied) -> None:
     draw_by_hand(tied, "b", "a")
     outcome = finish_tally(tied.folder, silent)
     assert [one.seats for one in outcome.seats["one"].lists] == [0, 1]
-    assert tied.record.read(file_names.seats_path("one"), SeatsRecord).lots == ("b", "a")
+    assert tied.record.read(paths.seats_path("one"), SeatsRecord).lots == ("b", "a")
     assert audit_record(tied.record.path).verified
 
 
 def test_minutes_list_trustees_who_decrypted(world) -> None:
     finish_tally(world.folder, silent)
-    minutes = world.record.read(file_names.minutes_path("one"), Minutes)
+    minutes = world.record.read(paths.minutes_path("one"), Minutes)
     assert len(LAWFUL) == 3
     assert [(one.trustee, one.name, one.role, one.machine) for one in minutes.key_holders] == [
         ("garnier", "Paul Garnier", "secretary", "common"),
