@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a voter chooses, before it is encrypted.
+"""A voter's choice before encryption, and parsing it from text.
 
 Spec: QST-8
 """
@@ -18,24 +18,24 @@ from evote.manifest.contests import AnyContest
 from evote.manifest.questions import Answer
 from evote.phrases import Phrase
 
-_WRITTEN: Final = re.compile(r"(?:([^=:]+)=)?([^=:]+)(?::([0-9]{1,4}(?:,[0-9]{1,4})*))?")
+_ANSWER_SYNTAX: Final = re.compile(r"(?:([^=:]+)=)?([^=:]+)(?::([0-9]{1,4}(?:,[0-9]{1,4})*))?")
 _BLANK: Final = ("blank", "blanc")
-_HOW_ONE: Final = Phrase(
+_HINT_ONE_QUESTION: Final = Phrase(
     "Write the ids with commas between them, or blank; add :2,5 to strike out the second and fifth name."
 )
-_HOW_SEVERAL: Final = Phrase(
+_HINT_SEVERAL_QUESTIONS: Final = Phrase(
     "Write each answer as question=option,option or question=blank; add :2,5 to strike out names."
 )
 
 
-def _id(typed: str) -> str:
-    """Forgive capitals, accents and spaces."""
+def _normalize_id(typed: str) -> str:
+    """Turn a typed name into an id, ignoring capitals, accents and spaces."""
     return typed if re.fullmatch("[a-z0-9-]+", typed) else "-".join(plain_words(typed))
 
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """What a voter chose: a list, blank, or an answer to each question; secret.
+    """A voter's choice: a list, blank, or an answer to each question; secret.
 
     Attributes:
         id: List id, or "blank"; empty where questions are answered one by one.
@@ -58,16 +58,16 @@ class Choice:
 
     @classmethod
     def blank(cls) -> Self:
-        """Choose nothing, in every question."""
+        """Vote blank on every question of the contest."""
         return cls("blank")
 
     @classmethod
     def answers(cls, answers: Mapping[str, str | Iterable[str] | Choice]) -> Self:
         """Answer every question, by its id: with an option's id, several of them, "blank", or `Choice.list(...)`."""
         verify_type("answers", answers, Mapping)
-        if not all(isinstance(one, str) for one in answers):
+        if not all(isinstance(name, str) for name in answers):
             raise ParameterError("Give each question by its id, as a str.", check="QST-8")
-        return cls("", given=tuple((question, _answer(one)) for question, one in answers.items()))
+        return cls("", given=tuple((name, _as_answer(answer)) for name, answer in answers.items()))
 
     @classmethod
     def from_text(cls, text: str, contest: AnyContest) -> Self:
@@ -76,14 +76,14 @@ class Choice:
             return cls(text.strip())
         only = contest.questions[0] if len(contest.questions) == 1 else None
         text = re.sub(r"\s*([=:,])\s*", r"\1", text.strip())
-        if _id(text) in _BLANK and not (only and _id(text) in only.ids):
+        if _normalize_id(text) in _BLANK and not (only and _normalize_id(text) in only.ids):
             return cls.blank()
-        options, given = {one.id: one.ids for one in contest.questions}, []
+        options, given = {question.id: question.ids for question in contest.questions}, []
         for word in [text] if only else text.split():
-            if not (found := _WRITTEN.fullmatch(word)) or not (found[1] or only):
-                raise ParameterError(_HOW_ONE if only else _HOW_SEVERAL, check="QST-8")
-            question = _id(found[1]) if found[1] else contest.questions[0].id
-            marked = tuple(map(_id, found[2].split(",")))
+            if not (found := _ANSWER_SYNTAX.fullmatch(word)) or not (found[1] or only):
+                raise ParameterError(_HINT_ONE_QUESTION if only else _HINT_SEVERAL_QUESTIONS, check="QST-8")
+            question = _normalize_id(found[1]) if found[1] else contest.questions[0].id
+            marked = tuple(map(_normalize_id, found[2].split(",")))
             if len(marked) == 1 and marked[0] in _BLANK and marked[0] not in options.get(question, ()):
                 marked = ()
             given.append((question, Answer(marked, tuple(map(int, found[3].split(","))) if found[3] else ())))
@@ -95,11 +95,11 @@ class Choice:
         Raises:
             ParameterError: The list is unknown (MAN-1), or the ballot does not allow this choice (QST-8).
         """
-        ids = [one.id for one in contest.questions]
+        ids = [question.id for question in contest.questions]
         if isinstance(contest, Contest) and not self.given:
             contest.option(self.id)
-        given = self.given or [(one, _answer(self)) for one in (ids if self.id == "blank" else ids[:1])]
-        if unknown := [one for one, _ in given if one not in ids]:
+        given = self.given or [(name, _as_answer(self)) for name in (ids if self.id == "blank" else ids[:1])]
+        if unknown := [name for name, _ in given if name not in ids]:
             raise ParameterError(
                 "{contest} has no question {name!r}; its questions are {ids}.",
                 contest=contest.id,
@@ -107,7 +107,7 @@ class Choice:
                 ids=", ".join(ids),
                 check="QST-8",
             )
-        if missing := [one for one in ids if one not in dict(given)]:
+        if missing := [name for name in ids if name not in dict(given)]:
             raise ParameterError(
                 "{contest}: there is no answer to {ids}.",
                 contest=contest.id,
@@ -122,16 +122,17 @@ class Choice:
                 check="QST-8",
             )
         name = contest.id if len(ids) == 1 else ""
-        return tuple(one.lawful(dict(given)[one.id], name) for one in contest.questions)
+        return tuple(question.lawful(dict(given)[question.id], name) for question in contest.questions)
 
 
-def _answer(given: str | Iterable[str] | Choice) -> Answer:
+def _as_answer(given: str | Iterable[str] | Choice) -> Answer:
+    """Convert an option id, several ids, "blank" or a `Choice` into an `Answer`."""
     if isinstance(given, str):
         return Answer(() if given == "blank" else (given,))
     if isinstance(given, Choice):
-        return Answer(_answer(given.id).marked, given.struck)
+        return Answer(_as_answer(given.id).marked, given.struck)
     marked = tuple(given) if isinstance(given, Iterable) else (given,)
-    if not all(isinstance(one, str) for one in marked):
+    if not all(isinstance(option, str) for option in marked):
         raise ParameterError(
             'Give each answer as the id of an option, such as "yes", as a list of ids, or as "blank".',
             check="QST-8",

@@ -73,8 +73,8 @@ class EncryptedBallot:
             ) from error
         if signed.key.withdrawn:
             raise FaultyBoard("The receipt is signed by a key that was withdrawn; report it.", check="REF-6")
-        slot = receipt.reference.publish_by - self.election.manifest.publication.delay
-        if slot not in self.election.publication_times:
+        publication_time = receipt.reference.publish_by - self.election.manifest.publication.delay
+        if publication_time not in self.election.publication_times:
             raise FaultyBoard(
                 "The receipt promises publication outside this election's schedule; report it.", check="REF-6"
             )
@@ -85,10 +85,15 @@ class EncryptedBallot:
             )
 
 
-def _has_several_places(election: PublicElection, contest: str) -> bool:
+def _has_distinct_slots(election: PublicElection, contest: str) -> bool:
     """Tell whether a contest's voters differ in unit or sealed weight, which could let a service tell them apart."""
-    units = {one.id for one in election.manifest.counting.units if one.contest == contest}
-    return sum(len(one.weights or ()) for one in election.manifest.roll if one.unit in units) > 1
+    units = {unit.id for unit in election.manifest.counting.units if unit.contest == contest}
+    return (
+        sum(
+            len(commitment.weights or ()) for commitment in election.manifest.roll if commitment.unit in units
+        )
+        > 1
+    )
 
 
 def encrypt_ballot(
@@ -117,15 +122,14 @@ def encrypt_ballot(
     """
     if not isinstance(choice, Choice):
         raise ParameterError("Create a choice with Choice.blank() or Choice.list(id).", check="MAN-1")
-    if slot.voter or _has_several_places(election, slot.contest):
+    # A service that gave one voter a unit or weight of their own could read that vote in the result.
+    if slot.voter or _has_distinct_slots(election, slot.contest):
         verify_slot(election, slot)
     plan, key = election.plan(slot.contest), election.key
     picks = plan.picks(choice.answers_to(plan.contest))
     nonces = tuple(random_bits(key.parameters.nonce_bits) for _ in range(plan.clauses.ciphertexts))
-    witness, table = (
-        SelectionWitness(picks, nonces),
-        signed_power(key, exponent_bits(key, plan.clauses), powers),
-    )
+    witness = SelectionWitness(picks, nonces)
+    table = signed_power(key, exponent_bits(key, plan.clauses), powers)
     ciphertexts = encrypt_selection(key, plan.clauses, witness, table)
     statement = election.statement(slot.contest, slot.unit, slot.weight, *ciphertexts)
     proof = prove_selection(statement, witness, table, random_bits)

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 _LABEL: Final = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
 _HOST: Final = re.compile(rf"(https?://)?({_LABEL}(?:\.{_LABEL})*(?::[1-9][0-9]{{0,4}})?)/?", re.ASCII)
-_LONGEST_HOST: Final = 253
+_MAX_HOST_LENGTH: Final = 253
 _QUIET_ZONE: Final = 4
 
 
@@ -36,7 +36,7 @@ def verify_site_host(host: str) -> None:
 def _origin(host: str) -> str:
     """Return the scheme and host for a QR code's URL."""
     found = _HOST.fullmatch(host)
-    if found is None or len(found[2]) > _LONGEST_HOST:
+    if found is None or len(found[2]) > _MAX_HOST_LENGTH:
         raise ParameterError(
             "Invalid host name: use lower case and no path, as in vote.example.org.", check="REF-8"
         )
@@ -61,7 +61,7 @@ def qr_svg(reference: Reference, host: str) -> bytes:
     Spec: REF-8
     """
     out = io.BytesIO()
-    _code(reference, host).save(out, kind="svg", border=_QUIET_ZONE, omitsize=True)
+    _qr_code(reference, host).save(out, kind="svg", border=_QUIET_ZONE, omitsize=True)
     return out.getvalue()
 
 
@@ -73,7 +73,7 @@ def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
     if not 1 <= scale <= 40:
         raise ParameterError("A QR code module must be 1 to 40 pixels wide.", check="REF-8")
     out = io.BytesIO()
-    _code(reference, host).save(out, kind="png", border=_QUIET_ZONE, scale=scale)
+    _qr_code(reference, host).save(out, kind="png", border=_QUIET_ZONE, scale=scale)
     return out.getvalue()
 
 
@@ -85,7 +85,7 @@ def verify_qr_options(name: str, host: str) -> None:
     if not name.lower().endswith((".svg", ".png")):
         raise ParameterError("The QR code's file name must end in .svg or .png.", check="REF-8")
     verify_site_host(host)
-    _maker()
+    _import_make_qr()
 
 
 def draw_qr(name: str, reference: Reference, host: str) -> bytes:
@@ -97,12 +97,13 @@ def draw_qr(name: str, reference: Reference, host: str) -> bytes:
     return draw(reference, host)
 
 
-def _code(reference: Reference, host: str) -> QRCode:
-    """Make the smallest code of level M or better."""
-    return _maker()(reference_url(reference, host), error="m", mode="byte")
+def _qr_code(reference: Reference, host: str) -> QRCode:
+    """Make the smallest QR code of a reference's URL with error correction level M or better."""
+    return _import_make_qr()(reference_url(reference, host), error="m", mode="byte")
 
 
-def _maker() -> Callable[..., QRCode]:
+def _import_make_qr() -> Callable[..., QRCode]:
+    """Import segno's `make_qr`; raise `StateError` if the optional package is missing."""
     try:
         from segno import make_qr
     except ModuleNotFoundError:

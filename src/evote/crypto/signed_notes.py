@@ -62,6 +62,7 @@ def key_id(name: str, public: bytes, kind: bytes = ED25519) -> bytes:
 
 
 def _malformed(reason: LiteralString, /, **values: object) -> EncodingError:
+    """Build the `EncodingError` for bytes that are not a signed note."""
     return EncodingError(
         "This is not a signed note: {reason}.", reason=Phrase(reason, **values), check="BRD-4"
     )
@@ -69,7 +70,7 @@ def _malformed(reason: LiteralString, /, **values: object) -> EncodingError:
 
 @dataclass(frozen=True, slots=True)
 class NamedKey:
-    """A named Ed25519 public key; the subclass determines what it signs.
+    """A named Ed25519 public key; each subclass stands for one C2SP signature type.
 
     Attributes:
         name: No white space, no `+`.
@@ -121,7 +122,7 @@ class NoteKey(NamedKey):
 
 @dataclass(frozen=True, slots=True)
 class NamedSigner:
-    """A named signing key; secret. The subclass determines what it signs."""
+    """A named Ed25519 signing key; secret. Each subclass stands for one C2SP signature type."""
 
     kind: ClassVar[bytes]
     name: str
@@ -145,11 +146,12 @@ class NoteSigner(NamedSigner):
 
     @property
     def note_key(self) -> NoteKey:
-        """The public part."""
+        """The public key that verifies this signer's notes."""
         return NoteKey(self.name, self.key.public)
 
 
 def _check_text(text: str) -> None:
+    """Raise `EncodingError` unless a note's text is lines that end in LF, without other control characters."""
     if not text.endswith("\n") or text.startswith("\n") or _CONTROLS.search(text):
         raise _malformed("its text must be lines that end in LF, without control characters")
 

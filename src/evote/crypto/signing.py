@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final, Self
 
-from cryptography.exceptions import InvalidSignature as _Refused
+from cryptography.exceptions import InvalidSignature as _OpenSSLInvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
@@ -21,8 +21,8 @@ from evote.phrases import Phrase
 KEY_BYTES: Final = 32
 SIGNATURE_BYTES: Final = 64
 _FIELD: Final = 2**255 - 19
-_EIGHTH: Final = 0x5FC536D880238B13933C6D305ACDFD5F098EFF289F4C345B027B2C28F95E826
-_SMALL_ORDER: Final = frozenset({0, 1, _FIELD - 1, _EIGHTH, _FIELD - _EIGHTH})
+_ORDER_8_Y: Final = 0x5FC536D880238B13933C6D305ACDFD5F098EFF289F4C345B027B2C28F95E826
+_SMALL_ORDER: Final = frozenset({0, 1, _FIELD - 1, _ORDER_8_Y, _FIELD - _ORDER_8_Y})
 """y of the eight points of order 1, 2, 4 and 8."""
 
 
@@ -95,7 +95,7 @@ def verify_signature(
     """
     try:
         Ed25519PublicKey.from_public_bytes(public).verify(signature, message)
-    except (_Refused, ValueError):
+    except (_OpenSSLInvalidSignature, ValueError):
         raise InvalidSignature(
             "The signature of {what} does not verify.",
             what=what or subject or Phrase("the message"),

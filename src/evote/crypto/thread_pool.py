@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Long exponentiations on several cores.
+"""A thread pool that runs long modular exponentiations on several cores.
 
 GMP computes a power without the interpreter lock, so threads are enough, and secrets never leave the process.
 """
@@ -18,13 +18,13 @@ from evote.crypto.integers import release_gil
 Item = TypeVar("Item")
 Result = TypeVar("Result")
 
-_WORTH_THREADS: Final = 1024  # bits of the modulus; a shorter power is quicker than handing it to a thread
+_MIN_BITS_FOR_THREADS: Final = 1024  # bits of the modulus; below that, a thread costs more than the power
 _limit: ContextVar[int | None] = ContextVar("thread_limit", default=None)
 
 
 @contextmanager
 def thread_limit(count: int | None) -> Iterator[None]:
-    """Use at most this many threads for what the calling thread computes in the block; None changes nothing."""
+    """Cap the threads that `parallel_map` uses inside this block; None keeps the current cap."""
     before = _limit.get()
     _limit.set(min(count, before or count) if count else before)
     try:
@@ -35,7 +35,7 @@ def thread_limit(count: int | None) -> Iterator[None]:
 
 def thread_count(modulus_bits: int) -> int:
     """Return how many threads to use for powers modulo a number of this length."""
-    cores = free_cores() if modulus_bits >= _WORTH_THREADS else 1
+    cores = free_cores() if modulus_bits >= _MIN_BITS_FOR_THREADS else 1
     return min(cores, _limit.get() or cores)
 
 

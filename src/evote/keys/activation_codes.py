@@ -20,11 +20,11 @@ from evote.phrases import Phrase
 
 MIN_NEW_CODE_LENGTH: Final = 15
 _MIN_REHEARSED_LENGTH: Final = 12
-_MIN_COUNTED: Final = 12
-_MIN_LEFT: Final = 8
-_MIN_DIFFERENT: Final = 6
-_LONGEST_LOOK: Final = 100
-_COMMON: Final = (
+_MIN_EFFECTIVE_LENGTH: Final = 12
+_MIN_REMAINING: Final = 8
+_MIN_DISTINCT: Final = 6
+_MAX_EXAMINED_LENGTH: Final = 100
+_COMMON_WORDS: Final = (
     "activation", "bonjour", "bureau", "code", "delegate", "delegue", "election", "evote", "hello", "letmein",
     "mot", "motdepasse", "passe", "password", "president", "secret", "secretaire", "secretary", "suppleant", "vote",
 )  # fmt: skip
@@ -43,31 +43,40 @@ def verify_new_code(
 
     Args:
         code: Secret; it never appears in a message.
-        trustee: The trustee's id, name and role.
+        holder: The trustee's id, name and role.
         around: Texts describing the rest of the bureau and the election.
         rehearsed: For scripted codes in TEST mode: 12 characters are enough, and words count in full.
 
     Spec: KEY-13
     """
-    text, least = _plain(code)[:_LONGEST_LOOK], _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH
+    text, least = (
+        _normalize(code)[:_MAX_EXAMINED_LENGTH],
+        _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH,
+    )
     if len(text) < least:
         raise ParameterError(
             "This code is too short: use at least {least} characters, ideally four unrelated words.",
             least=least,
             check="KEY-13",
         )
-    known = {word for one in (*holder, *around, *_COMMON) for word in re.findall(r"\w{3,}", _plain(one))}
-    left = _only_signs(_without_words(text, known))
-    if left != _only_signs(text) and _is_weak(left):
-        raise _easy(Phrase("it is mostly a name, a role or a common word"))
+    known = {
+        word
+        for source in (*holder, *around, *_COMMON_WORDS)
+        for word in re.findall(r"\w{3,}", _normalize(source))
+    }
+    left = _alphanumeric(_without_words(text, known))
+    if left != _alphanumeric(text) and _is_weak(left):
+        raise _guessable_error(Phrase("it is mostly a name, a role or a common word"))
     left = without_runs(left)
     if _is_weak(left):
-        raise _easy(Phrase("it is mostly repeated or consecutive characters"))
-    if left.isdigit() and len(left) < 2 * _MIN_LEFT:
-        raise _easy(Phrase("it has only digits, like a date or a telephone number"))
-    rest = _without_words(_without_accents(code)[:_LONGEST_LOOK], known)
-    if not rehearsed and count_beyond_words(rest) < _MIN_COUNTED:
-        raise _easy(Phrase("it needs more words or groups of characters, with spaces between them"))
+        raise _guessable_error(Phrase("it is mostly repeated or consecutive characters"))
+    if left.isdigit() and len(left) < 2 * _MIN_REMAINING:
+        raise _guessable_error(Phrase("it has only digits, like a date or a telephone number"))
+    rest = _without_words(_without_accents(code)[:_MAX_EXAMINED_LENGTH], known)
+    if not rehearsed and count_beyond_words(rest) < _MIN_EFFECTIVE_LENGTH:
+        raise _guessable_error(
+            Phrase("it needs more words or groups of characters, with spaces between them")
+        )
 
 
 def random_code() -> str:
@@ -83,39 +92,44 @@ def random_code() -> str:
             return code
 
 
-def _easy(reason: Phrase) -> ParameterError:
+def _guessable_error(reason: Phrase) -> ParameterError:
+    """Build the error that refuses an activation code as easy to guess."""
     return ParameterError(
         "This code is easy to guess: {reason}; choose another.", reason=reason, check="KEY-13"
     )
 
 
-def _plain(text: str) -> str:
+def _normalize(text: str) -> str:
     """Return a text without case, accents and outer white space."""
     return _without_accents(text).casefold()
 
 
 def _without_accents(text: str) -> str:
+    """Strip accents and outer white space from a text."""
     decomposed = unicodedata.normalize("NFKD", text.strip())
-    return "".join(one for one in decomposed if not unicodedata.combining(one))
+    return "".join(char for char in decomposed if not unicodedata.combining(char))
 
 
 def _without_words(text: str, words: Iterable[str]) -> str:
+    """Replace each of these words by a space, longest first and ignoring case."""
     for word in sorted(words, key=len, reverse=True):
         text = re.sub(re.escape(word), " ", text, flags=re.IGNORECASE)
     return text
 
 
-def _only_signs(text: str) -> str:
-    return "".join(one for one in text if one.isalnum())
+def _alphanumeric(text: str) -> str:
+    """Keep only the letters and digits of a text."""
+    return "".join(char for char in text if char.isalnum())
 
 
 def _is_weak(left: str) -> bool:
-    return len(left) < _MIN_LEFT or len(set(left)) < _MIN_DIFFERENT
+    """Tell whether the remainder of a code is too short, or has too few distinct characters."""
+    return len(left) < _MIN_REMAINING or len(set(left)) < _MIN_DISTINCT
 
 
-_A_WORD: Final = 4
+_MAX_PER_WORD: Final = 4
 _SHORTEST_RUN: Final = 3
-_ROWS: Final = (
+_SEQUENCES: Final = (
     "abcdefghijklmnopqrstuvwxyz", "0123456789", "azertyuiop", "qsdfghjklm", "wxcvbn",
     "qwertyuiop", "asdfghjkl", "zxcvbnm", "qwertzuiop", "1234567890",
 )  # fmt: skip
@@ -138,7 +152,7 @@ def count_beyond_words(text: str) -> int:
     text = _NEXT_WORD.sub(" ", text).casefold()
     text = _SUBSTITUTED.sub(lambda found: found[0].translate(_SUBSTITUTES), _YEAR.sub(" ", text))
     parts = dict.fromkeys(re.findall(r"\d+|[^\W\d_]+|[^\w\s]|_", text))
-    return sum(min(len(without_runs(part)), _A_WORD) for part in parts)
+    return sum(min(len(without_runs(part)), _MAX_PER_WORD) for part in parts)
 
 
 def without_runs(text: str) -> str:
@@ -154,7 +168,7 @@ def without_runs(text: str) -> str:
 def _run_length(text: str) -> int:
     """Return how many characters at the start of a text belong to one run; 1 if there is none."""
     longest = 1
-    for row in (*_ROWS, *(row[::-1] for row in _ROWS)):
+    for row in (*_SEQUENCES, *(row[::-1] for row in _SEQUENCES)):
         length = 1
         while length < len(text) and text[: length + 1] in row:
             length += 1

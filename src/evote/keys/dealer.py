@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dealer generates the key, certifies it, splits it among the policy's groups and forgets it.
+"""Key generation by a trusted dealer: generate the key, prove its modulus, share it among trustees, forget it.
 
 Spec: KEY-1 to KEY-4
 """
@@ -72,16 +72,19 @@ def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Dea
     groups = []
     # The secret is d = 1/n mod m', the exponent that takes n-th roots. Each group gets one summand of it, so that
     # a quorum of every group is needed, and shares its summand with Shamir's scheme.
-    parts = _split(inverse(key.n, order), len(policy.groups), order)
+    parts = _additive_shares(inverse(key.n, order), len(policy.groups), order)
     for group, part in zip(policy.groups, parts, strict=True):
         polynomial = random_polynomial(part, group.threshold - 1, order)
         v = verification_base(key, clearing)
+        # Feldman commitments: anybody can check a share against them, and they reveal no coefficient.
         commitments = tuple(
             key.number_bytes(secret_power(v, coefficient, key.n)) for coefficient in polynomial
         )
-        shares = _secrets(key, group, polynomial, order)
-        secrets |= shares
-        groups.append(_public_group(group, commitments, shares))
+        for member in group.members:  # a substitute has the delegate's index, hence the same share
+            share = encode_number(evaluate(polynomial, member.index, order), parameters.number_bytes)
+            seed = SigningKey.generate().seed_bytes()
+            secrets[member.id] = KeyShareSecret.make(key_share=share, signing_seed=seed)
+        groups.append(_public_group(group, commitments, secrets))
     certificate = prove_modulus(key, p, q)
     record = KeyRecord.make(
         mode=plan.mode,
@@ -99,29 +102,16 @@ def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Dea
     return Deal(record, secrets)
 
 
-def _split(secret: mpz, parts: int, order: mpz) -> list[mpz]:
+def _additive_shares(secret: mpz, parts: int, order: mpz) -> list[mpz]:
     """Split a secret into summands modulo `order`, all but the last at random."""
     summands = [random_below(order) for _ in range(parts - 1)]
     return [*summands, (secret - sum(summands)) % order]
 
 
-def _secrets(
-    key: PublicKey, group: Group, polynomial: tuple[mpz, ...], order: mpz
-) -> dict[str, KeyShareSecret]:
-    """Return each member's key share and a fresh signing key; a substitute has the delegate's share."""
-    width = key.parameters.number_bytes
-    return {
-        member.id: KeyShareSecret.make(
-            key_share=encode_number(evaluate(polynomial, member.index, order), width),
-            signing_seed=SigningKey.generate().seed_bytes(),
-        )
-        for member in group.members
-    }
-
-
 def _public_group(
     group: Group, commitments: tuple[bytes, ...], shares: dict[str, KeyShareSecret]
 ) -> KeyGroup:
+    """Build a group's entry of `keys.json`: its commitments, and each trustee's public signing key."""
     return KeyGroup.make(
         id=group.id,
         threshold=group.threshold,

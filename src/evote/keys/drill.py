@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The trustees' and the bureau's part in the drill.
+"""Running the drill: a test decryption of random values that shows, before sealing, that the key works.
 
 Spec: DRL
 """
@@ -28,22 +28,20 @@ from evote.record.quorum import names_at
 
 
 def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:
-    """Return this position's 32 random bytes.
+    """Return a trustee's 32 random bytes, which go into the seed of the drill's values.
 
     Spec: DRL-1
     """
+    group, member = share.position.group, share.position.member
     return DrillContribution.make(
-        keys=keys.digest(),
-        group=share.position.group,
-        member=share.position.member,
-        value=secrets.token_bytes(32),
+        keys=keys.digest(), group=group, member=member, value=secrets.token_bytes(32)
     )
 
 
 def make_drill_shares(
     keys: KeyRecord, share: KeyShare, contributions: Sequence[DrillContribution]
 ) -> DrillShares:
-    """Return this position's shares of all drill values, computed on all free cores.
+    """Return a trustee's proved decryption shares of all drill values, computed on all free cores.
 
     Args:
         keys: The key record, verified.
@@ -55,13 +53,8 @@ def make_drill_shares(
     seed = drill_seed(keys, contributions)
     contexts, bits = drill_contexts(keys, seed), keys.public_key.n.bit_length()
     values = parallel_map(partial(prove_share, keys, share), contexts, bits)
-    return DrillShares.make(
-        keys=keys.digest(),
-        seed=seed,
-        group=share.position.group,
-        member=share.position.member,
-        values=tuple(values),
-    )
+    group, member = share.position.group, share.position.member
+    return DrillShares.make(keys=keys.digest(), seed=seed, group=group, member=member, values=tuple(values))
 
 
 def finish_drill(
@@ -82,7 +75,7 @@ def finish_drill(
     try:
         verify_drill_shares(keys, seed, contexts, posted)
     except InvalidProof as error:
-        faulty = [place for place in keys.positions if "{}.{}".format(*place) == error.subject]
+        faulty = [(g, member) for g, member in keys.positions if f"{g}.{member}" == error.subject]
         raise FaultyTrustee(
             "A drill share from {names} is invalid; {names} must rerun: evote ceremony check",
             names=names_at(keys, faulty),

@@ -77,18 +77,16 @@ def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[
     planned, commitments = commit_to_roll(draft, roll, salt)
     manifest = make_manifest(complete_draft(planned), commitments, _NO_SOFTWARE)
     verify_key_record(deal.record, manifest)
-    drill = _hold_drill(deal)
-    signers = ServiceKeys(
-        *(NoteSigner.generate(draft.origin + end) for end in ("", "/reference", "/register"))
-    )
-    seal = make_seal(
-        {"manifest": manifest.digest(), "keys": deal.record.digest(), "drill": drill.digest()}, signers
-    )
-    election = PublicElection(seal, manifest, deal.record)
+    drill = _run_drill(deal)
+    key_names = (draft.origin + suffix for suffix in ("", "/reference", "/register"))
+    signers = ServiceKeys(*map(NoteSigner.generate, key_names))
+    digests = {"manifest": manifest.digest(), "keys": deal.record.digest(), "drill": drill.digest()}
+    election = PublicElection(make_seal(digests, signers), manifest, deal.record)
     return SealedElection(election, drill, signers, _proved_slots(manifest, roll, salt))
 
 
-def _hold_drill(deal: Deal) -> Drill:
+def _run_drill(deal: Deal) -> Drill:
+    """Run the whole test decryption in this process, with every dealt key share."""
     # A substitute has the same share as their delegate, and each position takes part once.
     by_position = {(share.position.group, share.position.member): share for share in deal.shares.values()}
     shares = [by_position[position] for position in deal.record.positions]
@@ -98,6 +96,7 @@ def _hold_drill(deal: Deal) -> Drill:
 
 
 def _proved_slots(manifest: Manifest, roll: Roll, salt: bytes) -> dict[tuple[str, str], Slot]:
+    """Return every voter's slot with its Merkle proof against the sealed roll, by (voter id, contest id)."""
     slots = {}
     for unit, trees in unit_trees(manifest, roll.lines(salt)).items():
         nodes = list_nodes(trees.roll_leaves)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Key shares at rest: one file per trustee, sealed under an activation code.
+"""Key shares at rest: one file per trustee, encrypted under an activation code.
 
 Spec: KEY-5, KEY-9
 """
@@ -52,7 +52,7 @@ def decrypt_share(keys: KeyRecord, data: bytes, code: str) -> KeyShare:
 def seal_key_share(
     keys: KeyRecord, trustee_id: str, secret: KeyShareSecret, code: str, cost: SealingCost
 ) -> KeyShareFile:
-    """Seal a trustee's share under their secret code; raise `ParameterError` if it has fewer than 8 characters.
+    """Encrypt a trustee's share under their secret code; raise `ParameterError` if it has fewer than 8 characters.
 
     Spec: KEY-9
     """
@@ -65,9 +65,9 @@ def seal_key_share(
         group=position.group,
         member=position.member,
     )
+    # The header is associated data: the secret does not decrypt under another key's or trustee's header.
     box = seal(secret.to_bytes(), code, header.to_bytes(), cost=cost)
-    sealed = SealedSecret.of(box)
-    return KeyShareFile.make(header=header, sealed=sealed)
+    return KeyShareFile.make(header=header, sealed=SealedSecret.of(box))
 
 
 def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What provers and verifiers share: the checks of keys, ballots and tallies, and the log's arithmetic. No I/O."""
+"""The checks of keys, ballots and tallies that provers and verifiers share, and the Merkle log. No I/O."""
 
 from __future__ import annotations
 

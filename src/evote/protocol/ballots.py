@@ -59,7 +59,7 @@ def verify_ballot(election: PublicElection, data: bytes) -> Ballot:
 
 
 def invalid_ballot(cause: EvoteError | BallotFinding) -> InvalidBallot:
-    """Return the error that refuses a ballot for this cause."""
+    """Wrap a failed check in the `InvalidBallot` error that callers see."""
     return InvalidBallot("The ballot is refused: {error}", error=cause.phrase, check=cause.check)
 
 
@@ -84,7 +84,7 @@ class BallotFinding:
 
     @property
     def detail(self) -> str:
-        """The sentence in English."""
+        """The finding's message in English."""
         return str(self.phrase)
 
 
@@ -101,7 +101,7 @@ class BallotAuditor:
     def __init__(self, election: PublicElection, batch_bytes: int = _BATCH_BYTES) -> None:
         self._election, self._batch_bytes = election, batch_bytes
         self._pending: list[tuple[int, SelectionItem]] = []
-        self._held = 0
+        self._pending_bytes = 0
         self.tallies = empty_tallies(election)
         self.squares = bytearray()
         self.findings: list[BallotFinding] = []
@@ -115,29 +115,31 @@ class BallotAuditor:
             ballot = Ballot.from_bytes(data)
             item = self._election.selection_item(ballot)
         except REFUSALS as error:
-            self._refuse(index, error)
+            self._add_finding(index, error)
             return
         square = square_digest(self._election, item[0].ciphertext)
         self.squares += index.to_bytes(_INDEX_BYTES, "big") + square
         self._pending.append((index, item))
-        self._held += len(data)
-        if self._held >= self._batch_bytes:
+        self._pending_bytes += len(data)
+        if self._pending_bytes >= self._batch_bytes:
             self.finish()
 
     def finish(self) -> None:
         """Verify the queued ballots."""
-        pending, self._pending, self._held = self._pending, [], 0
+        pending, self._pending, self._pending_bytes = self._pending, [], 0
         invalid = find_invalid_selections([item for _, item in pending])
         for position, (index, (statement, _)) in enumerate(pending):
             if position in invalid:
-                self._refuse(index, invalid[position])
+                self._add_finding(index, invalid[position])
             else:
-                self._count(statement)
+                self._add_to_tally(statement)
 
-    def _refuse(self, index: int, error: EvoteError) -> None:
+    def _add_finding(self, index: int, error: EvoteError) -> None:
+        """Record that the ballot at a log index is invalid."""
         self.findings.append(BallotFinding(index, error.check, error.phrase))
 
-    def _count(self, statement: SelectionStatement) -> None:
+    def _add_to_tally(self, statement: SelectionStatement) -> None:
+        """Add a valid ballot to its unit's tally; raising a ciphertext to the weight multiplies its vote."""
         modulus, weighted, weight = self._election.key.square, statement.ciphertexts, statement.weight
         if weight > 1:
             weighted = tuple(power(ciphertext, mpz(weight), modulus) for ciphertext in weighted)
@@ -153,12 +155,12 @@ def find_duplicates(parts: Callable[[], Iterable[bytes]]) -> Iterator[BallotFind
     Spec: BAL-4
     """
     passes = 1 + sum(map(len, parts())) // _SQUARE_BYTES // _SQUARES_AT_ONCE
-    for turn in range(passes):
+    for current_pass in range(passes):
         seen: dict[bytes, int] = {}
         for part in parts():
             for start in range(0, len(part), _SQUARE_BYTES):
                 digest = part[start + _INDEX_BYTES : start + _SQUARE_BYTES]
-                if digest[0] % passes != turn:
+                if digest[0] % passes != current_pass:
                     continue
                 index = int.from_bytes(part[start : start + _INDEX_BYTES], "big")
                 first = seen.setdefault(digest, index)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The drill: before sealing, every required quorum opens values that nobody chose.
+"""Verifying the drill: a test decryption of random values by every required quorum, held before sealing.
 
 Spec: DRL
 """
@@ -29,7 +29,7 @@ _valid: set[bytes] = set()  # digests of the transcripts that this process has v
 
 
 def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> bytes:
-    """Return the label that the drill's values are derived from.
+    """Hash all trustees' random contributions into the seed of the drill's values, so that nobody chooses them.
 
     Args:
         contributions: One from every position, in order of (group, member).
@@ -41,11 +41,15 @@ def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> b
     """
     digest = keys.digest()
     positions = [(contribution.group, contribution.member) for contribution in contributions]
-    if positions != sorted(keys.positions) or any(one.keys != digest for one in contributions):
+    if positions != sorted(keys.positions) or any(
+        contribution.keys != digest for contribution in contributions
+    ):
         raise VerificationError(
             "The drill needs one contribution from every position, in order.", check="DRL-1"
         )
-    return framed_digest("evote/v1/drill-values", (digest, *(one.value for one in contributions)))
+    return framed_digest(
+        "evote/v1/drill-values", (digest, *(contribution.value for contribution in contributions))
+    )
 
 
 def drill_contexts(keys: KeyRecord, seed: bytes) -> list[DecryptionContext]:
@@ -76,9 +80,11 @@ def required_quorums(keys: KeyRecord) -> Iterator[SelectedMembers]:
 def drill_items(
     keys: KeyRecord, shares: DrillShares, contexts: Sequence[DecryptionContext]
 ) -> list[DecryptionItem]:
-    """Return the statements and proofs of one position's shares."""
+    """Return the statements and proofs to verify for one trustee's drill shares."""
     position = keys.positions[shares.group, shares.member]
-    return [one.item(keys, position, context) for context, one in zip(contexts, shares.values, strict=True)]
+    return [
+        proven.item(keys, position, context) for context, proven in zip(contexts, shares.values, strict=True)
+    ]
 
 
 def verify_drill_shares(
@@ -137,7 +143,7 @@ def verify_drill(keys: KeyRecord, drill: Drill, *, trusting: bool = False) -> No
 
 
 def remember_valid(drill: Drill) -> None:
-    """Note that this process has checked DRL-1 to DRL-5 of a transcript, against the key that it names."""
+    """Cache that this process has verified a drill transcript (DRL-1 to DRL-5) against the key that it names."""
     _valid.add(drill.digest())
 
 
@@ -146,7 +152,7 @@ ShareTable = Mapping[tuple[int, int], Sequence[mpz]]
 
 
 def drill_share_table(keys: KeyRecord, posted: Iterable[DrillShares]) -> ShareTable:
-    """Return all posted shares as numbers."""
+    """Decode the posted drill shares into numbers, by (group, member)."""
     return {
         (shares.group, shares.member): [proven.numbers(keys)[0] for proven in shares.values]
         for shares in posted

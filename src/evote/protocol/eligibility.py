@@ -24,7 +24,7 @@ def verify_slot(election: PublicElection, slot: Slot) -> None:
 
     Spec: WGT-4
     """
-    roll = next((one for one in election.manifest.roll if one.unit == slot.unit), None)
+    roll = next((commitment for commitment in election.manifest.roll if commitment.unit == slot.unit), None)
     if roll is None or not slot.voter:
         raise VerificationError(
             "The voting service does not prove that this unit and weight are the voter's; nothing was encrypted.",
@@ -34,7 +34,7 @@ def verify_slot(election: PublicElection, slot: Slot) -> None:
     with suppress(*REFUSALS, OverflowError):
         if election.manifest.unit_of(slot.contest, slot.section).id == slot.unit:
             entry = roll_entry(slot.unit, slot.voter, slot.section, slot.weight, decode_base64url(slot.salt))
-            path = [decode_base64url(one) for one in slot.roll_path]
+            path = [decode_base64url(node) for node in slot.roll_path]
             verify_inclusion(slot.place, roll.voters, leaf_hash(entry), path, roll.root)
             return
     raise VerificationError(

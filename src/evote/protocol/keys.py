@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The public check of the election key.
+"""Verifying the published election key, and the signatures of a distributed key generation.
 
 Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD, DKG-9
 """
@@ -68,7 +68,7 @@ def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
 
 
 def verify_key_policy(keys: KeyRecord, plan: KeyPlan) -> None:
-    """Check mode, parameter set, groups, thresholds and trustees."""
+    """Check that a key has the mode, parameter set, groups, thresholds and trustees that the election plans."""
     if keys.mode != plan.mode:
         raise VerificationError(
             "The key was dealt in mode {dealt}, but this election is {mode}; deal a new key here.",
@@ -89,7 +89,7 @@ def verify_key_policy(keys: KeyRecord, plan: KeyPlan) -> None:
 
 
 def are_names_distinct(participants: Sequence[tuple[str, str]], trustees: Container[str]) -> bool:
-    """Tell whether a circle follows the rule on names, so that nobody in it passes for somebody else.
+    """Tell whether the participants of a key generation have distinct names, and no observer has a trustee's.
 
     Args:
         participants: Each one's name and trustee id, which is empty for an observer.
@@ -107,34 +107,34 @@ def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
 
     Spec: DKG-9
     """
-    people, holders = circle.participants, {one.id: (one.name, one.key) for one in keys.trustees}
+    people = circle.participants
+    expected = {trustee.id: (trustee.name, trustee.key) for trustee in keys.trustees}
     if not keys.is_distributed or circle.keys != keys.digest():
         raise VerificationError("The circle vouches for another key.", check="DKG-9")
     if keys.mode == "REAL" and not circle.accepts_unreviewed:
         raise VerificationError("The bureau has not accepted the unreviewed protocol.", check="DKG-9")
-    trustees = [one for one in people if one.trustee]
-    observers = {one.key for one in people if not one.trustee}
+    trustees = [person for person in people if person.trustee]
+    absent = [absence.trustee for absence in circle.absent]
+    observers = {person.key for person in people if not person.trustee}
     if (
         not trustees
-        or sorted([one.trustee for one in trustees] + [one.trustee for one in circle.absent])
-        != sorted(holders)
-        or any(holders.get(one.trustee) != (one.name, one.key) for one in trustees)
-        or len({one.key for one in people}) < len(people)
+        or sorted([person.trustee for person in trustees] + absent) != sorted(expected)
+        or any(expected.get(person.trustee) != (person.name, person.key) for person in trustees)
+        or len({person.key for person in people}) < len(people)
         or not all(map(is_public_key, observers))
-        or observers & {one.key for one in keys.trustees}
+        or observers & {trustee.key for trustee in keys.trustees}
     ):
         raise VerificationError(
             "The participants of the circle do not match the key's trustees.", check="DKG-9"
         )
-    if not are_names_distinct(
-        [(one.name, one.trustee) for one in people], {one.name for one in keys.trustees}
-    ):
+    names = [(person.name, person.trustee) for person in people]
+    if not are_names_distinct(names, {trustee.name for trustee in keys.trustees}):
         raise VerificationError(
             "An observer of the circle has a trustee's name, or two participants have the same.",
             check="DKG-9",
         )
-    for one in people:
-        verify_signature(one.key, circle.statement(), one.signature, check="DKG-9", subject=one.name)
+    for person in people:
+        verify_signature(person.key, circle.statement(), person.signature, check="DKG-9", subject=person.name)
     for away in circle.absent:
-        name, key = holders[away.trustee]
+        name, key = expected[away.trustee]
         verify_signature(key, away.statement(away.trustee), away.signature, check="DKG-9", subject=name)

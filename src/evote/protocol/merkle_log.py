@@ -52,20 +52,21 @@ class MerkleLog:
         return merkle.tree_consistency(self._size_at(old), self._size_at(new), self._node)
 
     def _size_at(self, checkpoint: Checkpoint) -> int:
+        """Return a checkpoint's size; raise `ParameterError` unless it is a checkpoint of this log."""
         size = checkpoint.size
         if size > len(self._levels[0]) or checkpoint.root != merkle.tree_root(size, self._node):
             raise ParameterError("The checkpoint is from another log.", check="BRD-7")
         return size
 
     def _node(self, height: int, index: int) -> bytes:
+        """Return the hash of the complete subtree at this height and index."""
         return self._levels[height][index]
 
 
 def verify_inclusion(checkpoint: Checkpoint, index: int, entry: Entry, proof: Sequence[bytes]) -> None:
     """Raise `BoardInconsistency` unless an untrusted proof shows the entry at this index of the log (BRD-2)."""
-    merkle.verify_inclusion(
-        index, checkpoint.size, merkle.leaf_hash(entry.to_bytes()), proof, checkpoint.root
-    )
+    leaf = merkle.leaf_hash(entry.to_bytes())
+    merkle.verify_inclusion(index, checkpoint.size, leaf, proof, checkpoint.root)
 
 
 def verify_consistency(old: Checkpoint, new: Checkpoint, proof: Sequence[bytes]) -> None:

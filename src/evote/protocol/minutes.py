@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Minutes, derived from the record; the published ones must be the same bytes.
+"""Deriving a contest's minutes from the record; the published minutes must be the same bytes.
 
 Spec: MIN
 """
@@ -29,7 +29,7 @@ class MinutesContext:
 
 
 def derive_minutes(
-    election: PublicElection, contest: AnyContest, course: MinutesContext, seats: AnyOutcome
+    election: PublicElection, contest: AnyContest, context: MinutesContext, seats: AnyOutcome
 ) -> AnyMinutes:
     """Derive the minutes of a contest from the record.
 
@@ -37,7 +37,7 @@ def derive_minutes(
     """
     manifest = election.manifest
     units = {unit.id for unit in manifest.units_of(contest.id)}
-    marks = [entry for entry in course.closing.marks if entry.unit in units]
+    marks = [entry for entry in context.closing.marks if entry.unit in units]
     registered, voters = manifest.voters_of(contest.id), sum(entry.voters for entry in marks)
     return minutes_kind(contest).make(
         election=election.id,
@@ -47,10 +47,10 @@ def derive_minutes(
         college=contest.college,
         contest=contest.id,
         title=contest.title,
-        opened=course.opening.time,
-        closed=course.closing.time,
-        closing_size=course.point.size,
-        closing_root=course.point.root,
+        opened=context.opening.time,
+        closed=context.closing.time,
+        closing_size=context.point.size,
+        closing_root=context.point.root,
         manifest=election.seal.manifest,
         keys=election.seal.keys,
         software=manifest.software,
@@ -58,25 +58,31 @@ def derive_minutes(
         voters=voters,
         weight=sum(entry.weight for entry in marks),
         participation=Ratio.make(numerator=voters, denominator=registered),
-        turnout=next((one.cells for one in course.closing.turnout if one.contest == contest.id), ()),
+        turnout=next(
+            (turnout.cells for turnout in context.closing.turnout if turnout.contest == contest.id), ()
+        ),
         outcome=seats,
         incidents=tuple(
-            IncidentEntry.make(what=one.what, number=one.number, time=max(one.time, 0), reason=one.reason)
-            for one in incidents_of(election, contest.id)
-            if one.number <= course.point.amendments
+            IncidentEntry.make(
+                what=incident.what, number=incident.number, time=max(incident.time, 0), reason=incident.reason
+            )
+            for incident in incidents_of(election, contest.id)
+            if incident.number <= context.point.amendments
         ),
-        key_holders=course.key_holders,
-        **(_shares(contest, seats) if isinstance(seats, SeatsRecord) else {}),
+        key_holders=context.key_holders,
+        **(_list_figures(contest, seats) if isinstance(seats, SeatsRecord) else {}),
     )
 
 
-def _shares(contest: AnyContest, seats: SeatsRecord) -> dict[str, object]:
-    """Return the figures that only the minutes of a contest of lists have."""
+def _list_figures(contest: AnyContest, seats: SeatsRecord) -> dict[str, object]:
+    """Return the quotient and each list's share of the vote, which only a list contest's minutes have."""
     shares = [
         ListShare.make(
-            list=one.id, name=one.name, share=Ratio.make(numerator=won.votes, denominator=seats.votes_cast)
+            list=option.id,
+            name=option.name,
+            share=Ratio.make(numerator=won.votes, denominator=seats.votes_cast),
         )
-        for one, won in zip(contest.questions[0].options, seats.lists, strict=True)
+        for option, won in zip(contest.questions[0].options, seats.lists, strict=True)
     ]
     return {"quotient": Ratio.make(numerator=seats.votes_cast, denominator=seats.seats), "shares": shares}
 
@@ -86,16 +92,12 @@ def key_holders(election: PublicElection, shares: Iterable[DecryptionShare]) -> 
 
     Spec: MIN-1, SHR-7
     """
-    used: dict[str, set[Machine]] = {}
+    machines: dict[str, Machine] = {}
     for share in shares:
-        used.setdefault(share.trustee, set()).add(share.machine)
+        if machines.get(share.trustee) != "common":
+            machines[share.trustee] = share.machine
     return tuple(
-        KeyHolder.make(
-            trustee=one.id,
-            name=one.name,
-            role=one.role,
-            machine="common" if "common" in used[one.id] else "own",
-        )
-        for one in election.keys.trustees
-        if one.id in used
+        KeyHolder.make(trustee=trustee.id, name=trustee.name, role=trustee.role, machine=machines[trustee.id])
+        for trustee in election.keys.trustees
+        if trustee.id in machines
     )

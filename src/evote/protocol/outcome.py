@@ -22,7 +22,6 @@ from evote.manifest import (
     verify_drawing,
 )
 from evote.manifest.ballot_plan import QuestionCount
-from evote.manifest.contests import AnyContest
 from evote.protocol.sums import ContestCount
 from evote.record.election import PublicElection
 from evote.record.tally import (
@@ -42,35 +41,36 @@ from evote.seats.mandates import elected_names, order_names
 from evote.seats.unions import union_parts
 
 
-class _Setting(NamedTuple):
-    """What a question's outcome depends on besides its own votes."""
+class _OutcomeContext(NamedTuple):
+    """The inputs of an outcome besides the votes: manifest version, the roll's weight, and full members elected."""
 
     version: int
     registered: int
     full_members: frozenset[str]
 
 
-def _setting(
+def _outcome_context(
     election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None
-) -> _Setting:
+) -> _OutcomeContext:
+    """Collect a contest's `_OutcomeContext`; raise `ParameterError` if substitutes come before full members."""
     names: list[str] = []
     if full := counted.contest.substitutes_of:
         if not earlier or full not in earlier:
             raise ParameterError("Count the full members before their substitutes.", check="SEA-19")
         names = elected_names(earlier[full])
-    return _Setting(election.manifest.version, counted.registered, frozenset(names))
+    return _OutcomeContext(election.manifest.version, counted.registered, frozenset(names))
 
 
 def counting_order(
     counts: Iterable[ContestCount], outcomes: Mapping[str, AnyOutcome]
 ) -> Iterator[ContestCount]:
-    """Yield substitutes last, and only if the caller has meanwhile put their full members into `outcomes`.
+    """Yield the contests with substitutes' last, skipping those whose full members are not yet in `outcomes`.
 
     Spec: SEA-19
     """
-    for one in sorted(counts, key=lambda one: bool(one.contest.substitutes_of)):
-        if not one.contest.substitutes_of or one.contest.substitutes_of in outcomes:
-            yield one
+    for counted in sorted(counts, key=lambda counted: bool(counted.contest.substitutes_of)):
+        if not counted.contest.substitutes_of or counted.contest.substitutes_of in outcomes:
+            yield counted
 
 
 def derive_outcomes(
@@ -92,10 +92,10 @@ def find_ties(
 
     Spec: SEA-6, SEA-12
     """
-    found, setting = {}, _setting(election, counted, earlier)
+    found, context = {}, _outcome_context(election, counted, earlier)
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         try:
-            _decide(question, count, setting, ())
+            _apply_rule(question, count, context, ())
         except StateError as error:
             found[name] = tie_subject(election, name, sorted(error.subject.split(",")))
     return found
@@ -147,17 +147,21 @@ def derive_outcome(
 
     Spec: SEA-1 to SEA-19
     """
-    ties, setting, outcomes = find_ties(election, counted, earlier), _setting(election, counted, earlier), []
+    ties, context, outcomes = (
+        find_ties(election, counted, earlier),
+        _outcome_context(election, counted, earlier),
+        [],
+    )
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         drawing = drawings.get(name)
         _verify_tie_drawing(name, ties.get(name), drawing)
         lots = drawing.order if drawing else ()
-        decided = _decide(question, count, setting, lots)
+        decided = _apply_rule(question, count, context, lots)
         outcomes.append(
             QuestionOutcome.make(
                 question=question.id,
                 blank=count.blank,
-                votes_cast=_valid(question, count),
+                votes_cast=_valid_votes(question, count),
                 votes=count.votes,
                 struck=count.struck,
                 lots=lots,
@@ -165,90 +169,90 @@ def derive_outcome(
                 **(decided | {"quorum": False} if counted.withheld else decided),
             )
         )
-    return _record(election, counted.contest, outcomes, withheld=counted.withheld)
-
-
-def _record(
-    election: PublicElection, contest: AnyContest, outcomes: Sequence[QuestionOutcome], *, withheld: bool
-) -> AnyOutcome:
-    head = {"election": election.id, "contest": contest.id, "withheld": withheld}
+    contest = counted.contest
+    head = {"election": election.id, "contest": contest.id, "withheld": counted.withheld}
     if isinstance(contest, Contest):
         shared = {name: getattr(outcomes[0], name) for name in SHARED_FIELDS}
         return SeatsRecord.make(**head, **shared, seats=contest.seats, method=contest.method)
     return QuestionsRecord.make(**head, questions=outcomes)
 
 
-def _decide(
-    question: Question, count: QuestionCount, setting: _Setting, lots: Sequence[str]
+def _apply_rule(
+    question: Question, count: QuestionCount, context: _OutcomeContext, lots: Sequence[str]
 ) -> dict[str, Any]:
-    """Return the fields of an outcome that depend on the question's rule."""
+    """Apply a question's rule to its votes, and return the fields of `QuestionOutcome` that depend on the rule."""
     rule, votes = question.result, dict(zip(question.ids, count.votes, strict=True))
     if isinstance(rule, SeatsRule):
-        return _share_seats(question, rule, count, setting, lots)
+        return _allocate_to_lists(question, rule, count, context, lots)
     if not isinstance(rule, AnswerRule | MostVotesRule):
         return {"median": median_grade(votes) if rule.grades else ()}
     voters = count.valid + count.blank
-    needed = majority_under(rule, _valid(question, count), voters, setting.registered).needed
+    needed = majority_under(rule, _valid_votes(question, count), voters, context.registered).needed
     if isinstance(rule, AnswerRule):
-        quorum = voters >= rule.quorum.fraction * setting.registered
-        answers = {one: number for one, number in votes.items() if one not in question.abstentions}
+        quorum = voters >= rule.quorum.fraction * context.registered
+        answers = {answer: number for answer, number in votes.items() if answer not in question.abstentions}
         return {"quorum": quorum, "winners": winning_answer(answers, needed) if quorum else ()}
-    winners, tied = most_votes(
-        rule.seats, votes, needed, lots if "lot" in rule.tie_rule else _by_age(question)
-    )
+    tie_order = lots if "lot" in rule.tie_rule else _oldest_first(question)
+    winners, tied = most_votes(rule.seats, votes, needed, tie_order)
     return {"winners": winners, "tied": tied, "vacant": rule.seats - len(winners)}
 
 
-def _valid(question: Question, count: QuestionCount) -> int:
+def _valid_votes(question: Question, count: QuestionCount) -> int:
+    """Return the number of votes that are neither blank nor a declared abstention."""
     return count.valid - abstention_votes(question, count.votes)
 
 
-def _by_age(question: Question) -> list[str]:
-    oldest = {one.id: min(candidate.age_rank for candidate in one.candidates) for one in question.options}
+def _oldest_first(question: Question) -> list[str]:
+    """Return the option ids ordered by the age of their oldest candidate, for breaking ties."""
+    oldest = {
+        option.id: min(candidate.age_rank for candidate in option.candidates) for option in question.options
+    }
     return sorted(oldest, key=oldest.__getitem__)
 
 
-def _share_seats(
-    question: Question, rule: SeatsRule, count: QuestionCount, setting: _Setting, lots: Sequence[str]
+def _allocate_to_lists(
+    question: Question, rule: SeatsRule, count: QuestionCount, context: _OutcomeContext, lots: Sequence[str]
 ) -> dict[str, Any]:
-    """Order each list's names, then allocate; without the quorum, no vote wins a seat (SEA-13 to SEA-15, SEA-19)."""
-    lists, quorum = question.options, count.valid >= rule.quorum.fraction * setting.registered
-    youngest = max((candidate.age_rank for one in lists for candidate in one.candidates), default=0)
+    """Order each list's candidates and allocate the seats; without a quorum none is won (SEA-13 to SEA-15, SEA-19)."""
+    lists, quorum = question.options, count.valid >= rule.quorum.fraction * context.registered
+    youngest = max((candidate.age_rank for option in lists for candidate in option.candidates), default=0)
     tallies, names = [], []
-    for index, (one, votes) in enumerate(zip(lists, count.votes, strict=True)):
-        struck = count.struck[index] if count.struck else [0] * len(one.candidates)
-        people = [one.candidates[place] for place in order_names(struck, votes, rule.struck)]
-        free = [candidate for candidate in people if candidate.name not in setting.full_members]
+    for index, (option, votes) in enumerate(zip(lists, count.votes, strict=True)):
+        struck = count.struck[index] if count.struck else [0] * len(option.candidates)
+        people = [option.candidates[place] for place in order_names(struck, votes, rule.struck)]
+        free = [candidate for candidate in people if candidate.name not in context.full_members]
         # Full members still count in the list's mean and length, but their age must not win it a seat.
-        last = [youngest + each.age_rank for each in people if each.name in setting.full_members]
+        last = [youngest + each.age_rank for each in people if each.name in context.full_members]
         ranks = (*(candidate.age_rank for candidate in free), *last)
-        tallies.append(ListTally(one.id, votes * quorum, len(people), ranks, sum(struck) * quorum))
+        tallies.append(ListTally(option.id, votes * quorum, len(people), ranks, sum(struck) * quorum))
         names.append([candidate.name for candidate in free])
     allocation = allocate_seats(
         rule.seats, tallies, rule.tie_rule, method=rule.method, incomplete=rule.incomplete, lots=lots
     )
-    outcomes = tuple(_outcomes(lists, count.votes, names, allocation))
+    outcomes = tuple(_list_outcomes(lists, count.votes, names, allocation))
     return {
         "quorum": quorum,
         "lists": outcomes,
-        "steps": tuple(_steps(allocation)),
-        "unions": tuple(_unions(union_parts(question, add_up=setting.version < 3), count.votes)),
-        "vacant": rule.seats - sum(one.seats for one in outcomes),
+        "steps": tuple(_seat_steps(allocation)),
+        "unions": tuple(_union_votes(union_parts(question, add_up=context.version < 3), count.votes)),
+        "vacant": rule.seats - sum(outcome.seats for outcome in outcomes),
     }
 
 
-def _unions(parts: Sequence[Mapping[str, int]], votes: Sequence[int]) -> Iterable[UnionVotes]:
+def _union_votes(parts: Sequence[Mapping[str, int]], votes: Sequence[int]) -> Iterable[UnionVotes]:
+    """Yield each trade union's votes, with those of joint lists split by their declared parts."""
     for union, share in votes_of_unions(list(zip(votes, parts, strict=True))).items():
         yield UnionVotes.make(union=union, numerator=share.numerator, denominator=share.denominator)
 
 
-def _outcomes(
+def _list_outcomes(
     lists: Sequence[Option], votes: Sequence[int], names: Sequence[Sequence[str]], allocation: Allocation
 ) -> Iterable[ListOutcome]:
-    for index, one in enumerate(lists):
+    """Yield each list's votes, seats and elected candidates in published form."""
+    for index, option in enumerate(lists):
         elected = tuple(names[index][: allocation.won[index]])
         yield ListOutcome.make(
-            list=one.id,
+            list=option.id,
             votes=votes[index],
             by_quotient=allocation.by_quotient[index],
             won=allocation.won[index],
@@ -257,15 +261,13 @@ def _outcomes(
         )
 
 
-def _steps(allocation: Allocation) -> Iterable[SeatStep]:
+def _seat_steps(allocation: Allocation) -> Iterable[SeatStep]:
+    """Yield the award of each seat beyond the quotient in published form."""
     for step in allocation.steps:
+        claims = tuple(
+            Claim.make(list=claim.id, numerator=claim.numerator, denominator=claim.denominator)
+            for claim in step.claims
+        )
         yield SeatStep.make(
-            seat=step.seat,
-            claims=tuple(
-                Claim.make(list=one.id, numerator=one.numerator, denominator=one.denominator)
-                for one in step.claims
-            ),
-            winner=step.winner,
-            decided_by=step.how,
-            tied=step.tied,
+            seat=step.seat, claims=claims, winner=step.winner, decided_by=step.how, tied=step.tied
         )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From a draft, a roll and keys to the manifest and the seal.
+"""Building the manifest and the seal from a draft, a roll and keys.
 
 Spec: ACT-1, ATT-2, BOX-5
 """
@@ -36,7 +36,7 @@ class ServiceKeys:
 
 
 def commit_to_roll(draft: Draft, roll: Roll, salt: bytes) -> tuple[Draft, tuple[RollCommitment, ...]]:
-    """Return the draft with its too small counting units merged, and each unit's commitment under the secret salt.
+    """Merge the draft's undersized counting units; return that draft and each unit's salted roll commitment.
 
     Spec: ATT-2, WGT-7
     """

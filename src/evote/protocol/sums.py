@@ -65,8 +65,8 @@ def opened_groups(
     """
     found = {unit.id: tallies[unit.id] for unit in manifest.units_of(contest)}
     if manifest.seals_weights:
-        return merge_small_units(manifest, contest, {unit: one.weights for unit, one in found.items()})
-    return merge_small_units(manifest, contest, {unit: one.ballots for unit, one in found.items()})
+        return merge_small_units(manifest, contest, {unit: tally.weights for unit, tally in found.items()})
+    return merge_small_units(manifest, contest, {unit: tally.ballots for unit, tally in found.items()})
 
 
 def expected_sums(
@@ -121,18 +121,15 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
 
     Spec: SHR-1 to SHR-3
     """
+    name = posted.trustee
     made_for = (posted.election, posted.closing_size, posted.closing_root, posted.unit, posted.version)
     if made_for != (election.id, total.closing_size, total.closing_root, total.unit, total.version):
-        raise VerificationError("The share was made for another sum.", check="SHR-1", subject=posted.trustee)
+        raise VerificationError("The share was made for another sum.", check="SHR-1", subject=name)
     try:
-        position, trustee = election.keys.trustee(posted.trustee)
+        position, trustee = election.keys.trustee(name)
     except ParameterError:
-        raise VerificationError(
-            "The share is not from a trustee.", check="SHR-2", subject=posted.trustee
-        ) from None
-    verify_signature(
-        trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=posted.trustee
-    )
+        raise VerificationError("The share is not from a trustee.", check="SHR-2", subject=name) from None
+    verify_signature(trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=name)
     return posted.proven.item(election.keys, position, sum_context(election, total))
 
 
@@ -164,15 +161,15 @@ def find_invalid_shares(
     for index, ((unit, trustee), (statement, _)) in enumerate(zip(names, items, strict=True)):
         if index in unproved:
             continue
-        place = (unit, statement.position.group, statement.position.member)
-        if place in taken:
+        position = (unit, statement.position.group, statement.position.member)
+        if position in taken:
             invalid[unit, trustee] = VerificationError(
                 "{trustee} and {other} hold the same share: it counts once.",
                 trustee=trustee,
-                other=taken[place],
+                other=taken[position],
                 check="SHR-4",
             )
-        taken.setdefault(place, trustee)
+        taken.setdefault(position, trustee)
     for (unit, trustee), failure in invalid.items():
         failure.subject = f"{unit}/{trustee}"
     return invalid
@@ -186,7 +183,7 @@ def verify_quorum(election: PublicElection, total: Sum, shares: Iterable[Decrypt
 
 
 def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
-    """Return what an opening of a sum must prove."""
+    """Return the statement against which the decryption of a sum is verified."""
     plan = election.plan(total.contest)
     return OpeningStatement(
         election.key,
@@ -232,13 +229,16 @@ def opened_group_sums(
     election: PublicElection, sums: Mapping[str, Sum], results: Mapping[str, Result]
 ) -> list[Sum]:
     """Return the first sum of each group of units whose sums all have a result."""
-    firsts = (one for one in sums.values() if one.unit == one.units[0])
-    return [one for one in firsts if election.plan(one.contest).sums_of(one.unit).keys() <= results.keys()]
+    firsts = (total for total in sums.values() if total.unit == total.units[0])
+    return [
+        total for total in firsts if election.plan(total.contest).sums_of(total.unit).keys() <= results.keys()
+    ]
 
 
-def _count(
+def _count_questions(
     plan: BallotPlan, groups: Iterable[Sum], results: Mapping[str, Result]
 ) -> tuple[QuestionCount, ...]:
+    """Add up the decrypted counters of these groups of units, and decode them into each question's votes."""
     counters, weight = Counter[Label](), 0
     for group in groups:
         weight += group.weight
@@ -251,8 +251,10 @@ def _count(
 def verify_counters(election: PublicElection, group: Sum, results: Mapping[str, Result]) -> None:
     """Check that lawful ballots can give the counters of all sums of a group; raise `InvalidProof` (OPN-4)."""
     plan = election.plan(group.contest)
-    counts = zip(_count(plan, [group], results), plan.contest.questions, strict=True)
-    if group.weight >> plan.clauses.digit_bits or not all(count.adds_up(one) for count, one in counts):
+    counts = zip(_count_questions(plan, [group], results), plan.contest.questions, strict=True)
+    if group.weight >> plan.clauses.digit_bits or not all(
+        count.adds_up(question) for count, question in counts
+    ):
         raise InvalidProof(
             "The counters do not add up to the weight of the ballots.", check="OPN-4", subject=group.unit
         )
@@ -265,16 +267,16 @@ def count_contests(
 
     Spec: RES-4
     """
-    manifest, opened = election.manifest, {one.contest for one in sums.values()}
-    groups: dict[str, list[Sum]] = {one.id: [] for one in manifest.contests}
+    manifest, opened = election.manifest, {total.contest for total in sums.values()}
+    groups: dict[str, list[Sum]] = {contest.id: [] for contest in manifest.contests}
     for group in opened_group_sums(election, sums, results):
         groups[group.contest].append(group)
     return [
         ContestCount(
-            one,
-            _count(election.plan(one.id), groups[one.id], results),
-            manifest.weight_of(one.id),
-            withheld=one.id not in opened,
+            contest,
+            _count_questions(election.plan(contest.id), groups[contest.id], results),
+            manifest.weight_of(contest.id),
+            withheld=contest.id not in opened,
         )
-        for one in manifest.contests
+        for contest in manifest.contests
     ]

@@ -34,7 +34,7 @@ from evote.record.tally import DecryptionShare, Result, Sum
 class VerifiedSums:
     """The encrypted sums of verified ballots, as `add_ballots` returns them.
 
-    There is no way to make one from a ciphertext, so a key share never decrypts a value of somebody's choice.
+    There is no way to make one from a ciphertext, so a key share never decrypts a value chosen by an attacker.
 
     Attributes:
         election: The ballots' election.

@@ -39,7 +39,7 @@ class UnitTally:
 
     @property
     def weight(self) -> int:
-        """Their total weight."""
+        """The total weight of the ballots."""
         return total_weight(self.weights)
 
     def add(self, other: UnitTally, modulus: mpz) -> None:
@@ -64,14 +64,14 @@ def empty_tallies(election: PublicElection) -> Tallies:
 
 
 def verify_marks(manifest: Manifest, act: Closing) -> None:
-    """Check that the untrusted marks name each unit once, and that part of its roll can have made them.
+    """Check that a closing's attendance totals name each unit once, and that each fits the unit's sealed roll.
 
     Spec: ACT-3
     """
     if [entry.unit for entry in act.marks] != [unit.id for unit in manifest.counting.units]:
         raise VerificationError("The marks must name each counting unit once, in order.", check="ACT-3")
     for marks, roll in zip(act.marks, manifest.roll, strict=True):
-        if not marks.adds_up or not _is_part_of(roll, marks.voters, marks.weight, marks.voters_by_weight):
+        if not marks.adds_up or not _fits_roll(roll, marks.voters, marks.weight, marks.voters_by_weight):
             raise VerificationError(
                 "{unit}: more marks than voters on the roll, or of other weights.",
                 unit=marks.unit,
@@ -81,13 +81,13 @@ def verify_marks(manifest: Manifest, act: Closing) -> None:
 
 
 def verify_ballots_fit_roll(manifest: Manifest, tallies: Mapping[str, UnitTally]) -> None:
-    """Check that part of each roll can have cast the ballots of a log that has no closing yet.
+    """Check that the number and weights of each unit's ballots fit its sealed roll; needs no closing act.
 
     Spec: ACT-4
     """
     for roll in manifest.roll:
         tally = tallies[roll.unit]
-        if not _is_part_of(roll, tally.ballots, tally.weight, tally.weights):
+        if not _fits_roll(roll, tally.ballots, tally.weight, tally.weights):
             raise TallyMismatch(
                 "{unit}: more ballots than voters on the roll, or of other weights.",
                 unit=roll.unit,
@@ -96,12 +96,15 @@ def verify_ballots_fit_roll(manifest: Manifest, tallies: Mapping[str, UnitTally]
             )
 
 
-def _is_part_of(roll: RollCommitment, voters: int, weight: int, by_weight: Counter[int]) -> bool:
+def _fits_roll(roll: RollCommitment, voters: int, weight: int, by_weight: Counter[int]) -> bool:
     """Tell whether some of a roll's voters can have this total weight, given that each voter weighs at least 1."""
     if roll.weights is not None:
         return by_weight <= roll.voters_by_weight
-    return _can_weigh(voters, weight) and _can_weigh(roll.voters - voters, roll.weight - weight)
+    return _is_possible_weight(voters, weight) and _is_possible_weight(
+        roll.voters - voters, roll.weight - weight
+    )
 
 
-def _can_weigh(voters: int, weight: int) -> bool:
+def _is_possible_weight(voters: int, weight: int) -> bool:
+    """Tell whether this many voters, each of weight 1 or more, can have this total weight."""
     return 0 < voters <= weight or voters == weight == 0

@@ -34,7 +34,7 @@ FullHour = Annotated[Time, Field(multiple_of=HOUR)]
 
 
 class TurnoutCell(Part):
-    """The number of voters in [`start`, `end`), both on the hour."""
+    """The number of voters who voted in the period [`start`, `end`), both on the hour."""
 
     start: FullHour
     end: FullHour
@@ -42,7 +42,7 @@ class TurnoutCell(Part):
 
 
 class ContestTurnout(Part):
-    """A contest's turnout, in consecutive cells."""
+    """A contest's turnout in consecutive periods; none is below the sealed minimum unless the total is."""
 
     contest: Identifier
     cells: Annotated[tuple[TurnoutCell, ...], Field(min_length=1, max_length=MAX_CELLS)]
@@ -59,7 +59,7 @@ def turnout_span(opened: int, closed: int, grace_ends: int) -> tuple[int, int]:
 
 
 def merge_hours(marks: Mapping[int, int], span: tuple[int, int], minimum: int) -> tuple[TurnoutCell, ...]:
-    """Return the cells of a contest: each hour is merged with those after it until there are enough voters.
+    """Group hourly turnout into periods, merging each hour with the next until it has `minimum` voters.
 
     Args:
         marks: Start of an hour -> how many voted in it. Hours outside the span count at its ends.
@@ -77,16 +77,16 @@ def merge_hours(marks: Mapping[int, int], span: tuple[int, int], minimum: int) -
         steps[min(max((hour - start) // step, 0), len(steps) - 1)] += voters
     cells: list[tuple[int, int, int]] = []
     begun, waiting = start, 0
-    for place, voters in enumerate(steps, 1):
+    for number, voters in enumerate(steps, 1):
         waiting += voters
         if waiting >= minimum:
-            until = min(start + place * step, end)
+            until = min(start + number * step, end)
             cells.append((begun, until, waiting))
             begun, waiting = until, 0
     if begun < end:  # merge the undersized remainder into the last cell
         first, _, before = cells.pop() if cells else (start, end, 0)
         cells.append((first, end, before + waiting))
-    return tuple(TurnoutCell.make(start=one, end=two, voters=number) for one, two, number in cells)
+    return tuple(TurnoutCell.make(start=since, end=until, voters=count) for since, until, count in cells)
 
 
 class Seal(SignedAct):
@@ -110,12 +110,12 @@ class Seal(SignedAct):
     circle: Digest | None = None
 
     def fits_version(self) -> bool:
-        """Tell whether it binds a circle exactly if it has version 3."""
+        """Tell whether the seal has a `circle` digest if, and only if, its version is 3."""
         return (self.version == 3) == (self.circle is not None)
 
 
 class RegisterAct(SignedAct):
-    """An act that states what the register holds: signed by the register's key first, and then by trustees."""
+    """An opening or closing act: signed first by the voter register's key, then by trustees."""
 
     election: Digest
     time: Time
@@ -123,7 +123,7 @@ class RegisterAct(SignedAct):
     register_signature: Annotated[Bytes, Field(max_length=64)]
 
     def register_bytes(self) -> bytes:
-        """Return what the register's key signs: a digest of this act without any signature."""
+        """Return the message that the register's key signs: a digest of this act without any signature."""
         bare = self.replace(register_signature=b"", signatures=())
         return framed_digest("evote/v1/register-act", (bare.to_bytes(),))
 
@@ -138,7 +138,7 @@ class Opening(RegisterAct):
 
 
 class UnitMarks(UnitCommitment):
-    """The attendance marks of one unit; the root commits to who voted."""
+    """How many voters of a counting unit voted, their total weight, and the Merkle root that commits to who they are."""
 
 
 class BallotsHead(Part):
@@ -190,7 +190,7 @@ class FileDigest(Part):
 
 
 class End(Document):
-    """`end.json`: every file of the record that the log does not hold itself."""
+    """`end.json`: the digest of every file of the finished record, except the log's own tiles and checkpoint."""
 
     max_bytes: ClassVar[int] = 64 << 20
 

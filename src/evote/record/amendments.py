@@ -37,7 +37,7 @@ class ReferenceKeyChange(Part):
 
 
 class HoursChange(Part):
-    """A later closing.
+    """An amendment that postpones the closing time and the end of the grace period.
 
     Spec: AMD-1
     """
@@ -48,7 +48,7 @@ class HoursChange(Part):
 
 
 class SoftwareChange(Part):
-    """New software to replace the sealed software.
+    """An amendment that replaces the sealed software with another release.
 
     Spec: AMD-2
     """
@@ -132,7 +132,7 @@ class EffectiveTerms:
 
     @classmethod
     def sealed(cls, seal: Seal, manifest: Manifest) -> Self:
-        """Return the terms before any amendment.
+        """Return the terms as they were sealed, before any amendment.
 
         Raises:
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
@@ -170,6 +170,7 @@ class EffectiveTerms:
     def _with_reference_key(
         self, change: ReferenceKeyChange, seal: Seal, manifest: Manifest
     ) -> EffectiveTerms:
+        """Return the terms with a new reference key and the current one withdrawn; refuse a misnamed or reused key."""
         try:
             key = NoteKey.from_text(change.key)
         except EncodingError:
@@ -178,8 +179,9 @@ class EffectiveTerms:
             ) from None
         if key.name != f"{manifest.origin}/reference":
             raise VerificationError("The new reference key is not named after the origin.", check="ACT-7")
+        # A reference names its key only by the 4-byte id, so ids must be unique as well as keys.
         others = [NoteKey.from_text(text) for text in (seal.log_key, seal.register_key)]
-        others += [one.key for one in self.reference_keys]
+        others += [entry.key for entry in self.reference_keys]
         if key.public in {other.public for other in others} or key.id in {other.id for other in others}:
             raise VerificationError(
                 "The new reference key, or its id, is already used in this election.", check="ACT-7"
@@ -189,46 +191,50 @@ class EffectiveTerms:
         return replace(self, reference_keys=keys)
 
     def _with_hours(self, change: HoursChange, time: int) -> EffectiveTerms:
-        now = self.timetable
-        if time >= now.closes:
+        """Return the terms with a later closing; refuse an earlier one, or a change made after the closing."""
+        current = self.timetable
+        if time >= current.closes:
             raise VerificationError("The times were changed after the vote had closed.", check="AMD-1")
-        if change.closes <= now.closes:
+        if change.closes <= current.closes:
             raise VerificationError("The closing can be postponed, but not brought forward.", check="AMD-1")
-        if change.grace_ends < now.grace_ends:
+        if change.grace_ends < current.grace_ends:
             raise VerificationError("The end of the grace period can only be postponed.", check="AMD-1")
         if not 0 <= change.grace_ends - change.closes <= MAX_GRACE:
             raise VerificationError(
                 "The grace period starts at closing and lasts 30 minutes at most.", check="AMD-1"
             )
-        hours = now.replace(closes=change.closes, grace_ends=change.grace_ends)
+        hours = current.replace(closes=change.closes, grace_ends=change.grace_ends)
         times = tuple(dict.fromkeys((*self.publication_times, hours.grace_ends)))
         return replace(self, timetable=hours, publication_times=times)
 
     def _with_software(self, change: SoftwareChange) -> EffectiveTerms:
+        """Return the terms with other software; refuse the software already in force."""
         if change.software == self.software:
             raise VerificationError("This software is already in force.", check="AMD-2")
         return replace(self, software=change.software)
 
     def _with_suspension(self, change: SuspendChange, manifest: Manifest) -> EffectiveTerms:
-        going_on = [one.id for one in manifest.contests if one.id not in self.suspended]
-        if not going_on:
+        """Return the terms with more contests suspended; refuse those that already are."""
+        running = [contest.id for contest in manifest.contests if contest.id not in self.suspended]
+        if not running:
             raise VerificationError("Every contest is already suspended.", check="AMD-3")
-        chosen = _chosen(change.contests, going_on, manifest, Phrase("is already suspended"))
+        chosen = _selected_contests(change.contests, running, manifest, Phrase("is already suspended"))
         return replace(self, suspended=self.suspended | chosen)
 
     def _without_suspension(self, change: ResumeChange, manifest: Manifest) -> EffectiveTerms:
-        stopped = [one.id for one in manifest.contests if one.id in self.suspended]
+        """Return the terms with suspended contests resumed; refuse those that are running."""
+        stopped = [contest.id for contest in manifest.contests if contest.id in self.suspended]
         if not stopped:
             raise VerificationError("No contest is suspended.", check="AMD-3")
-        chosen = _chosen(change.contests, stopped, manifest, Phrase("is not suspended"))
+        chosen = _selected_contests(change.contests, stopped, manifest, Phrase("is not suspended"))
         return replace(self, suspended=self.suspended - chosen)
 
 
-def _chosen(
+def _selected_contests(
     named: tuple[str, ...], possible: list[str], manifest: Manifest, otherwise: Phrase
 ) -> frozenset[str]:
-    """Return the contests that a change names, or all possible ones if it names none."""
-    order = [one.id for one in manifest.contests]
+    """Validate the contests that a suspension or resumption names; naming none selects all of `possible`."""
+    order = [contest.id for contest in manifest.contests]
     for contest in named:
         if contest not in order:
             raise VerificationError(
@@ -239,7 +245,7 @@ def _chosen(
             )
         if contest not in possible:
             raise VerificationError("{contest} {state}.", contest=contest, state=otherwise, check="AMD-3")
-    if list(named) != [one for one in order if one in named]:
+    if list(named) != [name for name in order if name in named]:
         raise VerificationError(
             "Contests must be listed once each, in the order of the manifest.", check="AMD-3"
         )

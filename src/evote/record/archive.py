@@ -22,7 +22,7 @@ ArchivePath = Annotated[
 
 
 class ArchivedFile(Part):
-    """A file of the bundle."""
+    """The path, size and SHA-256 of one file in an election's archive."""
 
     path: ArchivePath
     size: Count
@@ -44,19 +44,19 @@ class Archive(Document):
     signature: Annotated[Bytes, Field(max_length=64)]
 
     def signed_bytes(self) -> bytes:
-        """Return what is signed: a digest of this list without its signature."""
+        """Return the message that is signed: a digest of this table of contents without its signature."""
         return framed_digest("evote/v1/archive", (self.replace(signature=b"").to_bytes(),))
 
 
 class RollLock(Part):
-    """The sealed roll's key, encrypted under one person's code."""
+    """The key of the archive's encrypted voter roll, encrypted under one person's code."""
 
     holder: Text
     sealed: SealedSecret
 
 
 class SealedRoll(Document):
-    """`sealed/roll.json`: the holders who can each open `sealed/roll.bin`."""
+    """`sealed/roll.json`: the key of the encrypted roll `sealed/roll.bin`, encrypted for each person who may open it."""
 
     type: Literal["evote/sealed-roll"] = "evote/sealed-roll"
     version: Literal[1] = 1
@@ -65,12 +65,12 @@ class SealedRoll(Document):
 
     @staticmethod
     def associated(election: bytes, what: Literal["key", "list"]) -> bytes:
-        """Return the associated data for sealing the key or the list."""
+        """Return the AEAD associated data that binds the encrypted roll, or its key, to an election."""
         return framed_digest("evote/v1/sealed-roll", (election, what.encode()))
 
 
 class PurgeEntry(Part):
-    """What was destroyed, by whom, when and how."""
+    """One item of personal data that was destroyed after the retention period: by whom, when and how."""
 
     item: Identifier
     time: Time

@@ -45,7 +45,7 @@ MAX_VOTER_ID_LENGTH = 100
 
 @dataclass(frozen=True, slots=True)
 class AttendanceLine:
-    """One voter's right to vote in one contest, and their mark; secret.
+    """One line of the attendance list: a voter's right to vote in one contest, and whether they voted; secret.
 
     Attributes:
         name: Display name; not part of any commitment.
@@ -70,11 +70,11 @@ class AttendanceLine:
         return self.minute > 0
 
     def entry(self, unit: str) -> bytes:
-        """Return their entry on the roll of a unit."""
+        """Return the salted hash that stands for this voter on a counting unit's roll."""
         return roll_entry(unit, self.voter, self.section, self.weight, self.salt)
 
     def mark(self, election: bytes, unit: str) -> bytes:
-        """Return their mark in an election."""
+        """Return the salted hash that records whether this voter has voted."""
         return attendance_mark(election, unit, self.voter, self.salt, voted=self.voted)
 
 
@@ -88,7 +88,7 @@ def roll_entry(unit: str, voter: str, section: str, weight: int, salt: bytes) ->
 
 
 def attendance_mark(election: bytes, unit: str, voter: str, salt: bytes, *, voted: bool) -> bytes:
-    """Return a voter's mark: 32 bytes that reveal nothing without the salt and do not cover the voting time.
+    """Hash whether a voter voted into 32 bytes that reveal nothing without the salt and omit the voting time.
 
     Spec: ATT-3
     """
@@ -147,7 +147,7 @@ class UnitTrees:
 
     @cached_property
     def roll_root(self) -> bytes:
-        """The commitment to the roll."""
+        """The Merkle root that commits to the unit's roll."""
         return root_of(self.roll_leaves)
 
     @property
@@ -156,15 +156,15 @@ class UnitTrees:
         return Counter(line.weight for line in self.lines if line.voted)
 
     def marks(self, election: bytes) -> list[bytes]:
-        """Return all marks, in roll order."""
+        """Return every voter's attendance mark, in roll order."""
         return [line.mark(election, self.unit) for line in self.lines]
 
     def attendance_leaves(self, election: bytes) -> list[bytes]:
-        """Return the leaf hashes of all marks."""
+        """Return the Merkle leaf hashes of all attendance marks."""
         return [leaf_hash(mark) for mark in self.marks(election)]
 
     def attendance_root(self, election: bytes) -> bytes:
-        """Return the commitment to who has voted."""
+        """Return the Merkle root that commits to who has voted."""
         return root_of(self.attendance_leaves(election))
 
     def prove(self, election: bytes, voter: str) -> AttendanceProof:
@@ -227,7 +227,7 @@ ATTENDANCE_NOTE_HEADER: Final = "evote/attendance/v1"
 
 
 class AttendanceNote(Part):
-    """A statement that a voter has voted; `minute` is in POSIX seconds, to the minute.
+    """A statement, signed for a voter, that they voted; it reveals nothing about the ballot. `minute` is POSIX time.
 
     Spec: ATT-12
     """
@@ -237,12 +237,9 @@ class AttendanceNote(Part):
     minute: Annotated[Time, Field(ge=1)]
 
     def to_text(self, election: PublicElection) -> str:
-        """Return the lines that are signed."""
-        origin, identity = election.manifest.origin, encode_base64url(election.id)
-        return "".join(
-            f"{line}\n"
-            for line in (ATTENDANCE_NOTE_HEADER, origin, identity, self.contest, self.voter, self.minute)
-        )
+        """Return the note's text, which the register's key signs."""
+        head = (ATTENDANCE_NOTE_HEADER, election.manifest.origin, encode_base64url(election.id))
+        return "".join(f"{line}\n" for line in (*head, self.contest, self.voter, self.minute))
 
     def sign(self, election: PublicElection, signer: NoteSigner) -> bytes:
         """Return the note signed with the register's secret key."""
@@ -275,7 +272,7 @@ _MAX_DIGITS: Final = 15
 
 
 def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:
-    """Return the file that holds these lines; secret.
+    """Serialize the attendance list as CSV; the result is secret.
 
     Spec: ATT-7
     """
@@ -318,11 +315,12 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
 
 
 def _refuse(sentence: LiteralString, /, **values: object) -> EncodingError:
+    """Build the `EncodingError` for a malformed attendance list."""
     return EncodingError(sentence, check="ATT-7", subject="list", **values)
 
 
 def _read_row(row: list[str]) -> AttendanceLine:
-    """Read one line; a ParameterError says what is wrong with it."""
+    """Parse one CSV row of the attendance list; raise `ParameterError` with the reason if it is malformed."""
     if len(row) != len(_COLUMNS):
         raise ParameterError(
             Phrase(
@@ -341,18 +339,18 @@ def _read_row(row: list[str]) -> AttendanceLine:
 
 
 def _read_minute(text: str) -> int:
+    """Parse a voting time such as 2024-06-11T09:34Z into POSIX seconds; 0 if the cell is empty."""
     if not text:
         return 0
-    try:
+    with suppress(ValueError):
         moment = datetime.strptime(text, _MINUTE).replace(tzinfo=UTC)
-    except ValueError:
-        raise ParameterError("the minute is not in the form 2024-06-11T09:34Z") from None
-    if moment.strftime(_MINUTE) != text or moment.timestamp() <= 0:
-        raise ParameterError("the minute is not in the form 2024-06-11T09:34Z")
-    return int(moment.timestamp())
+        if moment.strftime(_MINUTE) == text and moment.timestamp() > 0:  # strptime accepts unpadded numbers
+            return int(moment.timestamp())
+    raise ParameterError("the minute is not in the form 2024-06-11T09:34Z")
 
 
 def _read_salt(text: str) -> bytes:
+    """Decode a voter's 32-byte salt from base64url."""
     salt = decode_base64url(text) if len(text) <= 2 * _SALT_BYTES else b""
     if len(salt) != _SALT_BYTES:
         raise ParameterError("the salt is not 32 bytes of base64url")

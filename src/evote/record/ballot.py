@@ -16,12 +16,12 @@ from evote.errors import EncodingError
 from evote.params import MAX_CIPHERTEXTS, MAX_FORMS, MAX_OPTIONS
 from evote.proofs.selection import SelectionProof, SelectionStatement
 
-_MOST_COMMAS: Final = 3 * MAX_FORMS + MAX_CIPHERTEXTS + 6  # between 8 fields, 3 proof fields and their values
+_MAX_COMMAS: Final = 3 * MAX_FORMS + MAX_CIPHERTEXTS + 6  # between 8 fields, 3 proof fields and their values
 Moves = Annotated[tuple[Bytes, ...], Field(min_length=2, max_length=MAX_FORMS)]
 
 
 class BallotProof(Part):
-    """The moves of the selection proof: commitments, partial challenges, responses."""
+    """A ballot's zero-knowledge proof of validity, as bytes: commitments `a`, challenges `e`, responses `z`."""
 
     a: Moves
     e: Moves
@@ -49,7 +49,7 @@ class Ballot(Document):
 
     @classmethod
     def of(cls, statement: SelectionStatement, proof: SelectionProof, version: int) -> Self:
-        """Write a statement's ciphertexts and their proof as a ballot."""
+        """Build a ballot from a statement's ciphertexts and their proof."""
         written = tuple(map(statement.key.ciphertext_bytes, statement.ciphertexts))
         return cls.make(
             version=version,
@@ -67,12 +67,12 @@ class Ballot(Document):
 
         Ballots are untrusted, so one with impossibly many values is refused before any of them is parsed.
         """
-        if data.count(b",") > _MOST_COMMAS and len(data) <= cls.max_bytes:
+        if data.count(b",") > _MAX_COMMAS and len(data) <= cls.max_bytes:
             raise EncodingError("{kind}: not a valid object.", kind=cls.__name__, check="ENC-5")
         return super().from_bytes(data)
 
     def fits_version(self) -> bool:
-        """Tell whether it has the fields of its version, and no more moves than that allows."""
+        """Tell whether the ballot has the fields of its format version, and a proof no longer than that allows."""
         if self.version > 1:
             return self.ciphertext is None and self.ciphertexts is not None
         moves = max(len(self.proof.a), len(self.proof.e), len(self.proof.z))
@@ -108,7 +108,7 @@ class Ballot(Document):
 
 
 def proof_bytes(key: PublicKey, proof: SelectionProof) -> BallotProof:
-    """Write a selection proof as bytes."""
+    """Encode a selection proof's numbers as fixed-width bytes."""
     sizes = key.parameters
     return BallotProof.make(
         a=tuple(key.ciphertext_bytes(a) for a in proof.commitments),

@@ -52,12 +52,12 @@ class Checkpoint:
             raise EncodingError("The origin, size and root do not form a checkpoint.", check="BRD-7")
 
     def to_text(self) -> str:
-        """Return the three lines that are signed."""
+        """Return the checkpoint's text, which the log's key signs: origin, size and root, one per line."""
         return f"{self.origin}\n{self.size}\n{encode_base64(self.root)}\n"
 
     @classmethod
     def from_text(cls, text: str) -> Self:
-        """Read the three lines.
+        """Parse a checkpoint's text: origin, size and root, one per line.
 
         Raises:
             EncodingError: Not the canonical text of a checkpoint (BRD-7).
@@ -75,7 +75,7 @@ class Checkpoint:
         return checkpoint
 
     def sign(self, signer: NoteSigner) -> bytes:
-        """Return the signed note.
+        """Sign the checkpoint with the log's key, and return it as a C2SP signed note.
 
         Args:
             signer: The log's key; its name is the origin; secret.

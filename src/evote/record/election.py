@@ -27,7 +27,7 @@ from evote.record.signatures import verify_signed_act
 
 @dataclass(frozen=True)
 class PublicElection:
-    """The public half of a sealed election.
+    """The public data of a sealed election, enough to encrypt and verify its ballots.
 
     Attributes:
         seal: `seal.json`.
@@ -77,7 +77,7 @@ class PublicElection:
         found = cls(Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(keys), acts)
         if expected and found.id != expected:
             raise VerificationError("The record is not from the expected election.", check="ACT-1")
-        _ = found.in_force
+        _ = found.in_force  # verifies the amendments
         return found
 
     @cached_property
@@ -87,10 +87,10 @@ class PublicElection:
 
     @property
     def key(self) -> PublicKey:
-        """The public key."""
+        """The election's Paillier public key."""
         return self.keys.public_key
 
-    def _after(self, before: EffectiveTerms, number: int, act: Amendment) -> EffectiveTerms:
+    def _apply_amendment(self, before: EffectiveTerms, number: int, act: Amendment) -> EffectiveTerms:
         """Check an amendment, except for its signatures, and return the terms in force after it."""
         if (act.election, act.number) != (self.id, number):
             raise VerificationError("The amendment has the wrong election or number.", check="ACT-7")
@@ -109,7 +109,7 @@ class PublicElection:
         """
         state = self.sealed
         for number, act in enumerate(self.amendments, 1):
-            state = self._after(state, number, act)
+            state = self._apply_amendment(state, number, act)
             verify_signed_act(self.keys, act, self.manifest.mode)
             yield state
 
@@ -121,7 +121,7 @@ class PublicElection:
 
         Spec: ACT-7, AMD
         """
-        return self._after(self.in_force, len(self.amendments) + 1, act)
+        return self._apply_amendment(self.in_force, len(self.amendments) + 1, act)
 
     @property
     def sealed(self) -> EffectiveTerms:
@@ -170,6 +170,7 @@ class PublicElection:
 
     @cached_property
     def _plans(self) -> dict[str, BallotPlan]:
+        """The cache of `plan`, by contest id."""
         return {}
 
     def plan(self, contest: str) -> BallotPlan:
@@ -186,12 +187,12 @@ class PublicElection:
 
     @cached_property
     def _weights(self) -> dict[tuple[str, str], Container[int]]:
-        """(contest, unit) -> allowed weights."""
-        weights = {one.unit: one.possible_weights for one in self.manifest.roll}
+        """The vote weights that the sealed roll allows, by (contest, unit)."""
+        weights = {commitment.unit: commitment.possible_weights for commitment in self.manifest.roll}
         return {(unit.contest, unit.id): weights.get(unit.id, ()) for unit in self.manifest.counting.units}
 
-    def _plan_at(self, contest: str, unit: str, weight: int) -> BallotPlan:
-        """Return the plan of a ballot in this place; raises as `statement`."""
+    def _plan_for_slot(self, contest: str, unit: str, weight: int) -> BallotPlan:
+        """Return a contest's ballot plan; raise `VerificationError` if the roll has no such unit or weight (BAL-3)."""
         if weight not in self._weights.get((contest, unit), ()):
             raise VerificationError(
                 "The ballot names a contest, unit or weight that the election does not have.", check="BAL-3"
@@ -208,12 +209,11 @@ class PublicElection:
 
         Spec: BAL-3
         """
-        plan = self._plan_at(contest, unit, weight)
+        plan = self._plan_for_slot(contest, unit, weight)
         if not plan.contest.has_candidates:
             raise VerificationError("A contest without candidates takes no ballot.", check="BAL-3")
-        return SelectionStatement(
-            self.key, self.id, contest, unit, weight, plan.clauses, (ciphertext, *further)
-        )
+        ciphertexts = (ciphertext, *further)
+        return SelectionStatement(self.key, self.id, contest, unit, weight, plan.clauses, ciphertexts)
 
     def selection_item(self, ballot: Ballot) -> SelectionItem:
         """Return the statement and proof to verify for a ballot.
@@ -227,10 +227,10 @@ class PublicElection:
         """
         if ballot.election != self.id:
             raise VerificationError("The ballot belongs to another election.", check="BAL-2")
-        place = ballot.contest, ballot.unit, ballot.weight
-        if ballot.version != self._plan_at(*place).version:
+        slot = ballot.contest, ballot.unit, ballot.weight
+        if ballot.version != self._plan_for_slot(*slot).version:
             raise VerificationError("The ballot is not of the kind that its contest takes.", check="BAL-3")
-        return self.statement(*place, *ballot.ciphertext_numbers(self.key)), ballot.proof_numbers(self.key)
+        return self.statement(*slot, *ballot.ciphertext_numbers(self.key)), ballot.proof_numbers(self.key)
 
 
 def election_id(given: bytes | str) -> bytes:

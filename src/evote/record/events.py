@@ -60,7 +60,7 @@ class Event(Document):
 
 
 def withdrawal(name: str, act: SignedAct) -> str:
-    """Return the event detail that withdraws a proposal such as `amend-2`, whatever its signatures.
+    """Return the event detail that records the withdrawal of a proposed act, such as `amend-2`.
 
     Spec: ACT-11
     """
@@ -93,26 +93,28 @@ class ChainHead:
 
 TimeFormat = Callable[[int], object]
 """Formats POSIX seconds for display."""
-_Reader = Callable[[re.Match[str], TimeFormat], Phrase]
+_Translator = Callable[[re.Match[str], TimeFormat], Phrase]
 
 
 def _ballots(number: str) -> Phrase:
+    """Return the translatable phrase "N ballots"."""
     return Phrase("{number} ballot", "{number} ballots", int(number))
 
 
-def _hour(text: str, hour: TimeFormat) -> object:
+def _format_time(text: str, hour: TimeFormat) -> object:
+    """Reformat an ISO 8601 time from an event's detail for display."""
     return hour(int(datetime.fromisoformat(text).timestamp()))
 
 
 _TIME: Final = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
-_READINGS: Final[dict[str, _Reader]] = {
+_TRANSLATIONS: Final[dict[str, _Translator]] = {
     r"(\d+) voters, (\d+) ballots to cast\.": lambda found, _: Phrase(
         "{voters}, {ballots} to cast.",
         voters=Phrase("{number} voter", "{number} voters", int(found[1])),
         ballots=_ballots(found[2]),
     ),
     rf"(\d+) ballots, due ({_TIME})\.": lambda found, hour: Phrase(
-        "{ballots}, due {time}.", ballots=_ballots(found[1]), time=_hour(found[2], hour)
+        "{ballots}, due {time}.", ballots=_ballots(found[1]), time=_format_time(found[2], hour)
     ),
     r"(\d+) ballots, before the sealed time \(mode TEST\)\.": lambda found, _: Phrase(
         "{ballots}, before the sealed time (mode TEST).", ballots=_ballots(found[1])
@@ -132,8 +134,8 @@ _READINGS: Final[dict[str, _Reader]] = {
     "reference key stolen": lambda *_: Phrase("the key of ballot references was stolen"),
     rf"closes ({_TIME}), grace ends ({_TIME})": lambda found, hour: Phrase(
         "the vote closes {closes}, for connected voters {grace}",
-        closes=_hour(found[1], hour),
-        grace=_hour(found[2], hour),
+        closes=_format_time(found[1], hour),
+        grace=_format_time(found[2], hour),
     ),
     r"software (.+) ([0-9a-f]{16})": lambda found, _: Phrase(
         "software {release}, digest {digest}", release=found[1], digest=found[2]
@@ -162,8 +164,8 @@ _READINGS: Final[dict[str, _Reader]] = {
 
 def translate_detail(detail: str, hour: TimeFormat) -> Phrase | str:
     """Return an operation's detail as a translatable text, or unchanged if the software did not write it."""
-    for pattern, reading in _READINGS.items():
+    for pattern, translate in _TRANSLATIONS.items():
         if found := re.fullmatch(pattern, detail):
             with suppress(ValueError):  # a date that does not exist
-                return reading(found, hour)
+                return translate(found, hour)
     return detail

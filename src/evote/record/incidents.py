@@ -6,7 +6,6 @@ Spec: AMD-5
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Literal
 
@@ -24,7 +23,7 @@ from evote.record.election import PublicElection
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """A departure from the plan.
+    """A re-sealing or an amendment of the election, as reported in the minutes.
 
     Attributes:
         what: "resealed", or what an amendment changed.
@@ -72,38 +71,38 @@ def incidents(election: PublicElection) -> tuple[Incident, ...]:
 
     Spec: AMD-5
     """
-    return tuple(_incidents(election))
-
-
-def incidents_of(election: PublicElection, contest: str) -> tuple[Incident, ...]:
-    """List the incidents of one contest; raises as `incidents`.
-
-    Spec: AMD-5
-    """
-    return tuple(one for one in _incidents(election) if contest in one.contests)
-
-
-def _incidents(election: PublicElection) -> Iterator[Incident]:
-    every = tuple(one.id for one in election.manifest.contests)
+    every = tuple(contest.id for contest in election.manifest.contests)
     seal, state = election.seal, election.sealed
-    for superseded in seal.supersedes:
-        yield Incident("resealed", 0, -1, seal.reason, every, superseded.hex(), election.id.hex())
+    resealing = Incident("resealed", 0, -1, seal.reason, every, after=election.id.hex())
+    found = [replace(resealing, before=superseded.hex()) for superseded in seal.supersedes]
     for act, after in zip(election.amendments, election.course(), strict=True):
         change, common = act.change, (act.number, act.time, act.reason)
         match change:
             case ReferenceKeyChange():
                 keys = (state.reference_keys[-1].key.to_text(), change.key)
-                yield Incident(change.what, *common, every, *keys, cause=change.cause)
+                found.append(Incident(change.what, *common, every, *keys, cause=change.cause))
             case HoursChange():
-                hours = (state.timetable, after.timetable)
-                yield Incident(change.what, *common, every, hours_before=hours[0], hours_after=hours[1])
+                incident = Incident(change.what, *common, every, hours_before=state.timetable)
+                found.append(replace(incident, hours_after=after.timetable))
             case SoftwareChange():
-                old, new = (f"{one.release} {one.digest.hex()}" for one in (state.software, after.software))
-                yield Incident(change.what, *common, every, old, new)
+                old, new = (
+                    f"{software.release} {software.digest.hex()}"
+                    for software in (state.software, after.software)
+                )
+                found.append(Incident(change.what, *common, every, old, new))
             case SuspendChange() | ResumeChange():
                 changed = state.suspended ^ after.suspended
-                yield Incident(change.what, *common, tuple(one for one in every if one in changed))
+                found.append(Incident(change.what, *common, tuple(filter(changed.__contains__, every))))
         state = after
+    return tuple(found)
+
+
+def incidents_of(election: PublicElection, contest: str) -> tuple[Incident, ...]:
+    """List the re-sealing and amendments that concern one contest; raises as `incidents`.
+
+    Spec: AMD-5
+    """
+    return tuple(incident for incident in incidents(election) if contest in incident.contests)
 
 
 def suspensions(election: PublicElection, contest: str = "") -> tuple[Suspension, ...]:
@@ -112,12 +111,11 @@ def suspensions(election: PublicElection, contest: str = "") -> tuple[Suspension
     Spec: AMD-5
     """
     found: list[Suspension] = []
-    for one in _incidents(election):
-        if one.what == "suspend":
-            found += [Suspension(contest, one.time, -1, one.reason) for contest in one.contests]
-        elif one.what == "resume":
-            found = [
-                replace(known, until=one.time) if known.until < 0 and known.contest in one.contests else known
-                for known in found
-            ]
-    return tuple(one for one in found if contest in ("", one.contest))
+    for incident in incidents(election):
+        if incident.what == "suspend":
+            found += [Suspension(name, incident.time, -1, incident.reason) for name in incident.contests]
+        elif incident.what == "resume":
+            for index, period in enumerate(found):
+                if period.until < 0 and period.contest in incident.contests:
+                    found[index] = replace(period, until=incident.time)
+    return tuple(period for period in found if contest in ("", period.contest))

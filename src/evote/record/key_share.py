@@ -31,7 +31,7 @@ class KeyShare:
 
     Attributes:
         position: The group and index of the share, and its public verification key.
-        trustee: Who holds it.
+        trustee: The trustee who holds the share.
         secret: s in [0, 2^B); secret.
         signing_key: Signs the trustee's acts; secret.
     """
@@ -51,7 +51,7 @@ class KeyShare:
 def prove_share(
     keys: KeyRecord, share: KeyShare, context: DecryptionContext, randomness: RandomBits = random_bits
 ) -> ProvenShare:
-    """Return the holder's decryption share of one value, with its proof.
+    """Compute a trustee's decryption share of one value, with its zero-knowledge proof.
 
     Args:
         keys: The key record, verified.
@@ -76,7 +76,7 @@ def verify_own_share(keys: KeyRecord, share: KeyShare) -> None:
 
 
 class SealedSecret(Part):
-    """A secret under an activation code: Argon2id, then ChaCha20-Poly1305."""
+    """A secret encrypted under an activation code: Argon2id, then ChaCha20-Poly1305."""
 
     salt: Bytes
     memory_kib: Count
@@ -87,12 +87,12 @@ class SealedSecret(Part):
 
     @classmethod
     def of(cls, box: SealedBox) -> SealedSecret:
-        """Convert a sealed box to its stored form."""
+        """Convert the output of `password_encryption.seal` to its stored form."""
         return cls.make(**asdict(box))
 
     @property
     def box(self) -> SealedBox:
-        """The box to pass to `unseal`."""
+        """The encrypted secret in the form that `password_encryption.unseal` takes."""
         return SealedBox(**dict(self))
 
 
@@ -108,7 +108,7 @@ class KeyShareHeader(Part):
 
 
 class KeyShareFile(Document):
-    """One trustee's share file."""
+    """The file that a trustee keeps: a public header, and their key share encrypted under their activation code."""
 
     max_bytes: ClassVar[int] = 64 << 10
 
@@ -137,7 +137,7 @@ class ShareStatement(Document):
     signature: Annotated[Bytes, Field(max_length=64)]
 
     def signed_bytes(self) -> bytes:
-        """Return what the trustee signs: a digest of this statement without its signature."""
+        """Return the message that the trustee signs: a digest of this statement without its signature."""
         return framed_digest("evote/v1/share-statement", (self.replace(signature=b"").to_bytes(),))
 
 
@@ -148,7 +148,7 @@ class ShareCheck(ShareStatement):
 
 
 class ShareDestruction(ShareStatement):
-    """`destroyed.json`: the share file is destroyed, and its holder knows of no other copy.
+    """`destroyed.json`: the share file is destroyed, and its trustee knows of no other copy.
 
     `method`: `overwritten` by the software, or the medium destroyed `by-hand`.
     """
@@ -173,16 +173,11 @@ def verify_statement(keys: KeyRecord, election: bytes, statement: ShareStatement
 
     Spec: KEY-10, KEY-12
     """
+    name = statement.trustee
     if statement.election != election:
-        raise VerificationError(
-            "The statement is from another election.", check=check, subject=statement.trustee
-        )
+        raise VerificationError("The statement is from another election.", check=check, subject=name)
     try:
-        _, trustee = keys.trustee(statement.trustee)
+        _, trustee = keys.trustee(name)
     except ParameterError:
-        raise VerificationError(
-            "The statement is not from a trustee.", check=check, subject=statement.trustee
-        ) from None
-    verify_signature(
-        trustee.key, statement.signed_bytes(), statement.signature, check=check, subject=trustee.id
-    )
+        raise VerificationError("The statement is not from a trustee.", check=check, subject=name) from None
+    verify_signature(trustee.key, statement.signed_bytes(), statement.signature, check=check, subject=name)

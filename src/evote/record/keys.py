@@ -39,7 +39,7 @@ Index = Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
 
 
 class TrusteeRecord(Part):
-    """A holder of a key share, with the Ed25519 key that signs their acts."""
+    """A trustee's public entry in `keys.json`, with the Ed25519 key that signs their acts."""
 
     index: Index
     id: Identifier
@@ -49,7 +49,7 @@ class TrusteeRecord(Part):
 
 
 class KeyGroup(Part):
-    """One group's commitments to its sharing polynomial, constant term first."""
+    """A group of trustees with its threshold and the commitments to its sharing polynomial, constant term first."""
 
     id: Identifier
     threshold: Index
@@ -59,7 +59,7 @@ class KeyGroup(Part):
 
 
 class CertificateRecord(Part):
-    """The modulus certificate as bytes."""
+    """The proof that the key's modulus is well formed, as bytes."""
 
     roots: Annotated[tuple[Bytes, ...], Field(max_length=2 * MOD_ROOTS)]
     square_roots: Annotated[tuple[Bytes, ...], Field(max_length=2 * MOD_SQUARES)]
@@ -94,7 +94,7 @@ class KeyRecord(Document):
 
     @cached_property
     def clearing(self) -> int:
-        """Delta, the factorial of the largest group's size."""
+        """Delta, the factorial of the largest group's size, which clears the denominators of Lagrange coefficients."""
         return delta(max(group.size for group in self.groups))
 
     @cached_property
@@ -108,7 +108,7 @@ class KeyRecord(Document):
 
     @property
     def is_distributed(self) -> bool:
-        """Whether a circle made it, and no dealer."""
+        """Whether the key came from distributed key generation rather than from a dealer."""
         return self.ceremony == "distributed"
 
     def commitments(self, group: int) -> tuple[mpz, ...]:
@@ -124,7 +124,7 @@ class KeyRecord(Document):
             commitments = self.commitments(g)
             for i in range(1, group.size + 1):
                 value = mpz(1)
-                for commitment in reversed(commitments):
+                for commitment in reversed(commitments):  # Horner's rule, in the exponent
                     value = power(value, mpz(i), n) * commitment % n
                 found[g, i] = Position(g, i, value)
         return found
@@ -147,12 +147,12 @@ class KeyRecord(Document):
         return tuple(trustee for group in self.groups for trustee in group.trustees)
 
     def still_needed(self, trustee_ids: Iterable[str]) -> dict[str, int]:
-        """Return how many more holders each group needs: group id -> number; empty for a lawful quorum.
+        """Return how many more trustees each group needs: group id -> number; empty for a lawful quorum.
 
         A delegate and their substitute hold one share and count once.
 
         Args:
-            trustee_ids: Who has given a share, or signed.
+            trustee_ids: The trustees who have given a decryption share, or signed.
 
         Raises:
             ParameterError: One of them is not a trustee (KEY-8).
@@ -169,7 +169,7 @@ class KeyRecord(Document):
 
 
 class Voucher(Part):
-    """A participant of the circle that made a key. `trustee` is their id, or empty if they hold no share."""
+    """A participant's signature on the result of distributed key generation; `trustee` is empty for an observer."""
 
     name: Text
     trustee: Annotated[str, Field(max_length=64)]
@@ -178,19 +178,19 @@ class Voucher(Part):
 
 
 class Absence(Part):
-    """A trustee's statement, made beforehand, that they take no part in the circle."""
+    """A trustee's signed statement, made beforehand, that they take no part in distributed key generation."""
 
     trustee: Identifier
     signature: SignatureBytes
 
     @staticmethod
     def statement(trustee: str) -> bytes:
-        """Return what is signed. A participant's key never signs it, so nobody can drop them from `circle.json`."""
+        """Return the message that an absent trustee signs. Participants never sign it, so none can be listed as absent."""
         return framed_digest("evote/v1/circle-absent", [trustee.encode()])
 
 
 class CircleRecord(Document):
-    """`circle.json`: who vouches that a key was made without a dealer.
+    """`circle.json`: the signatures that attest that the key was generated jointly, without a dealer.
 
     Attributes:
         accepts_unreviewed: Whether the bureau has accepted that nobody from outside has reviewed the protocol.
@@ -205,16 +205,14 @@ class CircleRecord(Document):
     absent: Annotated[tuple[Absence, ...], Field(max_length=600)]
 
     def statement(self) -> bytes:
-        """Return what every participant signs.
+        """Return the digest of the attempt, key and participants, which every participant signs.
 
         Spec: DKG-P11
         """
-        people = (
-            part for one in self.participants for part in (one.name.encode(), one.trustee.encode(), one.key)
-        )
-        return framed_digest(
-            "evote/v1/circle-joined", (self.attempt, self.keys, bytes([self.accepts_unreviewed]), *people)
-        )
+        items = [self.attempt, self.keys, bytes([self.accepts_unreviewed])]
+        for participant in self.participants:
+            items += participant.name.encode(), participant.trustee.encode(), participant.key
+        return framed_digest("evote/v1/circle-joined", items)
 
 
 class ProvenShare(Part):
@@ -250,7 +248,7 @@ class ProvenShare(Part):
 
     @classmethod
     def of(cls, keys: KeyRecord, share: mpz, proof: DecryptionProof) -> ProvenShare:
-        """Write share and proof as bytes."""
+        """Encode a decryption share and its proof as fixed-width bytes."""
         key = keys.public_key
         return cls.make(
             share=key.number_bytes(share),
@@ -261,7 +259,7 @@ class ProvenShare(Part):
 
 
 class DrillContribution(Document):
-    """A position's 32 random bytes for the drill, as posted by its trustee."""
+    """A trustee's 32 random bytes, from which the values of the test decryption (the drill) are derived."""
 
     type: Literal["evote/drill-contribution"] = "evote/drill-contribution"
     version: Literal[1] = 1
@@ -272,7 +270,7 @@ class DrillContribution(Document):
 
 
 class DrillShares(Document):
-    """A position's shares of all drill values, as posted by its trustee."""
+    """A trustee's proved decryption shares of all values of the test decryption (the drill)."""
 
     max_bytes: ClassVar[int] = 4 << 20
 

@@ -18,7 +18,7 @@ _DIGEST_BYTES: Final = 32
 
 
 class Kind(StrEnum):
-    """What an entry commits to; the value is the word in its line."""
+    """The type of a log entry: a ballot, or one of the record's files. The value is the word in the entry's line."""
 
     BALLOT = "ballot"
     SEAL = "seal"
@@ -57,12 +57,12 @@ class Entry:
         return self.digest if self.kind == Kind.BALLOT else b""
 
     def to_bytes(self) -> bytes:
-        """Return the line, with its LF."""
+        """Serialize the entry as the log's line, ending in LF."""
         return f"evote/{self.kind}/v1 {encode_base64url(self.digest)}\n".encode()
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Read a line; untrusted.
+        """Parse an untrusted line of the log.
 
         Raises:
             EncodingError: Not the canonical line of a known kind (BRD-8).

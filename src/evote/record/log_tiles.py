@@ -30,7 +30,7 @@ _PATH: Final = re.compile(
 )
 
 
-def _numbered(folder: str, number: int, width: int) -> str:
+def _numbered_path(folder: str, number: int, width: int) -> str:
     """Return `folder/x001/x234/067` or, for a partial tile, `folder/x001/x234/067.p/<width>`."""
     groups = [f"{number % 1000:03}"]
     while number := number // 1000:
@@ -44,7 +44,7 @@ def tile_path(level: int, number: int, width: int = TILE_WIDTH) -> str:
 
     Spec: BRD-10
     """
-    return _numbered(f"tile/{level}", number, width)
+    return _numbered_path(f"tile/{level}", number, width)
 
 
 def entries_path(number: int, width: int = TILE_WIDTH) -> str:
@@ -52,7 +52,7 @@ def entries_path(number: int, width: int = TILE_WIDTH) -> str:
 
     Spec: BRD-11
     """
-    return _numbered("tile/entries", number, width)
+    return _numbered_path("tile/entries", number, width)
 
 
 def ballots_path(number: int, width: int = TILE_WIDTH) -> str:
@@ -60,7 +60,7 @@ def ballots_path(number: int, width: int = TILE_WIDTH) -> str:
 
     Spec: BRD-12
     """
-    return _numbered("ballots", number, width)
+    return _numbered_path("ballots", number, width)
 
 
 def tile_widths(count: int, start: int = 0) -> Iterator[tuple[int, int]]:
@@ -85,13 +85,7 @@ def log_paths(size: int) -> Iterator[str]:
     Spec: BRD-14
     """
     yield CHECKPOINT
-    for number, width in tile_widths(size):
-        yield entries_path(number, width)
-        yield ballots_path(number, width)
-    level = 0
-    while count := size >> _TILE_HEIGHT * level:
-        yield from (tile_path(level, number, width) for number, width in tile_widths(count))
-        level += 1
+    yield from _tile_paths(size, partial_only=False)
 
 
 def partial_paths(size: int) -> Iterator[str]:
@@ -99,14 +93,17 @@ def partial_paths(size: int) -> Iterator[str]:
 
     Spec: BRD-14
     """
-    number, width = divmod(size, TILE_WIDTH)
-    if width:
+    return _tile_paths(size, partial_only=True)
+
+
+def _tile_paths(size: int, *, partial_only: bool) -> Iterator[str]:
+    """Yield the paths of a log's entry and ballot bundles, then of its hash tiles from the leaves upwards."""
+    for number, width in tile_widths(size, size // TILE_WIDTH if partial_only else 0):
         yield entries_path(number, width)
         yield ballots_path(number, width)
     level = 0
     while count := size >> _TILE_HEIGHT * level:
-        number, width = divmod(count, TILE_WIDTH)
-        if width:
+        for number, width in tile_widths(count, count // TILE_WIDTH if partial_only else 0):
             yield tile_path(level, number, width)
         level += 1
 
@@ -136,7 +133,7 @@ def is_log_path(path: str, size: int) -> bool:
     folder, level, groups, _ = match.groups()
     number = int(groups.replace("x", "").replace("/", ""))
     width = width_at(int(level or 0), number, size)
-    return width > 0 and path == _numbered(folder, number, width)
+    return width > 0 and path == _numbered_path(folder, number, width)
 
 
 def count_paths(size: int) -> int:
@@ -149,7 +146,7 @@ def count_paths(size: int) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Tile:
-    """A hash tile: its place and its bytes, 32 for each hash."""
+    """A hash tile: its level in the tree, its number in that level, and its hashes of 32 bytes each."""
 
     level: int
     number: int
@@ -162,7 +159,7 @@ class Tile:
 
 
 def split_hashes(data: bytes) -> list[bytes]:
-    """Return the hashes of a tile."""
+    """Split a tile's bytes into its 32-byte hashes."""
     return [data[i : i + HASH_BYTES] for i in range(0, len(data), HASH_BYTES)]
 
 
@@ -207,7 +204,7 @@ class TileEdge:
         return edge
 
     def fork(self) -> TileEdge:
-        """Return an independent copy."""
+        """Return an independent copy of these right-edge hashes."""
         return TileEdge(self.size, [list(hashes) for hashes in self.levels])
 
     def add(self, leaf: bytes) -> Iterator[Tile]:
@@ -302,8 +299,8 @@ def widen_path(path: str, size: int) -> str:
         return path
     level, number, width = parse_tile_path(path)
     now = width_at(level, number, size)
-    has_grown = 0 < width < now and path == _numbered(match[1], number, width)
-    return _numbered(match[1], number, now) if has_grown else path
+    has_grown = 0 < width < now and path == _numbered_path(match[1], number, width)
+    return _numbered_path(match[1], number, now) if has_grown else path
 
 
 def narrow_tile(data: bytes, wide: str, path: str) -> bytes:

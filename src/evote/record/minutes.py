@@ -34,7 +34,7 @@ class ListShare(Part):
 
 
 class KeyHolder(Part):
-    """A member of the bureau whose key share opened the sums, and on which machine it was used."""
+    """A trustee whose key share was used in the tally, and whether on their own machine or a shared one."""
 
     trustee: Identifier
     name: Text
@@ -55,7 +55,7 @@ class IncidentEntry(Part):
 
 
 class _Minutes(Document):
-    """What the minutes of every contest say."""
+    """The fields that the minutes of all kinds of contest have in common."""
 
     max_bytes: ClassVar[int] = 32 << 20
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file names of a record.
+"""The paths of the files in an election's published record.
 
 Spec: REC-1
 """
@@ -32,17 +32,17 @@ EVENTS: Final = "events"
 AMENDMENTS: Final = "amendments"
 DESTROYED: Final = "destroyed"
 MAX_EVENTS: Final = 100_000
-_MOST: Final = {EVENTS: MAX_EVENTS, AMENDMENTS: MAX_AMENDMENTS}
+_MAX_NUMBER: Final = {EVENTS: MAX_EVENTS, AMENDMENTS: MAX_AMENDMENTS}
 _NUMBERED: Final = re.compile(r"([a-z]+)/([1-9][0-9]{0,5})\.json", re.ASCII)
 
 
 def profession_path(file: str) -> str:
-    """Return the path of a profession de foi."""
+    """Return the path of a candidate list's campaign statement (profession de foi)."""
     return f"professions/{file}"
 
 
 def sum_path(unit: str) -> str:
-    """Return the path of a sum."""
+    """Return the path of a counting unit's encrypted sum."""
     return f"sums/{unit}.json"
 
 
@@ -52,12 +52,12 @@ def share_path(unit: str, trustee: str) -> str:
 
 
 def result_path(unit: str) -> str:
-    """Return the path of a result."""
+    """Return the path of a counting unit's decrypted result."""
     return f"results/{unit}.json"
 
 
 def seats_path(contest: str) -> str:
-    """Return the path of a seats record."""
+    """Return the path of a contest's outcome: its seats or winners."""
     return f"seats/{contest}.json"
 
 
@@ -67,7 +67,7 @@ def lots_path(contest: str) -> str:
 
 
 def minutes_path(contest: str) -> str:
-    """Return the path of minutes."""
+    """Return the path of a contest's minutes."""
     return f"minutes/{contest}.json"
 
 
@@ -89,7 +89,7 @@ def amendment_path(number: int) -> str:
 def is_numbered_path(name: str) -> bool:
     """Tell whether this is the path of an event or of an amendment."""
     found = _NUMBERED.fullmatch(name)
-    return found is not None and int(found[2]) <= _MOST.get(found[1], 0)
+    return found is not None and int(found[2]) <= _MAX_NUMBER.get(found[1], 0)
 
 
 README_TEXT: Final = b"""\

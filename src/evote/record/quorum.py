@@ -33,18 +33,12 @@ def role_name(role: str) -> Phrase | str:
 
 def group_name(group: KeyGroup) -> Phrase | str:
     """Return a group's display name based on its roles, or else its id."""
-    roles = frozenset(one.role for one in group.trustees if one.role != "substitute")
+    roles = frozenset(trustee.role for trustee in group.trustees if trustee.role != "substitute")
     return Phrase("the bureau") if roles > {"president", "secretary"} else _GROUPS.get(roles, group.id)
 
 
-def holders_at(group: KeyGroup, index: int) -> tuple[TrusteeRecord, ...]:
-    """Return the holders of one share, substitutes last."""
-    found = [one for one in group.trustees if one.index == index]
-    return tuple(sorted(found, key=lambda one: one.role == "substitute"))
-
-
 def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[str] = ()) -> Phrase:
-    """Describe who is still needed; the phrase is empty (false) once there is a lawful quorum.
+    """Describe the trustees still needed for a quorum; the phrase is empty (false) once there is one.
 
     `given` holds the ids of trustees who have given a share or signed; those in `absent` are not suggested.
     """
@@ -54,7 +48,7 @@ def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[st
             "{count} more of {group}: {names}",
             count=missing[group.id],
             group=group_name(group),
-            names=_candidates(group, given, absent) or Phrase("nobody is left"),
+            names=_missing_trustees(group, given, absent) or Phrase("nobody is left"),
         )
         for group in keys.groups
         if group.id in missing
@@ -62,28 +56,24 @@ def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[st
     return Joined("; ", parts)
 
 
-def _candidates(
+def _missing_trustees(
     group: KeyGroup, given: Collection[str], absent: Collection[str], first: int = 0
 ) -> Joined | None:
-    """Name the members of a group whose share is still missing, starting with the holders of index `first`."""
-    names = []
-    for index in sorted(range(1, group.size + 1), key=lambda one: one != first):
-        holders = holders_at(group, index)
-        if any(one.id in given for one in holders):
+    """Name the trustees of a group whose share is still missing, starting with those of index `first`."""
+    names: list[Phrase | str] = []
+    trustees = sorted(group.trustees, key=lambda trustee: trustee.role == "substitute")
+    for index in sorted(range(1, group.size + 1), key=lambda index: index != first):
+        holders = [trustee for trustee in trustees if trustee.index == index]
+        if any(trustee.id in given for trustee in holders):
             continue
-        able = [one for one in holders if one.id not in absent]
-        if able:
-            names.append(_with_substitutes(able))
+        able = [trustee.name for trustee in holders if trustee.id not in absent]
+        if len(able) > 1:
+            names.append(
+                Phrase("{name} (or {substitutes})", name=able[0], substitutes=Joined(", ", able[1:]))
+            )
+        else:
+            names += able
     return Joined(", ", names) if names else None
-
-
-def _with_substitutes(able: list[TrusteeRecord]) -> Phrase | str:
-    first, *others = able
-    if not others:
-        return first.name
-    return Phrase(
-        "{name} (or {substitutes})", name=first.name, substitutes=Joined(", ", (one.name for one in others))
-    )
 
 
 def describe_replacements(
@@ -92,7 +82,7 @@ def describe_replacements(
     """Describe who can replace a trustee whose share is missing or faulty; see `describe_need`."""
     position, _ = keys.trustee(trustee)
     group = keys.groups[position.group - 1]
-    names = _candidates(group, given, {trustee, *absent}, position.member)
+    names = _missing_trustees(group, given, {trustee, *absent}, position.member)
     if names is None:
         return Phrase("Nobody else among {group} is left.", group=group_name(group))
     return Phrase("Can act instead: {names}.", names=names)
@@ -100,12 +90,11 @@ def describe_replacements(
 
 def advances_quorum(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -> bool:
     """Tell whether a trustee's share or signature would bring those in `given` closer to a quorum."""
-    before, after = keys.still_needed(given), keys.still_needed([*given, trustee.id])
-    return before != after
+    return keys.still_needed(given) != keys.still_needed([*given, trustee.id])
 
 
 def names_at(keys: KeyRecord, places: Iterable[tuple[int, int]]) -> str:
-    """Return the names of these positions' holders, without substitutes."""
+    """Return the names of the trustees at these (group, member) positions, without substitutes."""
     return ", ".join(
         trustee.name
         for g, member in places

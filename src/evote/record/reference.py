@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import re
 import string
+import struct
 from dataclasses import dataclass
 from typing import Annotated, ClassVar, Final, Literal, Self
 
@@ -23,11 +24,12 @@ from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
 
 _VERSION: Final = 1
-_LENGTH: Final = 1 + 4 + 8 + 2 + 32 + 8 + 64
-_CHARACTERS: Final = -(-_LENGTH * 4 // 3)
+_FIELDS: Final = struct.Struct(">B4s8sH32sQ64s")  # the version, then the fields of `Reference` in order
+_CHARACTERS: Final = -(-_FIELDS.size * 4 // 3)  # in base64url
 _SYMBOLS: Final = frozenset(f"{string.ascii_letters}{string.digits}-_")
+# In base64url, the version byte gives the first two characters, and the zero high bytes of the time give "AAA".
 _REFERENCE: Final = re.compile(r"A[Q-Za-f][\w-]{61}AAA[\w-]{93}", re.ASCII)
-_ALPHABET: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
+_ALPHABET: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"  # Crockford's base 32
 _READ_AS: Final = str.maketrans("OIL", "011")
 _CODE_BITS: Final = 55
 _CODE: Final = re.compile(r"(?:.*[\W_])?((?:[^\W_][\W_]*){12})", re.ASCII | re.DOTALL)
@@ -56,18 +58,9 @@ class Reference:
     signature: bytes
 
     def to_bytes(self) -> bytes:
-        """Return the 119 bytes."""
-        return b"".join(
-            (
-                bytes([_VERSION]),
-                self.key_id,
-                self.election_prefix,
-                self.contest_number.to_bytes(2, "big"),
-                self.leaf_hash,
-                self.publish_by.to_bytes(8, "big"),
-                self.signature,
-            )
-        )
+        """Serialize the reference into its 119 bytes."""
+        head = bytes([_VERSION]) + self.key_id + self.election_prefix + self.contest_number.to_bytes(2, "big")
+        return head + self.leaf_hash + self.publish_by.to_bytes(8, "big") + self.signature
 
     def __str__(self) -> str:
         """Return the compact form that voters copy."""
@@ -84,22 +77,15 @@ class Reference:
             EncodingError: Not a reference (REF-1).
         """
         try:
-            data = decode_base64url(_compact(text))
+            data = decode_base64url(_extract_reference(text))
         except EncodingError:
             data = b""
-        if len(data) != _LENGTH or data[0] != _VERSION:
+        if len(data) != _FIELDS.size or data[0] != _VERSION:
             raise EncodingError("This is not a ballot reference; paste all of it.", check="REF-1")
-        return cls(
-            data[1:5],
-            data[5:13],
-            int.from_bytes(data[13:15], "big"),
-            data[15:47],
-            int.from_bytes(data[47:55], "big"),
-            data[55:],
-        )
+        return cls(*_FIELDS.unpack(data)[1:])
 
 
-def _compact(text: str) -> str:
+def _extract_reference(text: str) -> str:
     """Return the reference in a text; if there is none, what follows a label or an address.
 
     Spec: REF-1
@@ -115,7 +101,7 @@ def is_incomplete(text: str) -> bool:
 
     Spec: REF-1
     """
-    compact = _compact(text)
+    compact = _extract_reference(text)
     return len(compact) < _CHARACTERS and _SYMBOLS.issuperset(compact)
 
 
@@ -128,14 +114,9 @@ class Receipt:
 
 
 def _note_text(election: PublicElection, contest_id: str, leaf_hash: bytes, publish_by: int) -> bytes:
-    lines = (
-        "evote/reference/v1",
-        election.manifest.origin,
-        encode_base64url(election.id),
-        contest_id,
-        encode_base64url(leaf_hash),
-        str(publish_by),
-    )
+    """Return the message that the reference key signs for a ballot."""
+    election_id, leaf = encode_base64url(election.id), encode_base64url(leaf_hash)
+    lines = ("evote/reference/v1", election.manifest.origin, election_id, contest_id, leaf, publish_by)
     return "".join(f"{line}\n" for line in lines).encode()
 
 
@@ -184,7 +165,7 @@ def verify_reference(election: PublicElection, reference: Reference) -> SignedRe
 
     Spec: REF-2, REF-3
     """
-    keys = {one.key.id: one for one in election.reference_keys}
+    keys = {entry.key.id: entry for entry in election.reference_keys}
     contests = election.manifest.contests
     used = keys.get(reference.key_id)
     known = reference.contest_number < len(contests)
@@ -197,7 +178,7 @@ def verify_reference(election: PublicElection, reference: Reference) -> SignedRe
 
 
 def short_code(election_id: bytes, leaf_hash: bytes) -> str:
-    """Return the label of a ballot for voter and help desk, `XXXX-XXXX-XXXX`; it proves nothing.
+    """Return the code `XXXX-XXXX-XXXX` by which voter and help desk identify a ballot; it proves nothing.
 
     Spec: REF-5
     """
@@ -242,26 +223,23 @@ def parse_code(text: str) -> str:
 
 
 def _check_symbol(digits: list[int]) -> int:
-    """Return the sum of alpha^(i+1) d_i over GF(32) = GF(2)[x]/(x^5 + x^2 + 1).
+    """Return a short code's check digit: the sum of alpha^(i+1) d_i over GF(32) = GF(2)[x]/(x^5 + x^2 + 1).
 
     It detects any single wrong symbol and any transposition.
     """
     total = 0
     for digit in reversed(digits):
-        total = _times_alpha(total ^ digit)
+        total = (total ^ digit) << 1  # Horner's rule: add the digit, multiply by alpha, reduce
+        if total & 0b100000:
+            total ^= 0b100101
     return total
-
-
-def _times_alpha(value: int) -> int:
-    value <<= 1
-    return value ^ 0b100101 if value & 0b100000 else value
 
 
 MAX_CHECKPOINTS = 10
 
 
 class Dispute(Document):
-    """`evote/dispute`: reference as text, encrypted ballot, and checkpoints of the log that were seen.
+    """A voter's complaint that a ballot is missing from the log: its reference, the ballot, and checkpoints seen.
 
     Anyone who knows who submitted it learns whose ballot it is, but never the vote.
     """
@@ -293,7 +271,7 @@ def sign_receipt(
     verify_type("ballot", ballot, Ballot)
     leaf = leaf_hash(Entry.of(Kind.BALLOT, ballot.to_bytes()).to_bytes())
     due = election.timetable.grace_ends if publication_time is None else publication_time
-    reference = sign_reference(
-        election, signer, ballot.contest, leaf, due + election.manifest.publication.delay
+    publish_by = due + election.manifest.publication.delay
+    return Receipt(
+        sign_reference(election, signer, ballot.contest, leaf, publish_by), short_code(election.id, leaf)
     )
-    return Receipt(reference, short_code(election.id, leaf))

@@ -25,7 +25,7 @@ class TrusteeSignature(Part):
 
 
 class SignedAct(Document):
-    """An act of the bureau; only proposals and test acts may be unsigned.
+    """A document that a quorum of trustees signs; only proposals and test acts may be unsigned.
 
     Spec: ACT-8
     """
@@ -34,11 +34,11 @@ class SignedAct(Document):
 
     @property
     def signers(self) -> tuple[str, ...]:
-        """Ids of those who have signed it, unverified."""
-        return tuple(one.trustee for one in self.signatures)
+        """The ids of the trustees whose signatures the act carries, unverified."""
+        return tuple(signed.trustee for signed in self.signatures)
 
     def signed_bytes(self) -> bytes:
-        """Return what trustees sign: 32 bytes, a digest of this act without its signatures.
+        """Return the message that trustees sign: a 32-byte digest of this act without its signatures.
 
         Spec: ACT-8
         """
@@ -46,7 +46,7 @@ class SignedAct(Document):
 
     def with_signatures(self, *signatures: TrusteeSignature) -> Self:
         """Return this act with more signatures, one per trustee, sorted by id."""
-        known = {one.trustee: one for one in (*signatures, *self.signatures)}
+        known = {signed.trustee: signed for signed in (*signatures, *self.signatures)}
         return self.replace(signatures=tuple(known[name] for name in sorted(known)))
 
 
@@ -77,26 +77,24 @@ class ActSignature(Document):
                 check="ACT-8",
                 subject=self.trustee,
             )
-        mine = TrusteeSignature.make(trustee=self.trustee, signature=self.signature)
-        verify_trustee_signature(keys, self.act, mine)
-        return mine
+        signature = TrusteeSignature.make(trustee=self.trustee, signature=self.signature)
+        verify_trustee_signature(keys, self.act, signature)
+        return signature
 
 
-def verify_trustee_signature(keys: KeyRecord, message: bytes, one: TrusteeSignature) -> None:
+def verify_trustee_signature(keys: KeyRecord, message: bytes, signed: TrusteeSignature) -> None:
     """Check that an untrusted signature of an act's `signed_bytes` is valid and comes from a trustee.
 
     Spec: ACT-8
     """
+    name = signed.trustee
     try:
-        _, trustee = keys.trustee(one.trustee)
+        _, trustee = keys.trustee(name)
     except ParameterError:
         raise VerificationError(
-            "{trustee} is not a trustee.",
-            trustee=one.trustee,
-            check="ACT-8",
-            subject=one.trustee,
+            "{trustee} is not a trustee.", trustee=name, check="ACT-8", subject=name
         ) from None
-    verify_signature(trustee.key, message, one.signature, check="ACT-8", subject=one.trustee)
+    verify_signature(trustee.key, message, signed.signature, check="ACT-8", subject=name)
 
 
 def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
@@ -111,8 +109,8 @@ def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
     if not act.signatures and mode == "TEST":
         return
     message = act.signed_bytes()
-    for one in act.signatures:
-        verify_trustee_signature(keys, message, one)
+    for signed in act.signatures:
+        verify_trustee_signature(keys, message, signed)
     if list(act.signers) != sorted(set(act.signers)):  # reordering would give another election id
         raise VerificationError(
             "The signatures of the act must be sorted by trustee id, without repeats.", check="ACT-8"

@@ -23,18 +23,18 @@ Machine = Literal["own", "common"]
 Units = Annotated[tuple[Identifier, ...], Field(min_length=1, max_length=1000)]
 
 
-class _OfSum(Document):
-    """A sum, share or result. Version 2 is for questions, whose further sums are named `<unit>.2` and so on."""
+class _SumDocument(Document):
+    """Base of sums, decryption shares and results. In version 2, a unit's further sums are `<unit>.2` and so on."""
 
     if TYPE_CHECKING:
         unit: str
 
     def fits_version(self) -> bool:
-        """Tell whether its version can express it."""
+        """Tell whether the sum's name is allowed in this format version: version 1 has no dotted names."""
         return self.version > 1 or "." not in self.unit
 
 
-class Sum(_OfSum):
+class Sum(_SumDocument):
     """`sums/<unit>.json`: the product of a group of units' ciphertexts at the closing checkpoint."""
 
     type: Literal["evote/sum"] = "evote/sum"
@@ -50,7 +50,7 @@ class Sum(_OfSum):
     ciphertext: Bytes
 
 
-class DecryptionShare(_OfSum):
+class DecryptionShare(_SumDocument):
     """`shares/<unit>/<trustee>.json`: one trustee's share of one sum, proved and signed.
 
     `machine` says where it was made.
@@ -68,11 +68,11 @@ class DecryptionShare(_OfSum):
     signature: Annotated[Bytes, Field(max_length=64)]
 
     def signed_bytes(self) -> bytes:
-        """Return what the trustee's key signs: a digest of this object without its signature."""
+        """Return the message that the trustee signs: a digest of this share without its signature."""
         return framed_digest("evote/v1/share", (self.replace(signature=b"").to_bytes(),))
 
 
-class Result(_OfSum):
+class Result(_SumDocument):
     """`results/<unit>.json`: an opening (m, R) and the counts it proves, in the order of the plan."""
 
     type: Literal["evote/result"] = "evote/result"
@@ -85,7 +85,7 @@ class Result(_OfSum):
     counts: Annotated[tuple[Count, ...], Field(min_length=1, max_length=2046)]
 
     def fits_version(self) -> bool:
-        """Tell whether its version can express it."""
+        """Tell whether the sum's name and the number of counts are allowed in this format version."""
         return super().fits_version() and (self.version > 1 or 2 <= len(self.counts) <= MAX_OPTIONS)
 
 
@@ -174,7 +174,7 @@ SHARED_FIELDS: Final = ("blank", "votes_cast", "lists", "steps", "vacant", "unio
 
 
 class SeatsRecord(Document):
-    """`seats/<contest>.json`: valid votes / seats is the quotient, never rounded.
+    """`seats/<contest>.json`: a list contest's seat allocation. The quotient, valid votes / seats, is never rounded.
 
     `lots` is the drawn order of the tied lists, and `drawing` is that drawing's digest.
     """
@@ -201,7 +201,7 @@ class SeatsRecord(Document):
     def questions(self) -> tuple[QuestionOutcome, ...]:
         """The record as the outcome of the contest's only question."""
         shared = {name: getattr(self, name) for name in SHARED_FIELDS}
-        votes = [one.votes for one in self.lists]
+        votes = [outcome.votes for outcome in self.lists]
         return (QuestionOutcome.make(question=self.contest, votes=votes, quorum=not self.withheld, **shared),)
 
 

@@ -45,7 +45,7 @@ def open_sums(
 def open_with_verified_shares(
     sums: VerifiedSums | VerifiedClosing, shares: Sequence[DecryptionShare]
 ) -> TallyResult:
-    """Do the second half of `open_sums`, for a caller that has left out the invalid shares itself."""
+    """Combine decryption shares that the caller has already verified into the counts; raises as `open_sums`."""
     openings = {
         name: open_sum(sums.election, total, [share for share in shares if share.unit == name])
         for name, total in sums.sums.items()
@@ -53,7 +53,7 @@ def open_with_verified_shares(
     return TallyResult.of(sums.election, sums.sums, openings, shares)
 
 
-def _quorum(keys: KeyRecord, shares: Iterable[DecryptionShare]) -> Quorum:
+def _select_quorum(keys: KeyRecord, shares: Iterable[DecryptionShare]) -> Quorum:
     """Return the shares of a lawful quorum: the lowest indices of each group."""
     found: dict[int, dict[int, mpz]] = {g: {} for g in range(1, len(keys.groups) + 1)}
     for share in shares:
@@ -76,7 +76,7 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
     """
     keys = election.keys
     if not needs_opening(total):
-        return _result(election, total, mpz(0), mpz(1))
+        return _make_result(election, total, mpz(0), mpz(1))
     if need := describe_need(keys, [share.trustee for share in shares]):
         raise StateError("Still needed: {need}.", need=need, check="RES-3", subject=total.unit)
     n = election.key.n
@@ -84,10 +84,10 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
     # c = (1 + n)^m R^n, so c mod n is R^n. The shares give its n-th root R, which reveals m and proves it: no
     # other (m, R) encrypts to c.
     value = statement.ciphertext % n
-    combined = combine_shares(_quorum(keys, shares), keys.clearing, n)
+    combined = combine_shares(_select_quorum(keys, shares), keys.clearing, n)
     root = root_from_combination(value, combined, keys.clearing, n)
     try:
-        return _result(election, total, open_with_root(statement, root), root)
+        return _make_result(election, total, open_with_root(statement, root), root)
     except InvalidProof as error:
         raise ProtocolError(
             "Every share of {unit} is valid but the sum does not open: keep the record and the shares.",
@@ -97,7 +97,8 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
         ) from error
 
 
-def _result(election: PublicElection, total: Sum, value: mpz, root: mpz) -> Result:
+def _make_result(election: PublicElection, total: Sum, value: mpz, root: mpz) -> Result:
+    """Build the published result of a sum from its plaintext and nonce."""
     statement = opening_statement(election, total)
     width = election.key.parameters.number_bytes
     return Result.make(

@@ -97,6 +97,7 @@ def decrypt_sums(
 
 
 def _verify_closed(closes: int, now: float | None) -> None:
+    """Refuse to decrypt unless the current time is given and is not before the closing time (SHR-5)."""
     if now is None:
         raise ParameterError("To decrypt a real election, pass the current time as now.", check="SHR-5")
     if now < closes:
