@@ -23,7 +23,7 @@ _MIN_REHEARSED_LENGTH: Final = 12
 _MIN_EFFECTIVE_LENGTH: Final = 12
 _MIN_REMAINING: Final = 8
 _MIN_DISTINCT: Final = 6
-_MAX_EXAMINED_LENGTH: Final = 100
+_MAX_CHECKED: Final = 100
 _COMMON_WORDS: Final = (
     "activation", "bonjour", "bureau", "code", "delegate", "delegue", "election", "evote", "hello", "letmein",
     "mot", "motdepasse", "passe", "password", "president", "secret", "secretaire", "secretary", "suppleant", "vote",
@@ -50,7 +50,7 @@ def verify_new_code(
     Spec: KEY-13
     """
     text, least = (
-        _normalize(code)[:_MAX_EXAMINED_LENGTH],
+        _normalize(code)[:_MAX_CHECKED],
         _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH,
     )
     if len(text) < least:
@@ -72,7 +72,7 @@ def verify_new_code(
         raise _guessable_error(Phrase("it is mostly repeated or consecutive characters"))
     if left.isdigit() and len(left) < 2 * _MIN_REMAINING:
         raise _guessable_error(Phrase("it has only digits, like a date or a telephone number"))
-    rest = _without_words(_without_accents(code)[:_MAX_EXAMINED_LENGTH], known)
+    rest = _without_words(_without_accents(code)[:_MAX_CHECKED], known)
     if not rehearsed and count_beyond_words(rest) < _MIN_EFFECTIVE_LENGTH:
         raise _guessable_error(
             Phrase("it needs more words or groups of characters, with spaces between them")

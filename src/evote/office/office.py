@@ -61,7 +61,7 @@ from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.protocol.sums import VerifiedClosing
-from evote.record import amendments, paths
+from evote.record import paths
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import (
     Amendment,

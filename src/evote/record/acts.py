@@ -138,7 +138,7 @@ class Opening(RegisterAct):
 
 
 class UnitMarks(UnitCommitment):
-    """How many voters of a counting unit voted, their total weight, and the Merkle root that commits to who they are."""
+    """How many voters of a counting unit voted, their total weight, and the Merkle root of their attendance."""
 
 
 class BallotsHead(Part):

@@ -56,7 +56,7 @@ class RollLock(Part):
 
 
 class SealedRoll(Document):
-    """`sealed/roll.json`: the key of the encrypted roll `sealed/roll.bin`, encrypted for each person who may open it."""
+    """`sealed/roll.json`: the key of the encrypted roll `sealed/roll.bin`, once for each person who may open it."""
 
     type: Literal["evote/sealed-roll"] = "evote/sealed-roll"
     version: Literal[1] = 1

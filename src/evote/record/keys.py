@@ -94,7 +94,7 @@ class KeyRecord(Document):
 
     @cached_property
     def clearing(self) -> int:
-        """Delta, the factorial of the largest group's size, which clears the denominators of Lagrange coefficients."""
+        """Delta, the factorial of the largest group size, which makes Lagrange coefficients integers."""
         return delta(max(group.size for group in self.groups))
 
     @cached_property

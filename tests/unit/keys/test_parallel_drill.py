@@ -20,7 +20,7 @@ from support.simulator import PLAN, dealt, small_world
 @pytest.fixture(params=[1, 3], ids=["serial", "parallel"])
 def cores(request, monkeypatch) -> None:
     monkeypatch.setattr(thread_pool, "free_cores", lambda: request.param)
-    monkeypatch.setattr(thread_pool, "_WORTH_THREADS", 0)
+    monkeypatch.setattr(thread_pool, "_MIN_BITS_FOR_THREADS", 0)
 
 
 def with_swapped_roots(drill: Drill) -> Drill:
