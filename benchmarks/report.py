@@ -40,6 +40,7 @@ HEADINGS = {
     "tally": "Sums and shares",
     "model": "Cost model",
     "memory": "Memory",
+    "phone": "The voting site on a phone",  # copied from a run of benchmarks.pages
 }
 _SIZES = ("evote-3072", "evote-2048")
 

@@ -17,7 +17,7 @@ PAGES = sorted((ROOT / "docs" / "how-to").glob("*.md"))
 
 
 def blocks(text: str) -> Iterator[str]:
-    yield from re.findall(r"```console\n(.+?)```", text, re.DOTALL)
+    yield from map(textwrap.dedent, re.findall(r"```console\n(.+?)```", text, re.DOTALL))
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
