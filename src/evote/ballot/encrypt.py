@@ -88,12 +88,8 @@ class EncryptedBallot:
 def _has_distinct_slots(election: PublicElection, contest: str) -> bool:
     """Tell whether a contest's voters differ in unit or sealed weight, which could let a service tell them apart."""
     units = {unit.id for unit in election.manifest.counting.units if unit.contest == contest}
-    return (
-        sum(
-            len(commitment.weights or ()) for commitment in election.manifest.roll if commitment.unit in units
-        )
-        > 1
-    )
+    rolls = (roll for roll in election.manifest.roll if roll.unit in units)
+    return sum(len(roll.weights or ()) for roll in rolls) > 1
 
 
 def encrypt_ballot(

@@ -49,32 +49,26 @@ def verify_new_code(
 
     Spec: KEY-13
     """
-    text, least = (
-        _normalize(code)[:_MAX_CHECKED],
-        _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH,
-    )
+    text = _normalize(code)[:_MAX_CHECKED]
+    least = _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH
     if len(text) < least:
         raise ParameterError(
             "This code is too short: use at least {least} characters, ideally four unrelated words.",
             least=least,
             check="KEY-13",
         )
-    known = {
-        word
-        for source in (*holder, *around, *_COMMON_WORDS)
-        for word in re.findall(r"\w{3,}", _normalize(source))
-    }
+    known = set(re.findall(r"\w{3,}", _normalize(" ".join((*holder, *around, *_COMMON_WORDS)))))
     left = _alphanumeric(_without_words(text, known))
     if left != _alphanumeric(text) and _is_weak(left):
-        raise _guessable_error(Phrase("it is mostly a name, a role or a common word"))
+        raise _weak_code_error(Phrase("it is mostly a name, a role or a common word"))
     left = without_runs(left)
     if _is_weak(left):
-        raise _guessable_error(Phrase("it is mostly repeated or consecutive characters"))
+        raise _weak_code_error(Phrase("it is mostly repeated or consecutive characters"))
     if left.isdigit() and len(left) < 2 * _MIN_REMAINING:
-        raise _guessable_error(Phrase("it has only digits, like a date or a telephone number"))
+        raise _weak_code_error(Phrase("it has only digits, like a date or a telephone number"))
     rest = _without_words(_without_accents(code)[:_MAX_CHECKED], known)
     if not rehearsed and count_beyond_words(rest) < _MIN_EFFECTIVE_LENGTH:
-        raise _guessable_error(
+        raise _weak_code_error(
             Phrase("it needs more words or groups of characters, with spaces between them")
         )
 
@@ -92,7 +86,7 @@ def random_code() -> str:
             return code
 
 
-def _guessable_error(reason: Phrase) -> ParameterError:
+def _weak_code_error(reason: Phrase) -> ParameterError:
     """Build the error that refuses an activation code as easy to guess."""
     return ParameterError(
         "This code is easy to guess: {reason}; choose another.", reason=reason, check="KEY-13"

@@ -41,15 +41,13 @@ def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> b
     """
     digest = keys.digest()
     positions = [(contribution.group, contribution.member) for contribution in contributions]
-    if positions != sorted(keys.positions) or any(
-        contribution.keys != digest for contribution in contributions
-    ):
+    key_digests = {contribution.keys for contribution in contributions}
+    if positions != sorted(keys.positions) or key_digests - {digest}:
         raise VerificationError(
             "The drill needs one contribution from every position, in order.", check="DRL-1"
         )
-    return framed_digest(
-        "evote/v1/drill-values", (digest, *(contribution.value for contribution in contributions))
-    )
+    values = (contribution.value for contribution in contributions)
+    return framed_digest("evote/v1/drill-values", (digest, *values))
 
 
 def drill_contexts(keys: KeyRecord, seed: bytes) -> list[DecryptionContext]:
@@ -82,9 +80,8 @@ def drill_items(
 ) -> list[DecryptionItem]:
     """Return the statements and proofs to verify for one trustee's drill shares."""
     position = keys.positions[shares.group, shares.member]
-    return [
-        proven.item(keys, position, context) for context, proven in zip(contexts, shares.values, strict=True)
-    ]
+    pairs = zip(contexts, shares.values, strict=True)
+    return [proven.item(keys, position, context) for context, proven in pairs]
 
 
 def verify_drill_shares(

@@ -39,6 +39,7 @@ def derive_minutes(
     units = {unit.id for unit in manifest.units_of(contest.id)}
     marks = [entry for entry in context.closing.marks if entry.unit in units]
     registered, voters = manifest.voters_of(contest.id), sum(entry.voters for entry in marks)
+    turnout = (entry.cells for entry in context.closing.turnout if entry.contest == contest.id)
     return minutes_kind(contest).make(
         election=election.id,
         mode=manifest.mode,
@@ -58,9 +59,7 @@ def derive_minutes(
         voters=voters,
         weight=sum(entry.weight for entry in marks),
         participation=Ratio.make(numerator=voters, denominator=registered),
-        turnout=next(
-            (turnout.cells for turnout in context.closing.turnout if turnout.contest == contest.id), ()
-        ),
+        turnout=next(turnout, ()),
         outcome=seats,
         incidents=tuple(
             IncidentEntry.make(

@@ -100,11 +100,6 @@ def _fits_roll(roll: RollCommitment, voters: int, weight: int, by_weight: Counte
     """Tell whether some of a roll's voters can have this total weight, given that each voter weighs at least 1."""
     if roll.weights is not None:
         return by_weight <= roll.voters_by_weight
-    return _is_possible_weight(voters, weight) and _is_possible_weight(
-        roll.voters - voters, roll.weight - weight
-    )
-
-
-def _is_possible_weight(voters: int, weight: int) -> bool:
-    """Tell whether this many voters, each of weight 1 or more, can have this total weight."""
-    return 0 < voters <= weight or voters == weight == 0
+    # Both those who voted and those who did not must be able to have their part of the weight.
+    parts = (voters, weight), (roll.voters - voters, roll.weight - weight)
+    return all(0 < count <= total or count == total == 0 for count, total in parts)

@@ -161,7 +161,9 @@ class EffectiveTerms:
             case HoursChange():
                 return self._with_hours(act.change, act.time)
             case SoftwareChange():
-                return self._with_software(act.change)
+                if act.change.software == self.software:
+                    raise VerificationError("This software is already in force.", check="AMD-2")
+                return replace(self, software=act.change.software)
             case SuspendChange():
                 return self._with_suspension(act.change, manifest)
             case ResumeChange():
@@ -206,12 +208,6 @@ class EffectiveTerms:
         hours = current.replace(closes=change.closes, grace_ends=change.grace_ends)
         times = tuple(dict.fromkeys((*self.publication_times, hours.grace_ends)))
         return replace(self, timetable=hours, publication_times=times)
-
-    def _with_software(self, change: SoftwareChange) -> EffectiveTerms:
-        """Return the terms with other software; refuse the software already in force."""
-        if change.software == self.software:
-            raise VerificationError("This software is already in force.", check="AMD-2")
-        return replace(self, software=change.software)
 
     def _with_suspension(self, change: SuspendChange, manifest: Manifest) -> EffectiveTerms:
         """Return the terms with more contests suspended; refuse those that already are."""

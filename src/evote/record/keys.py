@@ -185,7 +185,7 @@ class Absence(Part):
 
     @staticmethod
     def statement(trustee: str) -> bytes:
-        """Return the message that an absent trustee signs. Participants never sign it, so none can be listed as absent."""
+        """Return the message that an absent trustee signs; no participant signs it, so none can pass as absent."""
         return framed_digest("evote/v1/circle-absent", [trustee.encode()])
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from evote.crypto.integers import encode_number, mpz
+from evote.crypto.integers import mpz
 from evote.crypto.threshold_roots import Quorum, combine_shares, root_from_combination
 from evote.errors import InvalidProof, ProtocolError, StateError, verify_type
 from evote.proofs.opening import decode_counts, open_with_root
@@ -100,13 +100,12 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
 def _make_result(election: PublicElection, total: Sum, value: mpz, root: mpz) -> Result:
     """Build the published result of a sum from its plaintext and nonce."""
     statement = opening_statement(election, total)
-    width = election.key.parameters.number_bytes
     return Result.make(
         version=total.version,
         election=election.id,
         contest=total.contest,
         unit=total.unit,
-        value=encode_number(value, width),
-        nonce=encode_number(root, width),
+        value=election.key.number_bytes(value),
+        nonce=election.key.number_bytes(root),
         counts=decode_counts(statement, value),
     )

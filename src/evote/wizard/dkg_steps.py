@@ -357,7 +357,7 @@ def read_absent_keys(folder: Path) -> list[AbsentTrusteeKeys]:
         raise StateError(
             "{folder} holds no keys of an absent trustee.", folder=printable(folder), check="DKG-1"
         )
-    return [read_document(path, AbsentTrusteeKeys) for path in paths]
+    return [read_document(path, AbsentTrusteeKeys) for path in key_paths]
 
 
 def fetch_share_file(directory: Path, path: Path, code: str) -> Path:
