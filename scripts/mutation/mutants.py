@@ -56,7 +56,6 @@ UNTOUCHED = (
     "verify.local_workers",
     "verify.parallel.cache",
     "verify.parallel.engine",
-    "verify.parallel.work_units",
 )
 """Modules that are not mutated: they build or move files, explain, cache or distribute work."""
 TESTS = (

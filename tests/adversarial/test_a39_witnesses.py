@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.board import Kind
-from evote.board.witness.collector import cosign_record
+from evote.board.witness.client import cosign_record
 from evote.board.witness.quorum import merge_cosignatures
 from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessSigner, add_cosignatures

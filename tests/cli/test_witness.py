@@ -18,7 +18,7 @@ import pytest
 
 from evote.board.http_fetch import HttpResponse
 from evote.board.record_folder import RecordFolder, log_key
-from evote.board.witness import client, collector
+from evote.board.witness import client
 from evote.board.witness.client import http_request
 from evote.board.witness.quorum import count_cosignatures
 from evote.board.witness.server import Witness
@@ -185,9 +185,8 @@ class Network:
 @pytest.fixture(params=["in process", pytest.param("real servers", marks=pytest.mark.e2e)])
 def serve(request, monkeypatch):
     """Return what runs a witness at a port. The office waits for its answers however busy the machine is."""
-    monkeypatch.setattr(
-        collector, "ask_witnesses", lambda *given: client.ask_witnesses(*given[:-1], DEADLINE)
-    )
+    ask = client.ask_witnesses
+    monkeypatch.setattr(client, "ask_witnesses", lambda *given: ask(*given[:-1], DEADLINE))
     if request.param == "real servers":
         return serving
     network = Network()

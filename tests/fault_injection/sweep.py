@@ -39,7 +39,7 @@ import pytest
 
 from evote import audit_record
 from evote.cli import main as commands
-from evote.verify.parallel.work_units import read_election
+from evote.verify.parallel.engine import read_election
 from fault_injection.faults import DOCUMENT_ERRORS, ERRORS, Faults, Point
 from fault_injection.scenario import STEPS, Step, StepResult, run_scenario, working_in
 from fault_injection.working_folder import Files, OpenFiles, WorkingFolder

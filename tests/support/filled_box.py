@@ -18,7 +18,7 @@ from sqlalchemy import Engine, insert, update
 from evote.board.record_folder import RecordFolder
 from evote.box.context import BoxContext
 from evote.box.publication import publication_slot
-from evote.box.stores.high_water_mark import HighWaterMark
+from evote.box.rollback_detection import HighWaterMark
 from evote.box.stores.interfaces import Attendance, SealedBallot
 from evote.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
 from evote.box.stores.sql_register import _RIGHTS, SqlRegister

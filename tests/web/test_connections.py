@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from evote.record.ballot import Ballot
-from evote.web import middleware
+from evote.web import app
 from support.voter_client import check_receipt
 from support.waiting import DEADLINE
 from support.web_api import connect, head, read_all
@@ -23,7 +23,7 @@ SMALL_BODY = 4096
 @pytest.fixture
 def brief_linger(monkeypatch) -> None:
     """Close a refused connection without waiting for the rest of a body that never comes."""
-    monkeypatch.setattr(middleware, "_LINGER_SECONDS", 0.05)
+    monkeypatch.setattr(app, "_LINGER_SECONDS", 0.05)
 
 
 def is_well(site) -> bool:
@@ -53,7 +53,7 @@ def test_server_returns_413_when_chunked_body_exceeds_limit(served_site, brief_l
 
 
 def test_server_stays_healthy_after_rejecting_ten_megabyte_upload(served_site, monkeypatch) -> None:
-    monkeypatch.setattr(middleware, "_LINGER_SECONDS", DEADLINE)
+    monkeypatch.setattr(app, "_LINGER_SECONDS", DEADLINE)
     ada = served_site.device("ada")
     for path in ("/ballot", "/slot"):
         answer = ada.post(path, b" " * TEN_MEGABYTES)  # answered, not cut off

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from evote.board.draft_file import DRAFT_FILE
     from evote.board.log_writer import LogLine, LogWriter
     from evote.board.record_folder import ElectionFolder
-    from evote.board.witness.collector import CosignResult
+    from evote.board.witness.client import CosignResult
     from evote.board.witness.quorum import Cosigned
     from evote.crypto.signed_notes import NoteKey
 

@@ -58,24 +58,25 @@ def read_ballots(
     try:
         file = open_file(source, path)
     except WrongFile:
-        raise _bundle_error(path, "{path} is missing or not a regular file.") from None
+        raise bundle_error(path, "{path} is missing or not a regular file.") from None
     with file:
         for _ in range(skip):
             _next_ballot(file, path)
         for digest in digests:
             ballot = _next_ballot(file, path)
             if not digest and ballot:
-                raise _bundle_error(path, "{path} holds bytes for an entry that is not a ballot.")
+                raise bundle_error(path, "{path} holds bytes for an entry that is not a ballot.")
             if digest and (not ballot or hashlib.sha256(ballot).digest() != digest):
-                raise _bundle_error(path, "{path} holds a ballot that is not the one its entry names.")
+                raise bundle_error(path, "{path} holds a ballot that is not the one its entry names.")
             yield ballot
         if _read(file, 1, path):
-            raise _bundle_error(path, "{path} has bytes after its last ballot.", EncodingError)
+            raise bundle_error(path, "{path} has bytes after its last ballot.", EncodingError)
 
 
-def _bundle_error(
+def bundle_error(
     path: str, sentence: LiteralString, kind: type[EvoteError] = BoardInconsistency
 ) -> EvoteError:
+    """Return the error for a damaged file of ballots; `sentence` names it as `{path}` (BRD-12)."""
     return kind(sentence, path=path, check="BRD-12", subject=path)
 
 
@@ -92,8 +93,8 @@ def _next_ballot(file: BinaryIO, path: str) -> bytes:
     head = _read(file, BALLOT_LENGTH_BYTES, path)
     length = int.from_bytes(head, "big")
     if len(head) < BALLOT_LENGTH_BYTES or length > MAX_BALLOT_BYTES:
-        raise _bundle_error(path, "{path} is truncated or holds a ballot that is too long.", EncodingError)
+        raise bundle_error(path, "{path} is truncated or holds a ballot that is too long.", EncodingError)
     ballot = _read(file, length, path)
     if len(ballot) < length:
-        raise _bundle_error(path, "{path} is truncated.", EncodingError)
+        raise bundle_error(path, "{path} is truncated.", EncodingError)
     return ballot

@@ -16,6 +16,7 @@ from dataclasses import asdict, dataclass
 from functools import partial
 from typing import ClassVar, Final, Literal
 
+from evote.board.ballot_bundles import bundle_error
 from evote.board.log_cache import LogCache, indices_of
 from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
@@ -219,15 +220,13 @@ def check_reference_in(
     contest = election.manifest.contest(found.contest)
     index = _index_of(log, reference.leaf_hash, known)
     presence: Presence = "found"
-    section = ""
+    section, is_due = "", now > reference.publish_by
     if index >= 0:
         section = _ballot_at(log, election, index, reference.leaf_hash).section
     else:  # verify the log before reporting a missing ballot; nothing is pending after the closing
         acts = _verify_log_and_amendments(log, election, known)
         closed = any(entry.kind == Kind.CLOSE for entry in acts)
-        late = closed or (
-            now > reference.publish_by and _latest_event_time(folder, acts) > reference.publish_by
-        )
+        late = closed or (is_due and _latest_event_time(folder, acts) > reference.publish_by)
         presence = "missing" if late else "pending"
         if found.key.withdrawn == "stolen":  # the thief could have forged it
             presence = "unknown"
@@ -242,7 +241,7 @@ def check_reference_in(
         publish_by=reference.publish_by,
         index=index,
         withdrawn=bool(found.key.withdrawn),
-        overdue=presence == "pending" and now > reference.publish_by,
+        overdue=presence == "pending" and is_due,
     )
 
 
@@ -266,9 +265,8 @@ def _verified_reference(
         return verify_reference(election, reference)
     except VerificationError:
         if reference.key_id not in {entry.key.id for entry in election.reference_keys}:
-            _verify_log_and_amendments(
-                folder.log(election), election, known
-            )  # its key may have been withheld
+            # Its key may have been withheld.
+            _verify_log_and_amendments(folder.log(election), election, known)
         return None
 
 
@@ -318,11 +316,7 @@ def _entries_with_code(
     if known:
         with suppress(*_DAMAGED):
             return known.find_code(log, code, code_of)
-    leaves = (
-        (first + offset, leaf)
-        for first, tile in _leaf_tiles(log)
-        for offset, leaf in enumerate(split_hashes(tile))
-    )
+    leaves = (pair for first, tile in _leaf_tiles(log) for pair in enumerate(split_hashes(tile), first))
     return [(index, leaf) for index, leaf in leaves if code_of(leaf) == code]
 
 
@@ -369,12 +363,7 @@ def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes
             "{kind}: it is empty; get a complete copy.", kind=path, check="BRD-12", subject=path
         )
     if entry.kind != Kind.BALLOT or hashlib.sha256(data).digest() != entry.digest:
-        raise BoardInconsistency(
-            "{path} holds a ballot that is not the one its entry names.",
-            path=path,
-            check="BRD-12",
-            subject=path,
-        )
+        raise bundle_error(path, "{path} holds a ballot that is not the one its entry names.")
     ballot = Ballot.from_bytes(data)
     contest = election.manifest.contest(ballot.contest)
     sections = election.manifest.unit(ballot.unit).sections

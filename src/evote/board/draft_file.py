@@ -31,11 +31,8 @@ def _times_as_written(directory: Location) -> list[datetime]:
         Draft.from_edited_text(data)  # arbitrary JSON could take fifty times its size (ENC-6)
         fields = json.loads(data)
         texts = [*(fields["timetable"][name] for name in _TIMETABLE_FIELDS), *fields["publication"]["times"]]
-        return [
-            moment
-            for text in texts
-            if isinstance(text, str) and (moment := datetime.fromisoformat(text)).tzinfo
-        ]
+        moments = (datetime.fromisoformat(text) for text in texts if isinstance(text, str))
+        return [moment for moment in moments if moment.tzinfo]
     except (EncodingError, WrongFile, LookupError, RecursionError, TypeError, ValueError):
         return []
 
@@ -60,9 +57,8 @@ def write_draft(directory: LocationLike, draft: Draft) -> None:
     directory = as_location(directory)
     _verify_size(draft)
     fields: dict[str, Any] = draft.model_dump(mode="json", exclude_none=True)
-    written = {
-        int(time.timestamp()): time for time in _times_as_written(directory)
-    }  # keeps an odd offset visible
+    # Reusing the times as they were written keeps an odd offset visible.
+    written = {int(time.timestamp()): time for time in _times_as_written(directory)}
 
     def iso(moment: int) -> str:
         return (written.get(moment) or datetime.fromtimestamp(moment, display_zone())).isoformat()

@@ -100,8 +100,9 @@ def repair_acts(directory: Location) -> None:
     An altered file is left as it is, for the verifier to report.
     """
     election_folder = ElectionFolder(directory)
+    record = election_folder.record.path
     for path, data in _truncated_files(election_folder):
-        if name_below(directory, path).partition("/")[0] != election_folder.record.path.name:
+        if name_below(directory, path).partition("/")[0] != record.name:
             write_durably(path, data)
             notice(
                 "{path} was incomplete; it has been restored from the office's copy.", path=printable(path)
@@ -109,9 +110,7 @@ def repair_acts(directory: Location) -> None:
             continue
         with suppress(*REFUSALS):  # the step that needs the file names it
             if hashlib.sha256(data).digest() in _signed_digests(election_folder):
-                restore_signed_file(
-                    election_folder.record.path, name_below(election_folder.record.path, path), data
-                )
+                restore_signed_file(record, name_below(record, path), data)
 
 
 def _truncated_files(election_folder: ElectionFolder) -> Iterator[tuple[Location, bytes]]:
@@ -131,14 +130,10 @@ def _truncated_files(election_folder: ElectionFolder) -> Iterator[tuple[Location
 
 def _signed_digests(election_folder: ElectionFolder) -> set[bytes]:
     """Return the file digests that the signed log commits to, directly or through the seal and `end.json`."""
-    log = LogReader(
-        election_folder.record.path, load_key(election_folder.private / LOG_KEY, NoteSigner).note_key
-    )
+    record = election_folder.record
+    log = LogReader(record.path, load_key(election_folder.private / LOG_KEY, NoteSigner).note_key)
     digests = {entry.digest for _, entry in log.entries() if entry.kind != Kind.BALLOT}
-    for folder in (
-        election_folder.record,
-        RecordFolder(election_folder.backup_path(election_folder.record.path)),
-    ):
+    for folder in (record, RecordFolder(election_folder.backup_path(record.path))):
         with suppress(*REFUSALS):
             if (seal := folder.read(paths.SEAL, Seal)).digest() in digests:
                 digests |= {seal.manifest, seal.keys, seal.drill, seal.circle or b""}

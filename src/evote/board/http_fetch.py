@@ -7,24 +7,15 @@ Spec: WIT-7, WIT-9
 from __future__ import annotations
 
 import time
-import urllib.error
 import urllib.request
 from dataclasses import dataclass
-from email.message import Message
 from http.client import HTTPException
-from typing import IO, Any, Final
+from typing import IO, Final
 
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, WrongFile
 from evote.phrases import Phrase, printable
 
 _CHUNK: Final = 1 << 16
-
-
-class _NoRedirect(urllib.request.HTTPRedirectHandler):
-    """A urllib handler that returns redirects as errors instead of following them."""
-
-    def redirect_request(self, *_: Any) -> None:
-        """Never follow a redirect."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,17 +28,13 @@ class HttpResponse:
 
 
 def _opener() -> urllib.request.OpenerDirector:
-    """Build a URL opener that speaks only HTTP and HTTPS, and follows no redirect."""
+    """Build a URL opener that speaks only HTTP and HTTPS.
+
+    It has no error processor, so it returns every response as it is and never follows a redirect.
+    """
     opener = urllib.request.OpenerDirector()
-    for handler in (
-        urllib.request.ProxyHandler(),
-        urllib.request.HTTPHandler(),
-        urllib.request.HTTPSHandler(),
-        urllib.request.HTTPErrorProcessor(),
-        urllib.request.HTTPDefaultErrorHandler(),
-        _NoRedirect(),
-    ):
-        opener.add_handler(handler)
+    for handler in (urllib.request.ProxyHandler, urllib.request.HTTPHandler, urllib.request.HTTPSHandler):
+        opener.add_handler(handler())
     return opener
 
 
@@ -73,16 +60,9 @@ def http_request(url: str, limit: int, seconds: float, body: bytes | None = None
     }
     try:
         request = urllib.request.Request(url, data=body, headers=headers)  # noqa: S310 - checked above
-        try:
-            with _opener().open(request, timeout=seconds) as response:
-                return HttpResponse(
-                    response.status, _content_type(response.headers), _read_body(response, limit, seconds)
-                )
-        except urllib.error.HTTPError as error:
-            with error:
-                return HttpResponse(
-                    error.code, _content_type(error.headers), _read_body(error, limit, seconds)
-                )
+        with _opener().open(request, timeout=seconds) as response:
+            content_type = response.headers.get("Content-Type", "").partition(";")[0].strip().lower()
+            return HttpResponse(response.status, content_type, _read_body(response, limit, seconds))
     except (OSError, ValueError, HTTPException) as error:
         raise CouldNotCheck(
             "{url} does not answer ({reason}).",
@@ -97,10 +77,6 @@ def _failure_reason(error: Exception) -> Phrase | str:
     if isinstance(reason, EvoteError):
         return reason.phrase
     return printable(str(reason) or type(error).__name__)
-
-
-def _content_type(headers: Message) -> str:
-    return str(headers.get("Content-Type", "")).partition(";")[0].strip().lower()
 
 
 def _read_body(response: IO[bytes], limit: int, seconds: float) -> bytes:

@@ -97,6 +97,10 @@ def _inconsistency(check: str, file: str, sentence: LiteralString, /, **values: 
     return BoardInconsistency(sentence, file=file, check=check, subject=file, **values)
 
 
+def _not_extending(file: str) -> BoardInconsistency:
+    return _inconsistency("BRD-3", file, "{file} does not extend the log that was verified before.")
+
+
 def _read_file(folder: Location, path: str, limit: int, check: str) -> bytes:
     try:
         return read_bounded(folder / path, limit)
@@ -199,17 +203,13 @@ class LogReader:
         # The stored tiles are untrusted: those of the prefix must give its root, and later ones are recomputed.
         edge = TileEdge.load(prefix.size, self._read_tile, size)
         if edge.root() != prefix.root:
-            raise _inconsistency(
-                "BRD-3", CHECKPOINT, "{file} does not extend the log that was verified before."
-            )
+            raise _not_extending(CHECKPOINT)
         for number, width in tile_widths(size, prefix.size // TILE_WIDTH):
             path, lines = entries_path(number, width), self._read_lines(number, width)
             first, leaves = max(prefix.size, number * TILE_WIDTH), [leaf_hash(line) for line in lines]
             known = first - number * TILE_WIDTH
             if leaves[:known] != (edge.levels[0] if known else []):
-                raise _inconsistency(
-                    "BRD-3", path, "{file} does not extend the log that was verified before."
-                )
+                raise _not_extending(path)
             entries = [Entry.from_bytes(line) for line in lines[known:]]
             for leaf, entry in zip(leaves[known:], entries, strict=True):
                 phase = phase_after(phase, entry.kind, failure=BoardInconsistency)
@@ -284,8 +284,7 @@ class LogReader:
             folder = self.folder / name
             if is_link(folder) or (exists(folder) and not is_folder(folder)):
                 raise _inconsistency("BRD-14", name, "{file} is not a folder.")
-            if is_folder(folder):
-                yield from walk_files(folder)
+            yield from walk_files(folder)
 
     def _nodes(self) -> NodeSource:
         return tile_nodes(self.checkpoint.size, self._read_tile)

@@ -13,7 +13,6 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
-from types import TracebackType
 from typing import LiteralString, Self
 
 from evote.board.file_repair import read_intact_bundles
@@ -33,7 +32,6 @@ from evote.record.log_tiles import (
     MAX_ENTRY_BUNDLE_BYTES,
     TILE_BYTES,
     TILE_WIDTH,
-    Tile,
     TileEdge,
     ballots_path,
     entries_path,
@@ -136,9 +134,7 @@ class LogWriter:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         self.close()
 
     def close(self) -> None:
@@ -256,14 +252,12 @@ class LogWriter:
             self._write(entries_path(number, width), entries)
             self._write(ballots_path(number, width), ballots)
             for line in written:
-                self._write_tiles(edge.add(leaf_hash(line)))
+                for tile in edge.add(leaf_hash(line)):
+                    self._write(tile.path, tile.data)
             number, width, entries, ballots = number + 1, 0, b"", b""
-        self._write_tiles(edge.partial_tiles())
-        return edge
-
-    def _write_tiles(self, tiles: Iterator[Tile]) -> None:
-        for tile in tiles:
+        for tile in edge.partial_tiles():
             self._write(tile.path, tile.data)
+        return edge
 
     def _set_state(self, edge: TileEdge, phase: LogPhase) -> None:
         """Save the log's new size, root and phase, provided the state file still holds this writer's last state."""
@@ -279,24 +273,19 @@ class LogWriter:
             with checkpoint_lock(self._state_path.parent):  # somebody may be adding cosignatures
                 self._write(CHECKPOINT, self.signed_checkpoint())
             self._published = self.checkpoint
-        for path in list(self._obsolete_files()):
+        for path in self._obsolete_files():
             remove_file(path)
             with suppress(OSError):  # the folder of partial tiles, when this was the last one
                 remove_empty_folder(path.parent)
         self._clean_at = self.size
 
-    def _obsolete_files(self) -> Iterator[Location]:
-        """Yield the log's files that its current size does not need: older partial files, and those of a crash."""
+    def _obsolete_files(self) -> list[Location]:
+        """Return the log's files that its current size does not need: older partial files, and those of a crash."""
         if self._clean_at is not None:
-            yield from (
-                self.folder / name for name in {*partial_paths(self._clean_at)} - {*partial_paths(self.size)}
-            )
-            return
-        for folder in (self.folder / name for name in LOG_FOLDERS):
-            for found in walk_files(folder):
-                path = found.path
-                if not is_log_path(name_below(self.folder, path), self.size):
-                    yield path
+            replaced = {*partial_paths(self._clean_at)} - {*partial_paths(self.size)}
+            return [self.folder / name for name in replaced]
+        stored = (entry.path for name in LOG_FOLDERS for entry in walk_files(self.folder / name))
+        return [path for path in stored if not is_log_path(name_below(self.folder, path), self.size)]
 
     def _verify_published(self, witnessed_size: int) -> Checkpoint | None:
         """Return the published checkpoint, if any; raise StateError if the state is behind it or conflicts."""

@@ -48,6 +48,11 @@ _BUREAU_OPERATIONS: Final = (
 _PUBLISHING_PHASES: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
+def election_detail(election_id: bytes) -> str:
+    """Return the event detail that identifies an election, so that an act is recorded once per election."""
+    return f"Election {election_id.hex()[:16]}."
+
+
 def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
     """Yield each journal event in an untrusted folder with its bytes, verifying the hash chain; none if it is missing.
 
@@ -87,8 +92,7 @@ class Journal:
 
     def events(self) -> Iterator[Event]:
         """Yield every journal event in order; raise StateError if the hash chain is broken (EVT-1)."""
-        for event, _ in self.chain():
-            yield event
+        return (event for event, _ in self.chain())
 
     def chain(self) -> Iterator[tuple[Event, bytes]]:
         """Yield every journal event with its bytes; raise StateError if the hash chain is broken.
@@ -131,7 +135,8 @@ class Journal:
                 if (event.operation, event.detail) == (operation, detail):
                     return event
             end = self._chain_end()
-            if end.number >= paths.MAX_EVENTS - (0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS):
+            reserved = 0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS
+            if end.number >= paths.MAX_EVENTS - reserved:
                 raise StateError(
                     "The log of operations is full: {events} events; further operations are not logged.",
                     events=end.number,

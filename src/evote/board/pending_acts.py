@@ -147,10 +147,8 @@ class ActsFolder(Generic[Location_co]):
     def is_in_force(self, name: str) -> bool:
         """Tell whether the act of this name has been published in the record."""
         if name == SEAL:
-            return (
-                self.record.has(paths.SEAL)
-                and self.record.read(paths.SEAL, Seal).signed_bytes() == self.read(SEAL, Seal).signed_bytes()
-            )
+            sealed = self.record.read_if_present(paths.SEAL, Seal)
+            return sealed is not None and sealed.signed_bytes() == self.read(SEAL, Seal).signed_bytes()
         number = amendment_number(name)
         return self.record.has(paths.amendment_path(number) if number else f"{name}.json")
 
@@ -238,7 +236,7 @@ class ActsFolder(Generic[Location_co]):
         """Return the details of all withdrawal events, private and published."""
         return {
             event.detail
-            for folder in (ElectionFolder(self.directory).private, self.record.path)
+            for folder in (self._election_folder.private, self.record.path)
             for event, _ in read_chain(folder / paths.EVENTS)
             if event.operation == "act-withdrawn"
         }
@@ -261,8 +259,7 @@ class ActsFolder(Generic[Location_co]):
                 refused.append(Phrase("{trustee}: {error}", trustee=signature.trustee, error=error))
         for trustee in keys.trustees if describe_need(keys, act.signers) else ():
             try:
-                posted = self.posted(name, trustee.id)
-                if posted is not None:
+                if (posted := self.posted(name, trustee.id)) is not None:
                     act = act.with_signatures(posted.verify(keys, act))
             except REFUSALS as error:
                 refused.append(Phrase("{trustee}: {error}", trustee=trustee.name, error=error))

@@ -88,11 +88,8 @@ class RecordFolder(Generic[Location_co]):
         """The `private` folder next to this record if the record is the office's own; None for a copy."""
         election_folder = ElectionFolder(self.path.parent)
         # A root is its own parent, and a folder `private` inside a record must not pass for the office's.
-        return (
-            election_folder.private
-            if election_folder.path != self.path and election_folder.is_office
-            else None
-        )
+        is_beside = election_folder.path != self.path
+        return election_folder.private if is_beside and election_folder.is_office else None
 
     def has(self, name: str) -> bool:
         """Tell whether the record has a regular file of this relative name."""
@@ -127,6 +124,10 @@ class RecordFolder(Generic[Location_co]):
         """
         with concerning(name, EncodingError):
             return kind.from_bytes(self.bytes_of(name, kind.max_bytes))
+
+    def read_if_present(self, name: str, kind: type[AnyDocument]) -> AnyDocument | None:
+        """Read a document as `read` does; return None if the record has no such file."""
+        return self.read(name, kind) if self.has(name) else None
 
     def write(self, name: str, document: Document) -> bytes:
         """Write a document into the record, atomically and durably, and return its bytes."""
@@ -250,10 +251,9 @@ class RecordFolder(Generic[Location_co]):
 
     def _amendments(self) -> Iterator[Amendment]:
         for number in range(1, MAX_AMENDMENTS + 1):
-            name = paths.amendment_path(number)
-            if not self.has(name):
+            if (amendment := self.read_if_present(paths.amendment_path(number), Amendment)) is None:
                 return
-            yield self.read(name, Amendment)
+            yield amendment
 
     def log(self, election: PublicElection) -> LogReader:
         """Open a reader of the record's log, verifying its checkpoint with the key that the seal pins."""

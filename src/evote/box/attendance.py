@@ -1,25 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's status, attendance note and attendance proof, and the attendance list for the bureau.
+"""Who has voted: a voter's status, note and proof, the attendance list, and turnout by unit, contest and hour.
 
-Spec: ATT
+Spec: ATT, BOX-11, ACT-4, ACT-9
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import dataclass
 from typing import Final, Literal
 
 from evote.box import locks
 from evote.box.casting import settled_state
 from evote.box.context import BoxContext
-from evote.box.operations_log import record_operation
 from evote.box.phase import Phase
 from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
 from evote.box.service_keys import REGISTER_KEY
-from evote.box.stores.interfaces import Attendance
+from evote.box.stores.interfaces import Attendance, MarkCount
 from evote.errors import NotEligible, ParameterError, StateError, VerificationError
+from evote.manifest import Election
 from evote.record import paths
-from evote.record.acts import Closing
+from evote.record.acts import Closing, ContestTurnout, merge_hours
 from evote.record.attendance import (
     AttendanceLine,
     AttendanceNote,
@@ -116,7 +117,7 @@ def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
     with locks.sequencer_lock(context.private):  # stops the vote from opening meanwhile
         if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
-        record_operation(context, "attendance-exported", actor=actor, reason=reason)
+        context.record_operation("attendance-exported", actor=actor, reason=reason)
         trees = build_unit_trees(context)
     order = {contest.id: place for place, contest in enumerate(context.manifest.contests)}
     lines = [line for tree in trees.values() for line in tree.lines]
@@ -146,3 +147,57 @@ def verify_roll_file(lines: Iterable[AttendanceLine], roll: Roll) -> None:
             check="ATT-10",
             subject=min(listed ^ kept)[0],
         )
+
+
+@dataclass(frozen=True, slots=True)
+class Marks:
+    """The number and total weight of a unit's voters who have voted."""
+
+    voters: int = 0
+    weight: int = 0
+
+
+def marks_by_unit(election: Election, counts: Iterable[MarkCount]) -> dict[str, Marks]:
+    """Return the number and weight of attendance marks in every counting unit, in the plan's order."""
+    marks = {unit.id: Marks() for unit in election.counting.units}
+    for count in counts:
+        have = marks.get(count.unit, Marks())
+        marks[count.unit] = Marks(have.voters + count.voters, have.weight + count.weight)
+    return marks
+
+
+def turnout_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, int]:
+    """Return how many voters have voted in each contest."""
+    return {contest: sum(hours.values()) for contest, hours in _hours_by_contest(election, counts).items()}
+
+
+def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
+    """Return hourly turnout by contest, including small counts that must not leave the service."""
+    found: dict[str, dict[int, int]] = {contest.id: {} for contest in election.contests}
+    for count in counts:
+        hours = found.setdefault(count.contest, {})
+        hours[count.hour] = hours.get(count.hour, 0) + count.voters
+    return found
+
+
+def turnout_by_hour(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
+    """Return how many voted in each hour, by contest; hours below the sealed minimum are left out."""
+    return {
+        contest: {hour: number for hour, number in hours.items() if number >= election.counting.minimum}
+        for contest, hours in _hours_by_contest(election, counts).items()
+    }
+
+
+def turnout_cells(
+    election: Election, counts: Iterable[MarkCount], span: tuple[int, int]
+) -> tuple[ContestTurnout, ...]:
+    """Return hourly turnout as the closing publishes it; `span` is the first and last hour of the vote.
+
+    Spec: ACT-9
+    """
+    hours = _hours_by_contest(election, counts)
+    minimum = election.counting.minimum
+    return tuple(
+        ContestTurnout.make(contest=contest.id, cells=merge_hours(hours[contest.id], span, minimum))
+        for contest in election.contests
+    )

@@ -1,36 +1,93 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Consistency checks of log, register, box and keys, so that nothing is signed after a backup is restored.
+"""Counting the stores and comparing log, register, box and keys, so that nothing is signed after a backup is restored.
 
-Spec: BOX-4, BOX-15
+Spec: BOX-4, BOX-13, BOX-15
 """
 
 from __future__ import annotations
 
+import hashlib
+import json
+from collections import Counter, defaultdict
+from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from contextlib import ExitStack
 from dataclasses import dataclass
 
-from evote.board import LogWriter
+from evote.board import Kind, LogWriter
 from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.box import locks
-from evote.box.ballot_scan import logged_ballots
 from evote.box.context import BoxContext
 from evote.box.phase import log_phase
-from evote.box.stores.high_water_mark import rollback_error, verify_not_fewer
+from evote.box.rollback_detection import rollback_error, verify_not_fewer
 from evote.box.stores.interfaces import CopiedStore, SnapshotStore
 from evote.box.stores.sealed_ballots import SealedBallots
 from evote.errors import StateError
 from evote.manifest import Draft, Manifest
 from evote.manifest.counting_plan import keeps_plan
 from evote.manifest.draft_completion import complete_draft
-from evote.phrases import Phrase, printable
+from evote.phrases import printable
 from evote.plurals import ballots_in_words, marks_in_words
 from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
 from evote.software import software
 from evote.storage.files import is_file
 from evote.storage.location import Location
+
+
+class BallotScan:
+    """An incremental count of the box's ballots. The caller holds the sequencer lock, so none is published meanwhile.
+
+    Attributes:
+        published: Digests of the published ballots.
+        sealed: Digests of the others; after an interrupted publication a ballot can be in both sets.
+    """
+
+    def __init__(self, ballots: SealedBallots) -> None:
+        self._ballots = ballots
+        self._names: set[bytes] = set()
+        self._found: defaultdict[str, Counter[int]] = defaultdict(Counter)
+        self.published: set[bytes] = set()
+        self.sealed: set[bytes] = set()
+
+    @property
+    def stored_twice(self) -> int:
+        """How many ballots are stored both sealed and published."""
+        return len(self.published & self.sealed)
+
+    def of_unit(self, unit: str) -> Counter[int]:
+        """Return how many ballots of each weight a unit has."""
+        return self._found[unit]
+
+    def read_published(self) -> int:
+        """Read the published ballots; return how many were altered, which are not counted."""
+        altered = 0
+        for digest, body in self._ballots.store.bodies():
+            if hashlib.sha256(body).digest() == digest:
+                self._count(body)
+                self.published.add(digest)
+            else:
+                altered += 1
+        return altered
+
+    def read_sealed(self) -> None:
+        """Read the sealed ballots cast since the last call; raise `StateError` if one was altered (BOX-4)."""
+        for name, ballot in self._ballots.sealed(self._names):
+            self._names.add(name)
+            self.sealed.add(ballot.digest)
+            if ballot.digest not in self.published:
+                self._count(ballot.body)
+
+    def _count(self, body: bytes) -> None:
+        """Add a ballot to the count of its unit and weight."""
+        ballot = json.loads(body)  # it was verified when it was cast, and is unaltered
+        self._found[ballot["unit"]][ballot["weight"]] += 1
+
+
+def logged_ballots(log: LogWriter, start: int = 0) -> Iterator[bytes]:
+    """Yield the digest of each ballot in the log, from entry `start` onwards."""
+    return (entry.digest for entry in log.entries(start, log.size) if entry.kind == Kind.BALLOT)
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +163,7 @@ def verify_stores(context: BoxContext, *, during_casts: bool = False) -> None:
     if phase != LogPhase.VOTING:
         return
     if not ballots.store.state().slot_key:
-        raise rollback_error(Phrase("the box was never opened, but the log was"))
+        raise rollback_error("the box was never opened, but the log was")
     with context.log() as log:
         lost, twice = _compare_newest(ballots, log)
     if lost:
@@ -116,13 +173,8 @@ def verify_stores(context: BoxContext, *, during_casts: bool = False) -> None:
     numbers = count_during_casts(context) if during_casts else count_stores(context)
     stored = numbers.ballots - twice
     if numbers.marks != stored:
-        raise rollback_error(
-            Phrase(
-                "the register holds {marks}, the box {ballots}",
-                marks=marks_in_words(numbers.marks),
-                ballots=ballots_in_words(stored),
-            )
-        )
+        marks, found = marks_in_words(numbers.marks), ballots_in_words(stored)
+        raise rollback_error("the register holds {marks}, the box {ballots}", marks=marks, ballots=found)
     verify_not_fewer(numbers.high_water, stored)
     context.high_water.raise_to(stored)  # a crash may have left a ballot uncounted
 
@@ -147,9 +199,7 @@ def _compare_newest(ballots: SealedBallots, log: LogWriter) -> tuple[int, int]:
 
 
 def _lost_ballots_error(ballots: int) -> StateError:
-    return rollback_error(
-        Phrase("the log holds {ballots} that the box does not", ballots=ballots_in_words(ballots))
-    )
+    return rollback_error("the log holds {ballots} that the box does not", ballots=ballots_in_words(ballots))
 
 
 def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
@@ -174,10 +224,9 @@ def verify_unchanged_since_sealing(directory: Location, sealed: PublicElection) 
     if is_file(directory / DRAFT_FILE):
         draft = read_draft(directory)
         # Earlier releases sealed a draft without completing it (MAN-18).
-        same = _has_fields_of(sealed.manifest, draft) or _has_fields_of(
-            sealed.manifest, complete_draft(draft)
-        )
-        if not same or not keeps_plan(sealed.manifest, draft):
+        manifest = sealed.manifest
+        same = _has_fields_of(manifest, draft) or _has_fields_of(manifest, complete_draft(draft))
+        if not same or not keeps_plan(manifest, draft):
             raise StateError(
                 "manifest.json was changed after sealing; restore it, or seal again with --reason.",
                 check="ACT-2",

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import ExitStack, contextmanager, suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Self, cast
@@ -18,19 +18,18 @@ from typing import Self, cast
 from evote.board import LogWriter
 from evote.board.file_repair import repair_acts
 from evote.board.log_state import LOG_KEY
-from evote.board.operations_journal import Journal
+from evote.board.operations_journal import SERVICE, Journal, publish_events
 from evote.board.pending_acts import ActsFolder
-from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.witness.collector import CosignResult, cosign_published, verify_no_rollback
+from evote.board.record_folder import ElectionFolder
+from evote.board.witness.client import CosignResult, cosign_published, verify_no_rollback
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
 from evote.box.log_repair import repair_last_bundles, repair_tiles
 from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.proof_pool import with_restarts
-from evote.box.rollback_detection import RollbackDetector
+from evote.box.rollback_detection import HighWaterMark, RollbackDetector, rollback_error
 from evote.box.service_keys import REFERENCE_KEY, load_service_key
-from evote.box.stores.high_water_mark import HighWaterMark, rollback_error
 from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
 from evote.box.stores.locations import StoreLocations, private_folder
 from evote.box.stores.sealed_ballots import SealedBallots
@@ -47,10 +46,10 @@ from evote.errors import (
     UnknownContest,
 )
 from evote.manifest import Election, Manifest
-from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.attendance import units_by_section
 from evote.record.election import PublicElection
+from evote.record.events import Operation
 from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.reference import current_reference_key
@@ -67,7 +66,7 @@ def _is_unstorable(voter: str) -> bool:
     return any(character == "\0" or "\ud800" <= character <= "\udfff" for character in voter)
 
 
-@dataclass(slots=True)
+@dataclass
 class BoxContext:
     """An election folder with its two open stores; the first argument of the ballot box's operations.
 
@@ -78,6 +77,10 @@ class BoxContext:
         clock: Returns POSIX seconds.
         proofs: Verifies ballot proofs; None to verify in the casting thread.
         alert: Called as soon as a problem is detected.
+        private: The election's `private/` folder, which holds keys, locks and the state of the log.
+        record: The election's public record.
+        acts: The acts that are proposed and wait for the bureau's signatures.
+        high_water: The counter of the most ballots that the box has held, which exposes a restored backup.
         cosigned: The witnesses' latest answers to this process.
     """
 
@@ -87,12 +90,15 @@ class BoxContext:
     clock: Clock = system_clock
     proofs: Executor | None = None
     alert: Callable[[Alert], object] = log_alert
-    _opened: PublicElection | None = field(default=None, init=False, repr=False)
-    cosigned: CosignResult | None = field(default=None, init=False, repr=False)
-    _asked_at: float = field(default=float("-inf"), init=False, repr=False)
-    rollback_detector: RollbackDetector = field(init=False, repr=False)
 
     def __post_init__(self) -> None:
+        folder = ElectionFolder(self.directory)
+        self.private, self.record = folder.private, folder.record
+        self.acts = ActsFolder(self.directory)
+        self.high_water = HighWaterMark(self.private)
+        self.cosigned: CosignResult | None = None
+        self._opened: PublicElection | None = None
+        self._asked_at = float("-inf")
         self.rollback_detector = RollbackDetector(self.private, self.register, self.ballots.store, self.alert)
 
     @classmethod
@@ -130,26 +136,6 @@ class BoxContext:
         self.rollback_detector.join()  # a running count would reconnect
         self.register.close()
         self.ballots.store.close()
-
-    @property
-    def private(self) -> Location:
-        """The election's `private/` folder, which holds keys, locks and the state of the log."""
-        return ElectionFolder(self.directory).private
-
-    @property
-    def high_water(self) -> HighWaterMark:
-        """The counter of the most ballots that the box has held, which exposes a restored backup."""
-        return HighWaterMark(self.private)
-
-    @property
-    def record(self) -> RecordFolder:
-        """The election's public record."""
-        return ElectionFolder(self.directory).record
-
-    @property
-    def acts(self) -> ActsFolder:
-        """The acts that are proposed and wait for the bureau's signatures."""
-        return ActsFolder(self.directory)
 
     @property
     def election(self) -> PublicElection:
@@ -266,6 +252,37 @@ class BoxContext:
         if log_phase(self.private) in (LogPhase.VOTING, LogPhase.CLOSED):
             verify_no_rollback(self.record, self.election, self.private, seconds=_WITNESS_START_SECONDS)
 
+    def record_operation(
+        self,
+        operation: Operation,
+        *,
+        actor: str = SERVICE,
+        reason: str = "",
+        detail: str = "",
+        once: bool = False,
+    ) -> None:
+        """Record an operation and publish all pending events; `actor` and `reason` are public (`Journal.record`).
+
+        Call it under the exclusive lock, after the last check that could refuse the operation and before its first
+        irreversible step, so that a crash never leaves an operation unrecorded.
+
+        Raises `StateError` if the journal is damaged, does not match the log (EVT-1) or is full (EVT-2).
+
+        Spec: EVT-2, EVT-3
+        """
+        journal = Journal(self.private)
+        journal.record(operation, actor=actor, now=self.clock(), reason=reason, detail=detail, once=once)
+        self.publish_operations()
+
+    def publish_operations(self) -> None:
+        """Append new events to the log if it is open; raise `StateError` for a damaged or foreign journal (EVT-1).
+
+        Spec: EVT-3
+        """
+        if log_phase(self.private) not in (LogPhase.EMPTY, LogPhase.ENDED):
+            with self.log() as log:
+                publish_events(self.record, Journal(self.private), log)
+
     def log(self) -> LogWriter:
         """Open the log for writing and repair its last bundles; refuse an outdated copy (BOX-4, BRD-18)."""
         with ExitStack() as opened:
@@ -285,9 +302,7 @@ class BoxContext:
         """Open the log writer, unless the log lacks the box's checkpoint: it would sign two histories (BOX-4)."""
         state = self.ballots.store.state()
         if state.log_size and not self._log_extends(state.log_size, state.log_root):
-            raise rollback_error(
-                Phrase("the box refers to a different log, of {size} entries", size=state.log_size)
-            )
+            raise rollback_error("the box refers to a different log, of {size} entries", size=state.log_size)
         return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
 
     def _log_extends(self, size: int, root: bytes) -> bool:

@@ -15,15 +15,13 @@ from evote.board.file_repair import EVIDENCE
 from evote.board.pending_acts import amendment_name
 from evote.box import locks
 from evote.box.alerts import Alert, AlertKind, IntegrityReport, make_alert
-from evote.box.ballot_scan import BallotScan, logged_ballots
-from evote.box.consistency import count_during_casts
+from evote.box.attendance import Marks, marks_by_unit
+from evote.box.consistency import BallotScan, count_during_casts, logged_ballots
 from evote.box.context import BoxContext
 from evote.box.log_repair import repair_log
-from evote.box.operations_log import publish_operations, record_operation
 from evote.box.phase import Phase
 from evote.box.publication import last_slot
 from evote.box.service_keys import KEY_FILES
-from evote.box.turnout import Marks, marks_by_unit
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
@@ -67,9 +65,9 @@ def check_integrity(context: BoxContext, *, actor: str, reason: str) -> Integrit
 def _record_check(context: BoxContext, alerts: list[Alert], actor: str, reason: str) -> None:
     """Record the check, and the kind of each alert, in the log of operations."""
     if context.phase != Phase.TALLIED:
-        record_operation(context, "integrity-checked", actor=actor, reason=reason)
+        context.record_operation("integrity-checked", actor=actor, reason=reason)
         for kind in dict.fromkeys(alert.kind for alert in alerts):
-            record_operation(context, "alert", detail=kind.value)
+            context.record_operation("alert", detail=kind.value)
 
 
 def _run_checks(context: BoxContext) -> list[Alert]:
@@ -77,7 +75,7 @@ def _run_checks(context: BoxContext) -> list[Alert]:
     with suppress(*REFUSALS):  # unrepaired damage is reported below
         with context.log() as log:
             repair_log(log, context.ballots)
-        publish_operations(context)
+        context.publish_operations()
     alerts, unchecked = list[Alert](), list[CouldNotCheck]()
     for check in (_check_stores, _check_record, _check_witnesses, _check_keys, _check_machine):
         try:
@@ -122,7 +120,7 @@ def _verify_no_act_is_half_done(context: BoxContext) -> None:
     with context.log() as log:
         logged = [entry.kind for entry in log.acts()]
     half_done = {
-        "open": record.has(paths.OPEN) and Kind.OPEN not in logged and record.read(paths.OPEN, Opening),
+        "open": Kind.OPEN not in logged and record.read_if_present(paths.OPEN, Opening),
         "amend apply": amendments > logged.count(Kind.AMEND) and context.acts.has(amendment_name(amendments)),
         "close": record.has(paths.CLOSE)
         and not record.has(paths.CLOSING_CHECKPOINT)
@@ -167,8 +165,7 @@ def _check_stores(context: BoxContext) -> Iterator[Alert]:
         yield from _compare_counts(context, scan)
         yield from _compare_log(context, scan, high_water)
     except StateError as error:
-        kind = _KINDS.get(error.check, AlertKind.RECORD_WRONG)
-        yield Alert(kind, error.subject, error.phrase)
+        yield Alert(_KINDS.get(error.check, AlertKind.RECORD_WRONG), error.subject, error.phrase)
 
 
 def _compare_counts(context: BoxContext, scan: BallotScan) -> Iterator[Alert]:

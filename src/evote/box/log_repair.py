@@ -89,9 +89,8 @@ def repair_tiles(record: Location, signer: NoteSigner) -> None:
                 restore_signed_file(record, name, data)
             if head.size < state.size:
                 remove_file(record / CHECKPOINT)
-                restore_signed_file(
-                    record, CHECKPOINT, Checkpoint(signer.name, state.size, state.root).sign(signer)
-                )
+                note = Checkpoint(signer.name, state.size, state.root).sign(signer)
+                restore_signed_file(record, CHECKPOINT, note)
 
 
 def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]]:

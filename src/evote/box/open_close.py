@@ -11,19 +11,22 @@ from contextlib import suppress
 from typing import cast
 
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
-from evote.board.operations_journal import SERVICE
+from evote.board.operations_journal import SERVICE, election_detail
 from evote.board.pending_acts import CLOSE, OPEN
 from evote.box import locks
-from evote.box.ballot_scan import BallotScan
-from evote.box.consistency import verify_logged_ballots_stored, verify_stores, verify_unchanged_since_sealing
+from evote.box.attendance import turnout_cells
+from evote.box.consistency import (
+    BallotScan,
+    verify_logged_ballots_stored,
+    verify_stores,
+    verify_unchanged_since_sealing,
+)
 from evote.box.context import BoxContext
 from evote.box.log_repair import repair_log
-from evote.box.operations_log import election_detail, publish_operations, record_operation
 from evote.box.phase import log_phase
 from evote.box.publication import publish_rest
 from evote.box.roll_proofs import build_unit_trees, cache_missing_trees
 from evote.box.service_keys import REGISTER_KEY
-from evote.box.turnout import turnout_cells
 from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.languages import hour_in_words
 from evote.manifest.roll_commitment import total_weight
@@ -51,16 +54,18 @@ def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False
     """
     with locks.sequencer_lock(context.private), context.exclusive_lock():
         election = _verify_openable(context)
-        publish_operations(context)  # fail on a damaged journal before writing anything
-        if context.record.has(paths.OPEN):  # interrupted before it was logged
-            act = context.record.read(paths.OPEN, Opening)
-        else:
+        context.publish_operations()  # fail on a damaged journal before writing anything
+        # The act is there already if the opening was interrupted before it was logged.
+        if (act := context.record.read_if_present(paths.OPEN, Opening)) is None:
             act = _current_opening(context)
             if _needs_signatures(context, OPEN, signed=signed):
-                act = _signed_opening(context, act)
+                _propose_if_changed(context, act)
+                act = cast("Opening", context.acts.require(OPEN, context.election.keys))
+                if context.clock() < act.time:
+                    raise NotOpen("The bureau has signed the opening, but it is not yet time.", check="ACT-2")
             context.ballots.rotate_key(frozenset(), -1, context.record.log(election).checkpoint)
             context.record.write(paths.OPEN, act)
-        record_operation(context, "opened", actor=actor, detail=election_detail(election.id), once=True)
+        context.record_operation("opened", actor=actor, detail=election_detail(election.id), once=True)
         with context.log() as log:
             log.append([(Entry.of(Kind.OPEN, act.to_bytes()), b"")])
         context.acts.clear(OPEN)
@@ -83,15 +88,6 @@ def _propose_if_changed(context: BoxContext, act: Opening) -> None:
     """Propose an opening, unless the same one is pending: proposing again would drop its signatures."""
     if not context.acts.has(OPEN) or context.acts.read(OPEN, Opening) != act:
         context.acts.propose(OPEN, act)
-
-
-def _signed_opening(context: BoxContext, act: Opening) -> Opening:
-    """Propose an opening, and return it once it is signed and its time has come."""
-    _propose_if_changed(context, act)
-    act = cast("Opening", context.acts.require(OPEN, context.election.keys))
-    if context.clock() < act.time:
-        raise NotOpen("The bureau has signed the opening, but it is not yet time.", check="ACT-2")
-    return act
 
 
 def _current_opening(context: BoxContext) -> Opening:
@@ -165,8 +161,7 @@ def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = Fals
     """
     with locks.sequencer_lock(context.private), context.exclusive_lock():
         _verify_closable(context)
-        act = context.record.read(paths.CLOSE, Closing) if context.record.has(paths.CLOSE) else None
-        if act is None:
+        if (act := context.record.read_if_present(paths.CLOSE, Closing)) is None:
             asks = _needs_signatures(context, CLOSE, signed=signed)
             act = _current_closing(context)
             if asks:
@@ -223,7 +218,7 @@ def _verify_closable(context: BoxContext) -> None:
         raise NotOpen("The vote has not been opened.", check="ACT-3")
     with context.log() as log:
         repair_log(log, context.ballots)
-    publish_operations(context)  # fail on a damaged journal before writing anything
+    context.publish_operations()  # fail on a damaged journal before writing anything
 
 
 def _current_closing(context: BoxContext) -> Closing:
@@ -321,7 +316,7 @@ def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
     """
     if log_phase(context.private) == LogPhase.VOTING:
         # Recorded first, because the checkpoint that is kept must end with the closing.
-        record_operation(context, "closed", actor=actor, detail=election_detail(act.election), once=True)
+        context.record_operation("closed", actor=actor, detail=election_detail(act.election), once=True)
         with context.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
             _save_closing_checkpoint(context, log)

@@ -24,12 +24,10 @@ from evote.protocol.ballots import verify_ballot_proof
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
-from evote.storage.location import as_location
-from evote.verify.parallel.process_pool import RespawningPool
+from evote.verify.local_workers import RespawningPool
 
-_Source = (
-    str | tuple[tuple[str, bytes], ...]
-)  # a record's path, or the names and contents of its sealed files
+_Source = str | tuple[tuple[str, bytes], ...]
+"""A record's path, or the names and contents of its sealed files."""
 _TIMEOUT: Final = 30.0  # seconds; a proof takes some milliseconds
 _START_TIMEOUT: Final = 180.0  # seconds; loading the library and the election is slow on a busy machine
 _KILLED: Final = "A process that verifies ballots was killed, and replaced. Is memory short?"
@@ -170,7 +168,7 @@ def _verify(election: PublicElection, data: bytes) -> bytes:
 @lru_cache(maxsize=2)
 def _election(source: _Source, identifier: bytes) -> PublicElection:
     """Read an election once per process."""
-    found = RecordFolder(as_location(source if isinstance(source, str) else dict(source))).election()
+    found = RecordFolder(source if isinstance(source, str) else dict(source)).election()
     if found.id != identifier:
         raise CouldNotCheck("The record is from another election.", check="BAL-2")
     return found

@@ -13,9 +13,8 @@ from itertools import islice
 
 from evote.board import Entry, Kind
 from evote.box import locks
-from evote.box.ballot_scan import logged_ballots
+from evote.box.consistency import logged_ballots
 from evote.box.context import BoxContext
-from evote.box.operations_log import publish_operations, record_operation
 from evote.box.phase import Phase
 from evote.box.stores.sealed_ballots import short_gil_interval
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
@@ -59,7 +58,7 @@ def publish_due(context: BoxContext, *, forced: bool = False) -> int:
     with locks.sequencer_lock(context.private), short_gil_interval():
         if not _is_due(context, forced=forced):
             return 0
-        publish_operations(context)  # events that a crash left unpublished
+        context.publish_operations()  # events that a crash left unpublished
         done = last_slot(context.election, context.clock())
         until = context.election.timetable.grace_ends if forced else done
         with context.exclusive_lock():
@@ -67,12 +66,12 @@ def publish_due(context: BoxContext, *, forced: bool = False) -> int:
         due = context.ballots.due(until)
         if due and not forced:
             detail = f"{len(due)} ballots, due {datetime.fromtimestamp(done, tz=UTC):%Y-%m-%dT%H:%M:%SZ}."
-            record_operation(context, "published", detail=detail, once=True)
+            context.record_operation("published", detail=detail, once=True)
         count, head = _append(context, due)
         if due and forced:
             detail = f"{len(due)} ballots, before the sealed time (mode TEST)."
             resumed = not count  # an interrupted publication is recorded only once (EVT-2)
-            record_operation(context, "published", detail=detail, once=resumed)
+            context.record_operation("published", detail=detail, once=resumed)
         _drop_sealed_copies(context, frozenset(due.values()), done, head)
     context.ask_witnesses()
     return count
@@ -128,14 +127,10 @@ def _append(
         known = ballots.store.state().log_size  # later entries come from an interrupted publication
         logged = set(logged_ballots(log, known))
         # Sorting by leaf hash makes the order in the log independent of the order of arrival.
-        new = (
-            leaf_hash(Entry(Kind.BALLOT, digest).to_bytes()) + digest
-            for digest in due
-            if digest not in logged
-        )
-        entries = (
-            Entry(Kind.BALLOT, pair[HASH_BYTES:]) for pair in ballots.sort_in_batches(new, pausing=pausing)
-        )
+        new = (digest for digest in due if digest not in logged)
+        pairs = (leaf_hash(Entry(Kind.BALLOT, digest).to_bytes()) + digest for digest in new)
+        ordered = ballots.sort_in_batches(pairs, pausing=pausing)
+        entries = (Entry(Kind.BALLOT, pair[HASH_BYTES:]) for pair in ordered)
         before = log.size
         while chunk := list(islice(entries, TILE_WIDTH - log.size % TILE_WIDTH)):  # to the end of a tile
             with ballots.throttled(pausing=pausing):

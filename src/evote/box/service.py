@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Self
 
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
 from evote.board.log_cache import LogCache
-from evote.board.witness.collector import CosignResult
+from evote.board.witness.client import CosignResult
 from evote.box import attendance, casting, locks, open_close, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
-from evote.box.attendance import VoterStatus
+from evote.box.attendance import VoterStatus, turnout_by_contest, turnout_by_hour
 from evote.box.consistency import verify_at_start
 from evote.box.context import BoxContext
 from evote.box.integrity import check_integrity
@@ -26,7 +26,6 @@ from evote.box.roll_proofs import cache_missing_trees
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.locations import StoreLocations
 from evote.box.stores.sealed_ballots import short_gil_interval
-from evote.box.turnout import turnout_by_contest, turnout_by_hour
 from evote.clock import Clock, system_clock
 from evote.errors import EvoteError, StateError, verify_type
 from evote.record.acts import Closing, Opening

@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import RecordFolder, log_key
-from evote.board.witness.collector import cosign_record
+from evote.board.witness.client import cosign_record
 from evote.board.witness.server import KEY_FILE, Witness
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal

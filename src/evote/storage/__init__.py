@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from evote.storage.file_lock import require_posix
 from evote.storage.files import (
+    copy_files,
     exists,
+    file_names,
     hold_lock,
     is_file,
     is_folder,
@@ -17,6 +19,7 @@ from evote.storage.files import (
     open_plain,
     paths_in,
     read_bounded,
+    read_files,
     remove_file,
     remove_tree,
     try_lock,
@@ -26,7 +29,6 @@ from evote.storage.folder import FolderStorage
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
 from evote.storage.location import Location, LocationLike, RecordSource, StoragePath
 from evote.storage.memory import MemoryStorage
-from evote.storage.transfer import copy_files, file_names, read_files
 
 __all__ = [
     "AcquireLock", "FileInfo", "FileKind", "FolderStorage", "Location", "LocationLike", "MemoryStorage",

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading, writing, listing and locking files in any storage.
+"""Reading, writing, listing, copying and locking files in any storage.
 
 Only "no such file" counts as absent: every function raises `CouldNotCheck` if the storage itself fails.
 
@@ -9,7 +9,7 @@ Spec: ANS-1, ANS-3, BRD-16
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from errno import EISDIR, EXDEV
 from fnmatch import fnmatchcase
@@ -22,7 +22,7 @@ from evote.errors import EncodingError, StorageError, WrongFile, concerning, is_
 from evote.notices import leave_alone
 from evote.phrases import printable
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
-from evote.storage.location import Location, LocationLike, as_location, locate
+from evote.storage.location import Location, LocationLike, as_location, locate, name_below
 
 _TEMPORARY: Final = re.compile(r"\.(?!_).*\.tmp")
 _SMALL_FILE: Final = 8192  # bytes
@@ -36,6 +36,7 @@ _LEFTOVER: Final = re.compile(
     | .+(\([^()]+\)|\ (\d+|copy|copie))(\.\w+)*""",
     re.VERBOSE | re.IGNORECASE | re.ASCII,
 )
+_MAX_FILE_BYTES: Final = 1 << 30
 
 
 class FolderEntry(NamedTuple, Generic[AnyLocation]):
@@ -46,11 +47,11 @@ class FolderEntry(NamedTuple, Generic[AnyLocation]):
     kind: FileKind
 
 
-def _refuse(path: Location, sentence: LiteralString, /, **values: object) -> StorageError:
+def _refuse(path: Location | str, sentence: LiteralString, /, **values: object) -> StorageError:
     return WrongFile(sentence, path=printable(path), check="", subject=printable(path), **values)
 
 
-def _failed(path: Location, error: OSError | ValueError, sentence: LiteralString, /) -> StorageError:
+def _failed(path: Location | str, error: OSError | ValueError, sentence: LiteralString, /) -> StorageError:
     if isinstance(error, OSError):
         return storage_error(error, sentence, path=printable(path), subject=printable(path))
     return _refuse(path, sentence, reason="bad name")
@@ -58,8 +59,7 @@ def _failed(path: Location, error: OSError | ValueError, sentence: LiteralString
 
 def unreadable(path: Location | str, error: OSError) -> StorageError:
     """Return the error for a path that could not be read."""
-    name = printable(path)
-    return storage_error(error, "{path}: cannot be read ({reason}).", path=name, subject=name)
+    return _failed(path, error, "{path}: cannot be read ({reason}).")
 
 
 @contextmanager
@@ -68,9 +68,7 @@ def storing(path: Location | str) -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise storage_error(
-            error, "{path}: {reason}.", path=printable(path), subject=printable(path)
-        ) from None
+        raise _failed(path, error, "{path}: {reason}.") from None
 
 
 def file_info(path: Location, *, follow_links: bool = True) -> FileInfo | None:
@@ -174,7 +172,7 @@ def read_bounded(path: Location | str, limit: int) -> bytes:
         try:
             data = _read_up_to(file, limit + 1)
         except OSError as error:
-            raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
+            raise unreadable(path, error) from None
     if len(data) > limit:
         raise _refuse(path, "{path}: exceeds the limit of {limit} bytes.", limit=limit)
     return data
@@ -182,9 +180,8 @@ def read_bounded(path: Location | str, limit: int) -> bytes:
 
 def _read_up_to(file: BinaryIO, most: int) -> bytes:
     """Read at most `most` bytes without allocating that many, as `read(most)` would."""
-    data = file.read(
-        min(most, _SMALL_FILE)
-    )  # the files that a cast reads end here, without a call for their size
+    # The files that a cast reads end here, without a call for their size.
+    data = file.read(min(most, _SMALL_FILE))
     if len(data) < _SMALL_FILE:
         return data
     expected = _SMALL_FILE
@@ -346,3 +343,35 @@ def checkpoint_lock(private: Location) -> Iterator[None]:
 def is_leftover(name: str) -> bool:
     """Tell whether any part of a relative path is a leftover of an operating system or editor."""
     return any(map(_LEFTOVER.fullmatch, name.split("/")))
+
+
+def _files_under(folder: LocationLike | Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
+    top = as_location(folder)
+    if not is_folder(top):
+        raise WrongFile("{folder} does not exist.", folder=printable(top))
+    for entry in walk_files(top):
+        if entry.kind != "file":  # a link in an untrusted record could lead to any secret on this machine
+            raise WrongFile("{path}: is not a regular file.", path=printable(entry.path))
+        yield name_below(top, entry.path), read_bounded(entry.path, _MAX_FILE_BYTES)
+
+
+def file_names(folder: LocationLike) -> list[str]:
+    """Return the relative names of all regular files under a folder, with slashes; links are left out."""
+    top = as_location(folder)
+    return [name_below(top, entry.path) for entry in walk_files(top) if entry.kind == "file"]
+
+
+def read_files(folder: LocationLike) -> dict[str, bytes]:
+    """Return the contents of every file under a folder, by relative name."""
+    return dict(_files_under(folder))
+
+
+def copy_files(source: LocationLike | Mapping[str, bytes], target: LocationLike) -> None:
+    """Copy public files, such as a record, into a folder of any storage; files of the same name are replaced.
+
+    It copies no database in memory, and no permissions: only what lies in a folder named `private` stays secret.
+    """
+    source = as_location(source)
+    for name, data in _files_under(source):
+        is_secret = "private" in (source.name, *name.split("/")[:-1])
+        write_durably(as_location(target) / name, data, mode=0o600 if is_secret else 0o644)

@@ -48,10 +48,8 @@ class FolderStorage(Storage):
         try:
             descriptor = os.open(self._path(name), _READING)
         except OSError as error:  # sockets cannot be opened at all, nor can folders on Windows
-            is_special = os.name == "nt" or error.errno in (
-                ENXIO,
-                ENOTSUP,
-            )  # there, `stat` gives the better reason
+            # On Windows, `stat` gives the better reason.
+            is_special = os.name == "nt" or error.errno in (ENXIO, ENOTSUP)
             if not is_special or self.stat(name).kind == "file":
                 raise
         else:

@@ -31,12 +31,12 @@ from evote.verify.log_audit import Progress
 from evote.verify.options import VerifyOptions
 from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine
-from evote.verify.report import Finding, Report, Stage, Step
+from evote.verify.report import Finding, Report, Stage, Step, no_progress
 
 if TYPE_CHECKING:
     from evote.protocol.ballots import BallotAuditor, BallotFinding
     from evote.verify.local_workers import local_engine
-    from evote.verify.report import no_progress
+
 
 Means = VerifyOptions
 """The former name of `VerifyOptions`."""

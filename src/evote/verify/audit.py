@@ -32,13 +32,18 @@ from evote.record.tally import Sum
 from evote.storage.location import RecordSource, StoragePath
 from evote.verify.dkg import audit_circle
 from evote.verify.event_chain import audit_events, verify_not_withdrawn
-from evote.verify.file_inventory import verify_attachments, verify_entries, verify_known_files
-from evote.verify.incomplete_copy import report_empty_files, verify_not_being_written
+from evote.verify.file_inventory import (
+    report_empty_files,
+    verify_attachments,
+    verify_entries,
+    verify_known_files,
+    verify_not_being_written,
+)
 from evote.verify.log_audit import LogAudit, Progress
 from evote.verify.options import AuditState, VerifyOptions
 from evote.verify.parallel.cache import Certificate
 from evote.verify.parallel.engine import Engine
-from evote.verify.report import STAGES, Report, Stage, Step, no_progress, raise_first_finding
+from evote.verify.report import STAGES, Report, Stage, no_progress, raise_first_finding
 from evote.verify.report_notes import add_notes
 from evote.verify.signed_acts import (
     audit_amendments,
@@ -175,9 +180,13 @@ def _run_steps(
 ) -> AuditState | None:
     """Run the verification's steps in order, adding their findings to the report."""
     with report.step("Seal, manifest and keys belong together", "ACT-1 ENC") as step:
-        election = _read_election(folder, step)
-    if election is None:
-        return None
+        with step.finding(paths.SEAL, "ACT-1"):
+            election = folder.election()
+            verify_seal(election, signed=False)  # signatures are checked in _audit_acts
+            keys = election.keys
+            _ = election.manifest.sizes, keys.positions, keys.modulus_certificate  # names and widths
+        if step.failures:
+            return None
     report.election = election.id.hex()
     state = AuditState(folder, replace(election, amendments=()), election, options)
     state.certificate = _cached_certificate(state)
@@ -207,18 +216,8 @@ def _cached_certificate(state: AuditState) -> Certificate | None:
     return None
 
 
-def _read_election(folder: RecordFolder, step: Step) -> PublicElection | None:
-    """Read the seal, manifest and keys and check that they belong together; None after a finding."""
-    election = None
-    with step.finding(paths.SEAL, "ACT-1"):
-        found = folder.election()
-        verify_seal(found, signed=False)  # signatures are checked in _audit_acts
-        _ = found.manifest.sizes, found.keys.positions, found.keys.modulus_certificate  # names and widths
-        election = found
-    return election  # noqa: RET504 - None if the block above failed
-
-
 def _audit_manifest(report: Report, election: PublicElection) -> bool:
+    """Verify the manifest, and return whether it is valid."""
     with report.step("The manifest follows the rules", "MAN") as step, step.finding(paths.MANIFEST):
         verify_manifest(election.manifest)
     return not step.failures
@@ -253,8 +252,9 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
         report.step("The log is complete and signed", "BRD") as log_step,
         report.step("Every ballot is canonical, known, proved and unique", "BAL SEL") as ballot_step,
     ):
-        reader = _open_log(state, log_step)
-        if reader is None:
+        with log_step.finding("checkpoint"):
+            reader = state.folder.log(election)
+        if log_step.failures:
             state.tallies = empty_tallies(election)
             return False
         cache = None if report.failures else options.certificates  # never certify after a failed drill
@@ -286,13 +286,6 @@ def _audit_consistency(report: Report, reader: LogReader, earlier: Checkpoint) -
         step.count = reader.checkpoint.size - 1
         with step.finding("checkpoint"):
             reader.verify_extends(earlier)
-
-
-def _open_log(state: AuditState, step: Step) -> LogReader | None:
-    reader = None
-    with step.finding("checkpoint"):
-        reader = state.folder.log(state.election)
-    return reader  # noqa: RET504 - None if the block above failed
 
 
 def _audit_acts(report: Report, state: AuditState) -> None:

@@ -93,10 +93,8 @@ def _selection_values(state: AuditState, subject: str) -> Iterator[NamedValue]:
         moves = proof.commitments, proof.challenges, proof.responses
         for i, (form, a, e, z) in enumerate(zip(statement.clauses.forms, *moves, strict=True)):
             yield f"(H^z_{i})²", power(powers(z), mpz(2), square)
-            yield (
-                f"(a_{i}·F_{i}^e_{i})²",
-                power(a * power(statement.encrypted(form), e, square), mpz(2), square),
-            )
+            right = a * power(statement.encrypted(form), e, square)
+            yield f"(a_{i}·F_{i}^e_{i})²", power(right, mpz(2), square)
 
 
 def _recomputed_sums(state: AuditState) -> dict[str, Sum]:

@@ -40,9 +40,8 @@ def audit_events(report: Report, state: AuditState) -> None:
         state.withdrawn = tuple(withdrawn)
         for kind, name, act in _withdrawable_acts(state):
             events = state.kinds_before(kind, act.digest()).count(Kind.EVENT)
-            with step.finding(
-                paths.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
-            ):
+            file = paths.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
+            with step.finding(file):
                 verify_not_withdrawn(name, act, state.withdrawn[:events])
         step.count = len(found)
     if alerts:

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checking that a record has no unknown file, and that the log, the seal or `end.json` commits to each one.
+"""Checking a record's files: none is unknown, and the log, the seal or `end.json` commits to each one.
 
-Spec: REC
+It also recognises the findings that come from an incomplete copy: one still being written, or with an empty file.
+
+Spec: REC, ANS-1
 """
 
 from __future__ import annotations
@@ -9,16 +11,20 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import Final
 
 from evote.board.record_folder import RecordFolder
-from evote.errors import BoardInconsistency, VerificationError
+from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError
+from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.log_tiles import CHECKPOINT, is_tile_path
-from evote.storage.files import walk_files
+from evote.storage.files import holds, is_link, walk_files
 from evote.storage.location import name_below
-from evote.verify.report import Step
+from evote.verify.report import Finding, Report, Step
 
 _SINGLE_FILES = {
     Kind.SEAL: paths.SEAL,
@@ -28,6 +34,8 @@ _SINGLE_FILES = {
 }
 _TALLY_FOLDERS = {Kind.SUM: "sums", Kind.SHARE: "shares", Kind.RESULT: "results"}
 _FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: paths.EVENTS, Kind.AMEND: paths.AMENDMENTS}
+_UNEXPECTED_FILE_CHECKS: Final = ("REC-1", "BRD-14")
+"""Rules broken by a file that should not exist."""
 
 
 def file_digest(folder: RecordFolder, name: str) -> bytes:
@@ -65,8 +73,10 @@ def is_known_file(election: PublicElection, name: str) -> bool:
 def _possible_files(election: PublicElection) -> Iterator[str]:
     """Yield the names that this election's record may hold, apart from log files and numbered files."""
     manifest = election.manifest
-    yield from (paths.SEAL, *paths.SET_UP_FILES, paths.README, paths.OPEN, paths.CLOSE, paths.END)
-    yield from (paths.CLOSING_CHECKPOINT, paths.MINUTES, *[paths.CIRCLE] * election.keys.is_distributed)
+    yield from (*_SINGLE_FILES.values(), *paths.SET_UP_FILES)
+    yield from (paths.README, paths.CLOSING_CHECKPOINT, paths.MINUTES)
+    if election.keys.is_distributed:
+        yield paths.CIRCLE
     yield from (paths.destruction_path(trustee.id) for trustee in election.keys.trustees)
     for contest in manifest.contests:
         yield paths.seats_path(contest.id)
@@ -117,14 +127,51 @@ def verify_attachments(folder: RecordFolder, election: PublicElection, step: Ste
 
     Spec: REC-4, REC-5
     """
-    professions = {
-        paths.profession_path(profession.file): profession.digest
-        for profession in election.manifest.attachments
-    }
-    for name, digest in professions.items():
-        with step.finding(name):
+    digests = {profession.file: profession.digest for profession in election.manifest.attachments}
+    for file, digest in digests.items():
+        with step.finding(name := paths.profession_path(file)):
             if file_digest(folder, name) != digest:
                 raise VerificationError("The file is not the one that was sealed.", check="REC-4")
     with step.finding(paths.README):
         if folder.bytes_of(paths.README) != paths.README_TEXT:
             raise VerificationError("The note to the reader was altered.", check="REC-5")
+
+
+def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) -> None:
+    """Raise CouldNotCheck if a record failed because it changed or the office is still publishing it.
+
+    `head` is its checkpoint from before the verification.
+    """
+    if folder.head() != head:
+        raise CouldNotCheck(
+            "The record changed, or its medium was removed, during reading; verify a stable copy.",
+            check="ANS-1",
+        )
+    consequence = ("EVT-1", paths.EVENTS)  # follows from any event that is not logged yet
+    causes = [finding for finding in report.failures if (finding.check, finding.subject) != consequence]
+    if causes and all(_is_from_unfinished_publication(folder, finding) for finding in causes):
+        raise folder.unfinished()
+
+
+def _is_from_unfinished_publication(folder: RecordFolder, finding: Finding) -> bool:
+    """Tell whether a finding concerns a file that the office has written but not yet covered by a checkpoint."""
+    private, name = folder.office_private, finding.subject
+    if finding.check not in ("BRD-14", "REC-3") or private is None or not folder.has(name):
+        return False
+    if name.startswith(f"{paths.EVENTS}/"):
+        with suppress(VerificationError):
+            return holds(private / name, folder.bytes_of(name))
+    return is_tile_path(name) and not is_link(folder.path / name)
+
+
+def report_empty_files(folder: RecordFolder, report: Report) -> None:
+    """Reword findings on empty files as copying faults, and drop later failed steps, which would blame the bureau."""
+    message = Phrase("The file is empty, as can happen on a stick or in a cloud folder; get a complete copy.")
+    for step in report.steps:
+        for index, finding in enumerate(step.failures):
+            if holds(folder.path / finding.subject, b"") and finding.check not in _UNEXPECTED_FILE_CHECKS:
+                step.failures[index] = replace(finding, detail=str(message), phrase=message)
+        if any(finding.phrase is message for finding in step.failures):
+            later_steps = report.steps[step.number :]
+            report.steps[step.number :] = [later for later in later_steps if not later.failures]
+            return

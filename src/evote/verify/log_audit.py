@@ -29,8 +29,7 @@ from evote.verify.parallel.cache import (
     tallies_of,
     unit_sums,
 )
-from evote.verify.parallel.engine import Engine, PartQueue
-from evote.verify.parallel.work_units import BundlePart, LogPart, PartResult
+from evote.verify.parallel.engine import BundlePart, Engine, LogPart, PartQueue, PartResult
 from evote.verify.report import Report, Step
 
 Progress = Callable[[str, int, int], None]

@@ -71,10 +71,8 @@ def _describe_drawing(
     drawing: Drawing, drawings: Sequence[Drawing], election: Election | None
 ) -> Iterator[Phrase]:
     names_by_id = list_names(election, drawing.subject) if election else {}
-    contest, order = (
-        _title(drawing, election),
-        ", ".join(names_by_id.get(option, option) for option in drawing.order),
-    )
+    contest = _title(drawing, election)
+    order = ", ".join(names_by_id.get(option, option) for option in drawing.order)
     what = (
         Phrase("the order of the lists of {contest}", contest=contest)
         if drawing.subject.purpose == "lists"

@@ -10,7 +10,6 @@ import re
 from collections.abc import Iterator
 from functools import lru_cache
 from importlib.resources import files
-from importlib.resources.abc import Traversable
 from pathlib import Path
 
 from evote.errors import ParameterError
@@ -19,19 +18,13 @@ _IDENTIFIER = re.compile(r"[A-Z]{2,3}-\d{1,2}")
 _LINK = re.compile(r"\[([^\]]+)\]\([^)]*\)")
 
 
-def _pages() -> Iterator[Traversable]:
-    """Yield the specification's pages from the installed package or the source tree."""
+@lru_cache
+def _specification() -> list[tuple[str, str]]:
+    """Return the name and text of the specification's pages, from the installed package or the source tree."""
     installed = files("evote") / "specification"
     folder = installed if installed.is_dir() else Path(__file__).parents[3] / "docs" / "spec"
-    if folder.is_dir():
-        yield from sorted(
-            (page for page in folder.iterdir() if page.name.endswith(".md")), key=lambda page: page.name
-        )
-
-
-@lru_cache
-def _specification() -> tuple[tuple[str, str], ...]:
-    return tuple((page.name, page.read_text(encoding="utf-8")) for page in _pages())
+    pages = folder.iterdir() if folder.is_dir() else ()
+    return sorted((page.name, page.read_text("utf-8")) for page in pages if page.name.endswith(".md"))
 
 
 def rule_text(rule: str) -> str:

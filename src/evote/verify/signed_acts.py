@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise
+from typing import LiteralString
 
 from evote.board.record_folder import RecordFolder
 from evote.board.witness.quorum import count_cosignatures, verify_cosigned
@@ -128,9 +129,9 @@ def verify_closing_act(
     Spec: ACT-3, ACT-4, ACT-8 to ACT-10, WGT-3
     """
     verify_closing_form(election, act, signed=signed)
-    if opening is not None and act.time < opening.time:
-        raise VerificationError("The vote was closed before it was opened.", check="ACT-3")
     if opening is not None:
+        if act.time < opening.time:
+            raise VerificationError("The vote was closed before it was opened.", check="ACT-3")
         verify_turnout_span(election.timetable, opening, act)
     if ballots is None:
         return
@@ -233,30 +234,24 @@ def verify_turnout(manifest: Manifest, act: Closing) -> None:
         _verify_cells(turnout, manifest.counting.minimum)
         marked = sum(voters[unit.id] for unit in manifest.units_of(turnout.contest))
         if sum(cell.voters for cell in turnout.cells) != marked:
-            raise VerificationError(
-                "Turnout by hour does not add up to the number of attendance marks.",
-                check="ACT-9",
-                subject=turnout.contest,
+            raise _turnout_error(
+                turnout, "Turnout by hour does not add up to the number of attendance marks."
             )
+
+
+def _turnout_error(turnout: ContestTurnout, sentence: LiteralString) -> VerificationError:
+    return VerificationError(sentence, check="ACT-9", subject=turnout.contest)
 
 
 def _verify_cells(turnout: ContestTurnout, minimum: int) -> None:
     """Check that a contest's turnout periods are consecutive and, if there are several, reach the minimum size."""
     cells = turnout.cells
     if any(cell.start >= cell.end for cell in cells):
-        raise VerificationError(
-            "Turnout by hour: a period ends before it begins.", check="ACT-9", subject=turnout.contest
-        )
+        raise _turnout_error(turnout, "Turnout by hour: a period ends before it begins.")
     if any(before.end != after.start for before, after in pairwise(cells)):
-        raise VerificationError(
-            "Turnout by hour: its periods are not consecutive.", check="ACT-9", subject=turnout.contest
-        )
+        raise _turnout_error(turnout, "Turnout by hour: its periods are not consecutive.")
     if len(cells) > 1 and any(cell.voters < minimum for cell in cells):
-        raise VerificationError(
-            "Turnout by hour: a period has fewer voters than the sealed minimum.",
-            check="ACT-9",
-            subject=turnout.contest,
-        )
+        raise _turnout_error(turnout, "Turnout by hour: a period has fewer voters than the sealed minimum.")
 
 
 def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> None:
@@ -269,11 +264,7 @@ def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> Non
     span = turnout_span(opening.time, act.time, hours.grace_ends)
     for turnout in act.turnout:
         if (turnout.cells[0].start, turnout.cells[-1].end) != span:
-            raise VerificationError(
-                "Turnout by hour does not run from the opening to the closing.",
-                check="ACT-9",
-                subject=turnout.contest,
-            )
+            raise _turnout_error(turnout, "Turnout by hour does not run from the opening to the closing.")
 
 
 def audit_closing_checkpoint(

@@ -87,11 +87,10 @@ def audit_results(
             result = folder.read(name, Result)
             verify_result(election, total, result)
             results[unit] = result
-    for group in (
-        candidate for candidate in opened_group_sums(election, sums, results) if candidate.version > 1
-    ):
-        with step.finding(paths.result_path(group.unit)):
-            verify_counters(election, group, results)
+    for group in opened_group_sums(election, sums, results):
+        if group.version > 1:
+            with step.finding(paths.result_path(group.unit)):
+                verify_counters(election, group, results)
     for name in set(folder.names_in("results")) - {paths.result_path(unit) for unit in sums}:
         with step.finding(name):
             raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")

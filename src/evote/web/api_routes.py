@@ -79,10 +79,10 @@ async def cast(service: CurrentService, voter: Voter, body: Body) -> ReceiptAnsw
     "/voter/attendance/{contest}",
     responses={
         **error_responses(400, 401, 403, 404, 412),
-        **text_response(
-            "text/plain",
+        200: text_response(
             "A signed note.",
             "evote/attendance/v1\nvote.example.org\n…\ncspm-2\n1001\n1718180400\n\n— vote.example.org/register …\n",
+            "text/plain",
         ),
     },
     response_class=Response,

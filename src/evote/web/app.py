@@ -1,26 +1,37 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Building the web API's FastAPI application: routes, request limits and error handlers.
+"""Building the web API's FastAPI application: routes, error handlers, request limits and response headers.
 
 Spec: WEB
 """
 
 from __future__ import annotations
 
+import logging
 from importlib.metadata import version
 from typing import TYPE_CHECKING, Final
 
+import anyio
 from fastapi import FastAPI
 from fastapi.exceptions import RequestValidationError
+from starlette.datastructures import Headers, MutableHeaders
 from starlette.exceptions import HTTPException
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from evote.ballot.qr import verify_site_host
+from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.record.ballot import Ballot
-from evote.storage.location import LocationLike, as_location
+from evote.storage.location import LocationLike
 from evote.web import api_routes, file_routes
-from evote.web.errors import handle_http_error, handle_library_error, handle_validation_error
-from evote.web.middleware import BodyLimits, ResponseGuard
+from evote.web.errors import (
+    BodyTooLarge,
+    BodyTooSlow,
+    RequestRefused,
+    ServiceFailed,
+    error_response,
+    handle_error,
+)
 from evote.web.publisher import publishing
 from evote.web.service import Hook, Service
 
@@ -28,8 +39,7 @@ if TYPE_CHECKING:
     from fastapi.telemetry import TelemetryConfig
 
 _PREFIX: Final = "/v1"
-_SMALL_BODY: Final = 4 << 10
-_BALLOT_PATHS: Final = (f"{_PREFIX}/ballot", f"{_PREFIX}/receipt")
+
 
 SILENT: Final[TelemetryConfig] = {
     "tracing": False,
@@ -39,6 +49,16 @@ SILENT: Final[TelemetryConfig] = {
     "auto_configure": False,
 }
 """Pass this as `FastAPI(telemetry=…)`; otherwise traces and logs would record who voted and when."""
+log = logging.getLogger("evote.web")
+_SMALL_BODY: Final = 4 << 10
+_BALLOT_PATHS: Final = (f"{_PREFIX}/ballot", f"{_PREFIX}/receipt")
+_LINGER_SECONDS: Final = 2.0
+_HEADERS: Final = {
+    "Cache-Control": "no-store",
+    "Content-Security-Policy": "default-src 'none'; frame-ancestors 'none'",
+    "Referrer-Policy": "no-referrer",
+    "X-Content-Type-Options": "nosniff",
+}
 
 
 def create_app(
@@ -86,23 +106,112 @@ def create_app(
         generate_unique_id_function=lambda route: route.name,
         telemetry=SILENT,
     )
-    folder = None if record is None else as_location(record)
+    folder = None if record is None else RecordFolder(record)
     app.state.service = Service(box, authenticate, bureau, host, folder, threads)
     for router in (api_routes.voter_router, api_routes.public_router, file_routes.router):
         app.include_router(router, prefix=_PREFIX)
-    _add_middleware(app, body_seconds)
+    for kind in (EvoteError, HTTPException, RequestValidationError):
+        app.add_exception_handler(kind, handle_error)
+    app.add_middleware(BodyLimits, seconds=body_seconds)
+    app.add_middleware(ResponseGuard)  # outermost
     return app
 
 
-def _add_middleware(app: FastAPI, body_seconds: float) -> None:
-    """Add the request limits and uniform error responses."""
-    app.add_exception_handler(EvoteError, handle_library_error)
-    app.add_exception_handler(HTTPException, handle_http_error)
-    app.add_exception_handler(RequestValidationError, handle_validation_error)
-    app.add_middleware(
-        BodyLimits,
-        default=_SMALL_BODY,
-        longer=dict.fromkeys(_BALLOT_PATHS, Ballot.max_bytes),
-        seconds=body_seconds,
-    )
-    app.add_middleware(ResponseGuard)  # outermost
+class ResponseGuard:
+    """Middleware that adds the security headers of WEB-7, and answers an unexpected exception with status 500.
+
+    Only the class of such an exception is logged, because its message could contain a voter's id.
+
+    Spec: WEB-6, WEB-7
+    """
+
+    def __init__(self, app: ASGIApp) -> None:
+        self._app = app
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Handle a connection."""
+        if scope["type"] != "http":
+            await self._app(scope, receive, send)
+            return
+        started = False
+
+        async def send_with_headers(message: Message) -> None:
+            nonlocal started
+            if message["type"] == "http.response.start":
+                started = True
+                headers = MutableHeaders(scope=message)
+                for name, value in _HEADERS.items():
+                    headers.setdefault(name, value)
+            await send(message)
+
+        try:
+            await self._app(scope, receive, send_with_headers)
+        except Exception as error:  # noqa: BLE001 - whatever it is, its text must not get into a log
+            log.error("A request failed: %s.", type(error).__name__)  # noqa: TRY400 - no traceback
+            if not started:
+                await error_response(ServiceFailed())(scope, receive, send_with_headers)
+
+
+class BodyLimits:
+    """Middleware that reads a request's whole body, within size and time limits, before calling the application.
+
+    Spec: WEB-2, WEB-3
+    """
+
+    def __init__(self, app: ASGIApp, seconds: float) -> None:
+        self._app = app
+        self._seconds = seconds
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Handle a connection."""
+        if scope["type"] != "http":
+            await self._app(scope, receive, send)
+            return
+        limit = Ballot.max_bytes if scope["path"].endswith(_BALLOT_PATHS) else _SMALL_BODY
+        try:
+            body = await self._read(scope, receive, limit)
+        except RequestRefused as error:
+            await _refuse(error, scope, receive, send)
+            return
+        if body is None:
+            return
+        waiting = [body]
+
+        async def replay() -> Message:
+            if waiting:
+                return {"type": "http.request", "body": waiting.pop(), "more_body": False}
+            return await receive()
+
+        await self._app(scope, replay, send)
+
+    async def _read(self, scope: Scope, receive: Receive, limit: int) -> bytes | None:
+        """Return the body, or None on disconnection; raise `BodyTooLarge` (WEB-2) or `BodyTooSlow` (WEB-3)."""
+        declared = Headers(scope=scope).get("content-length", "")
+        if declared.isascii() and declared.isdigit() and int(declared[:20]) > limit:
+            raise BodyTooLarge
+        body = bytearray()
+        try:
+            with anyio.fail_after(self._seconds):
+                while True:
+                    message = await receive()
+                    if message["type"] != "http.request":
+                        return None
+                    body += message.get("body", b"")
+                    if len(body) > limit:
+                        raise BodyTooLarge
+                    if not message.get("more_body", False):
+                        return bytes(body)
+        except TimeoutError:
+            raise BodyTooSlow from None
+
+
+async def _refuse(error: RequestRefused, scope: Scope, receive: Receive, send: Send) -> None:
+    """Respond at once, then drain the request: a client cut off while sending would miss the response."""
+    found = error_response(error)
+    await send({"type": "http.response.start", "status": found.status_code, "headers": found.raw_headers})
+    await send({"type": "http.response.body", "body": bytes(found.body), "more_body": True})
+    if "expect" not in Headers(scope=scope):  # a client waiting for 100 Continue sends no body
+        with anyio.move_on_after(_LINGER_SECONDS):
+            while (await receive()).get("more_body", False):
+                pass
+    await send({"type": "http.response.body", "body": b"", "more_body": False})

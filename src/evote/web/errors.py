@@ -155,24 +155,16 @@ def _response(
     return JSONResponse(content, status, headers)
 
 
-async def handle_library_error(_: Request, error: Exception) -> JSONResponse:
-    """Return the JSON response for an `EvoteError` that a route raised."""
-    return error_response(error if isinstance(error, EvoteError) else ServiceFailed())
+async def handle_error(_: Request, error: Exception) -> JSONResponse:
+    """Return the JSON response for an `EvoteError`, an HTTP error or a request that failed FastAPI's validation.
 
-
-async def handle_http_error(_: Request, error: Exception) -> JSONResponse:
-    """Handle an HTTP error from the framework or a hook, keeping its status and headers but not its text."""
+    An HTTP error from the framework or a hook keeps its status and headers, but not its text.
+    """
     if not isinstance(error, HTTPException):
-        return error_response(ServiceFailed())
+        return error_response(error if isinstance(error, EvoteError) else RequestRefused())
     status = HTTPStatus(error.status_code)
     kind = _OF_STATUS.get(status)
-    refused: EvoteError = kind() if kind else RequestRefused(f"{status.phrase}.")
-    found = error_response(refused)
+    found = error_response(kind() if kind else RequestRefused(f"{status.phrase}."))
     found.status_code = status
     found.headers.update(error.headers or {})
     return found
-
-
-async def handle_validation_error(_: Request, __: Exception) -> JSONResponse:
-    """Return status 400 for a request that failed FastAPI's validation."""
-    return error_response(RequestRefused())

@@ -25,7 +25,7 @@ from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrow_ti
 from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web.errors import NotFound
-from evote.web.schemas import error_responses
+from evote.web.schemas import error_responses, text_response
 from evote.web.service import CurrentService
 
 router = APIRouter(tags=["files"])
@@ -72,9 +72,8 @@ def _document(request: Request, document: Document) -> Response:
     data = document.to_bytes()
     tag = f'"{encode_base64url(hashlib.sha256(data).digest())}"'
     headers = {"ETag": tag, "Cache-Control": _REVALIDATE}
-    if tag in [
-        known.strip().removeprefix("W/") for known in request.headers.get("if-none-match", "").split(",")
-    ]:
+    known = request.headers.get("if-none-match", "").split(",")
+    if tag in [other.strip().removeprefix("W/") for other in known]:
         return Response(status_code=304, headers=headers)
     return Response(data, media_type="application/json", headers=headers)
 
@@ -83,13 +82,12 @@ def _document(request: Request, document: Document) -> Response:
     "/record/{name:path}",
     responses={
         **error_responses(400, 401, 403, 404),
-        200: {
-            "description": "The file, byte for byte.",
-            "content": {
-                kind: {"schema": {"type": "string"}, "example": "vote.example.org/2024\n412\n…"}
-                for kind in ("application/octet-stream", "text/plain")
-            },
-        },
+        200: text_response(
+            "The file, byte for byte.",
+            "vote.example.org/2024\n412\n…",
+            "application/octet-stream",
+            "text/plain",
+        ),
     },
     response_class=Response,
 )
@@ -105,7 +103,9 @@ async def record_file(service: CurrentService, request: Request, name: RecordNam
     public = always_public or await service.is_public(record=True)
     if not public:
         await service.verify_bureau(request)
-    file, size = await service.read_log(_open, service.folder(), name)
+    if service.record is None:  # this application does not serve the record
+        raise NotFound
+    file, size = await service.read_log(_open, service.record, name)
     headers = {"Content-Length": str(size), "Cache-Control": _caching(name) if public else "no-store"}
     kind = "application/json" if name.endswith(".json") else "application/octet-stream"
     if name in (CHECKPOINT, paths.CLOSING_CHECKPOINT):

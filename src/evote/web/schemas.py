@@ -295,10 +295,10 @@ def error_responses(*statuses: int) -> dict[int | str, dict[str, Any]]:
     return found
 
 
-def text_response(media_type: str, description: str, example: str) -> dict[int | str, dict[str, Any]]:
-    """Return the OpenAPI entry of a text response."""
-    content = {media_type: {"schema": {"type": "string"}, "example": example}}
-    return {200: {"description": description, "content": content}}
+def text_response(description: str, example: str, *media_types: str) -> dict[str, Any]:
+    """Return the OpenAPI entry of a response that is not JSON."""
+    content = {kind: {"schema": {"type": "string"}, "example": example} for kind in media_types}
+    return {"description": description, "content": content}
 
 
 def json_body(kind: type[Part]) -> dict[str, Any]:

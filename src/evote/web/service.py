@@ -24,7 +24,6 @@ from evote.box import BallotBox, Phase
 from evote.box.stores.operator_log import log_for_operator
 from evote.errors import EncodingError, EvoteError, StateError, StorageError, VerificationError
 from evote.record.election import PublicElection
-from evote.storage.location import Location
 from evote.web.errors import (
     VOTING_ERRORS,
     AnotherVoter,
@@ -53,10 +52,8 @@ class Service:
     authenticate: Hook
     bureau: Hook | None
     host: str
-    record: Location | None
+    record: RecordFolder | None
     threads: int
-    _voters: CapacityLimiter = field(init=False, repr=False)
-    _lookups: CapacityLimiter = field(init=False, repr=False)
 
     def __post_init__(self) -> None:
         self._voters = CapacityLimiter(self.threads)
@@ -142,12 +139,6 @@ class Service:
         if not isinstance(found, str) or not found:
             raise refusal
         return found
-
-    def folder(self) -> RecordFolder:
-        """Return the record, or raise `NotFound` if this application does not serve it."""
-        if self.record is None:
-            raise NotFound
-        return RecordFolder(self.record)
 
 
 def _service(request: Request) -> Service:

@@ -10,7 +10,7 @@ from http.server import ThreadingHTTPServer
 import pytest
 
 from evote.board import LogReader
-from evote.board.witness.collector import cosign_record
+from evote.board.witness.client import cosign_record
 from evote.board.witness.server import Witness
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import split_note

@@ -14,8 +14,13 @@ import pytest
 from evote.board import Kind, LogWriter
 from evote.board.record_folder import RecordFolder
 from evote.board.witness import client
-from evote.board.witness.client import ask_witnesses
-from evote.board.witness.collector import CosignResult, cosign_published, cosign_record, verify_no_rollback
+from evote.board.witness.client import (
+    CosignResult,
+    ask_witnesses,
+    cosign_published,
+    cosign_record,
+    verify_no_rollback,
+)
 from evote.board.witness.protocol import SIZE_TYPE, Submission
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures, verify_cosigned
 from evote.board.witness.server import Witness

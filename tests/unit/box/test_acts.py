@@ -14,7 +14,6 @@ from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase, open_close
 from evote.box.casting import floor_to_minute
-from evote.box.operations_log import record_operation
 from evote.box.publication import publish_rest
 from evote.box.roll_proofs import build_unit_trees
 from evote.box.stores.interfaces import PublishedBallot
@@ -287,7 +286,7 @@ def test_lost_closing_checkpoint_is_rebuilt_despite_later_log_entries(world: Wor
     _vote(box)
     act = box.close_vote()
     (world.record / paths.CLOSING_CHECKPOINT).unlink()  # as if the process had died before it was kept
-    record_operation(context, "integrity-checked")
+    context.record_operation("integrity-checked")
     assert world.enter().close_vote() == act
     assert audit_record(world.record, until="closed").verified
 

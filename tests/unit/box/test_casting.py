@@ -14,7 +14,7 @@ import pytest
 from evote.board.operations_journal import Journal
 from evote.box import BallotBox, Phase, casting
 from evote.box.casting import floor_to_minute
-from evote.box.stores.high_water_mark import HighWaterMark
+from evote.box.rollback_detection import HighWaterMark
 from evote.box.stores.sealed_ballots import SealedBallots
 from evote.errors import (
     AlreadyVoted,

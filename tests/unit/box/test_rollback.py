@@ -15,8 +15,7 @@ import pytest
 
 from evote.board import Entry, Kind
 from evote.box.alerts import AlertKind
-from evote.box.rollback_detection import RollbackDetector
-from evote.box.stores.high_water_mark import HighWaterMark, verify_not_fewer
+from evote.box.rollback_detection import HighWaterMark, RollbackDetector, verify_not_fewer
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import NotEligible, StateError, StorageError, WrongFile
 from support.forgery import refused

@@ -3,8 +3,8 @@
 
 from __future__ import annotations
 
+from evote.box.attendance import Marks, marks_by_unit, turnout_by_contest, turnout_by_hour
 from evote.box.stores.interfaces import MarkCount
-from evote.box.turnout import Marks, marks_by_unit, turnout_by_contest, turnout_by_hour
 from support.small_election import FIRST, OPENS, SECOND, make_draft
 
 COUNTS = (

@@ -10,7 +10,7 @@ import pytest
 
 from evote import Office, audit_record
 from evote.board.ballot_lookup import ReferenceVerdict
-from evote.board.witness.collector import CosignResult
+from evote.board.witness.client import CosignResult
 from evote.board.witness.quorum import Cosigned
 from evote.errors import StateError
 from evote.office import Collected, Outcome

@@ -23,8 +23,7 @@ from evote.errors import InvalidProof
 from evote.proofs.selection import verify_selection
 from evote.record.ballot import Ballot
 from evote.verify import Engine, VerifyOptions, audit_record
-from evote.verify.parallel.engine import PartQueue
-from evote.verify.parallel.work_units import BundlePart, LogPart, read_election, verify_part
+from evote.verify.parallel.engine import BundlePart, LogPart, PartQueue, read_election, verify_part
 from support.ports import reserved_port
 from support.simulator import World, contest, draft, sealed_manifest
 

@@ -153,24 +153,17 @@ def import_cosignatures(
         lines = [line for line in decode_text(data).split("\n") if line.startswith("\u2014 ")]
     except UnicodeDecodeError:
         raise EncodingError("This is not a file of cosignatures: it is not text.", check="BRD-4") from None
-    changed = merge_cosignatures(record, manifest, private, lines)
-    if not changed and not any(
-        _has_cosignature(record, manifest, path, lines) for path in checkpoint_files(record)
-    ):
-        sizes = Joined(" and ", (_describe_checkpoint(record, path) for path in checkpoint_files(record)))
-        raise InvalidSignature(
-            "This file has no cosignature of {sizes} by a witness named in the manifest.",
-            sizes=sizes,
-            check="WIT-8",
-        )
-    return changed
-
-
-def _has_cosignature(record: RecordFolder, manifest: Manifest, path: str, lines: list[str]) -> bool:
-    text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
-    return bool(select_cosignatures(text, lines, manifest.witness_keys))
-
-
-def _describe_checkpoint(record: RecordFolder, path: str) -> Phrase:
-    text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
-    return Phrase("{path} ({entries})", path=path, entries=entries_in_words(Checkpoint.from_text(text).size))
+    if changed := merge_cosignatures(record, manifest, private, lines):
+        return changed
+    sizes = []
+    for path in checkpoint_files(record):
+        text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
+        if select_cosignatures(text, lines, manifest.witness_keys):
+            return ()  # they were imported before
+        entries = entries_in_words(Checkpoint.from_text(text).size)
+        sizes.append(Phrase("{path} ({entries})", path=path, entries=entries))
+    raise InvalidSignature(
+        "This file has no cosignature of {sizes} by a witness named in the manifest.",
+        sizes=Joined(" and ", sizes),
+        check="WIT-8",
+    )

@@ -187,9 +187,8 @@ class Witness:
                     elif refusal.status == 422:  # a fork or a bad proof; the log's tiles show which
                         self._save_evidence(UNPROVEN, notes)
                 return refusal
-            if (
-                checkpoint != known
-            ):  # saved before it is cosigned, so that a crash cannot allow a second history
+            # Saved before it is cosigned, so that a crash cannot allow a second history.
+            if checkpoint != known:
                 log = WitnessedLog.make(key=key.to_text(), note=keep_only_signature_of(submission.note, key))
                 write_durably(self._folder / WITNESS_STATE, state.with_log(log).to_bytes(), mode=0o600)
             return WitnessResponse(200, self._signer.cosign(checkpoint.to_text(), int(self._clock())) + "\n")

@@ -36,14 +36,6 @@ _GIL_INTERVAL: Final = 0.0005  # seconds
 
 
 @dataclass(frozen=True, slots=True)
-class StoredBallot:
-    """A ballot in the box and the time at which it is published; 0 once the box was rebuilt."""
-
-    slot: int
-    body: bytes = field(repr=False)
-
-
-@dataclass(frozen=True, slots=True)
 class Resealed:
     """The next slot key and the remaining ballots sealed under it, indexed by their current names."""
 
@@ -71,17 +63,19 @@ class SealedBallots:
         """
         return self.store.put(ballot, hashlib.sha256(body).digest(), square, key.mark)
 
-    def get(self, digest: bytes) -> StoredBallot | None:
-        """Return a ballot by the SHA-256 of its bytes, or None."""
+    def get(self, digest: bytes) -> PublishedBallot | None:
+        """Return a ballot by the SHA-256 of its bytes, decrypting it if it is not published yet; or None."""
         if (published := self.store.published(digest)) is not None:
-            return StoredBallot(published.slot, published.body)
+            return published
         if not self.store.state().slot_key:
             return None
         key = self.keys.current()
-        found = self.store.sealed([key.name(digest)])
-        if found and isinstance(self.store, CopiedStore):
+        if not (found := self.store.sealed([key.name(digest)])):
+            return None
+        if isinstance(self.store, CopiedStore):
             self.store.wait_for_copy()  # visible here, but perhaps not yet on the standby
-        return StoredBallot(found[0].slot, key.open(found[0])[1]) if found else None
+        square, body = key.open(found[0])
+        return PublishedBallot(digest, square, found[0].slot, body)
 
     # Under the exclusive lock
 
@@ -199,9 +193,8 @@ class SealedBallots:
         Spec: BOX-9
         """
         old, rest = self.store.state(), self.reseal(published, ready)
-        self.keys.prepare(
-            rest.key
-        )  # durable before the store names it; the old key is erased only afterwards
+        # The new key is durable before the store names it; the old key is erased only afterwards.
+        self.keys.prepare(rest.key)
         done = max(until, old.published_until)
         new = BoxState(rest.key.mark, max(done, old.closed_until), done, head.size, head.root)
         if not self.store.turn(old, new, list(rest.ballots.values())):

@@ -205,8 +205,7 @@ class SqlRegister(Database):
 
     def connected(self) -> int:
         in_progress = _RIGHTS.c.state == Attendance.IN_PROGRESS.value
-        row = self.first_row(select(func.count().label("number")).select_from(_RIGHTS).where(in_progress))
-        return int(row.number) if row else 0
+        return int(self.rows(select(func.count()).select_from(_RIGHTS).where(in_progress))[0][0])
 
     def untouched(self) -> bool:
         return self.first_row(_ANY_TOUCHED) is None

@@ -18,7 +18,7 @@ from typing import Generic
 from evote.board.operations_journal import SERVICE
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.witness.collector import cosign_published
+from evote.board.witness.client import cosign_published
 from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError

@@ -17,7 +17,6 @@ from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.box.context import BoxContext
-from evote.box.operations_log import record_operation
 from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.service_keys import create_service_keys
 from evote.box.stores.locations import StoreLocations, has_stores_file, warn_if_remote
@@ -126,7 +125,7 @@ def import_roll(
     with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
         verify_not_opened(context)
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
-        record_operation(context, "roll-imported", actor=actor, detail=detail)
+        context.record_operation("roll-imported", actor=actor, detail=detail)
         context.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
     return roll
 

@@ -14,12 +14,11 @@ from typing import Final, Literal, cast
 
 from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board.log_state import STATE_FILE
-from evote.board.operations_journal import SERVICE, Journal, publish_events
+from evote.board.operations_journal import SERVICE, Journal, election_detail, publish_events
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box import locks
 from evote.box.context import BoxContext
-from evote.box.operations_log import election_detail, publish_operations
 from evote.box.phase import log_phase
 from evote.box.roll_proofs import cache_missing_trees
 from evote.box.service_keys import KEY_FILES, create_service_keys
@@ -250,7 +249,7 @@ def _supersede_record(context: BoxContext, resealing: Resealing) -> None:
 
 def _finish_interrupted_sealing(context: BoxContext) -> None:
     """Finish a sealing that was interrupted after its seal came into force."""
-    publish_operations(context)
+    context.publish_operations()
     if not context.acts.has(SEAL) or context.acts.is_in_force(SEAL):
         context.acts.clear(SEAL)
 

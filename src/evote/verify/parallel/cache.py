@@ -47,7 +47,7 @@ from evote.storage.files import (
     write_durably,
 )
 from evote.storage.folder import create_file
-from evote.verify.parallel.work_units import LogPart, PartResult
+from evote.verify.parallel.engine import LogPart, PartResult
 
 _KEY_FILE: Final = "certificate.key"
 _KEY_BYTES: Final = 32
@@ -62,8 +62,7 @@ def state_folder() -> Path:
 
     That is `XDG_STATE_HOME` if it is set, else `LOCALAPPDATA` on Windows, else ~/.local/state.
     """
-    own = environ.get("EVOTE_STATE_HOME")
-    if own:
+    if own := environ.get("EVOTE_STATE_HOME"):
         return Path(own)
     base = environ.get("XDG_STATE_HOME") or (environ.get("LOCALAPPDATA") if os.name == "nt" else "")
     try:
@@ -209,10 +208,10 @@ class VerificationCache:
 
     def fork(self, election: bytes, reader: LogReader) -> VerifiedRoot | None:
         """Return the size and root of a previously verified log that provably conflicts with this one, or None."""
-        found = (history for _, history in self.histories(election))
-        return next(
-            (history for history in found if _root_at(reader, history.size) not in (None, history.root)), None
-        )
+        for _, history in self.histories(election):
+            if _root_at(reader, history.size) not in (None, history.root):
+                return history
+        return None
 
     def verify_one_history(self, election: bytes, reader: LogReader) -> None:
         """Raise an error if a log conflicts with one that this user has verified for the same election.
