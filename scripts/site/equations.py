@@ -22,7 +22,7 @@ _TOKEN: Final = re.compile(
     | (?P<function>{_WORD})(?=\() | (?P<text>{_WORD}(?:\s{_WORD}(?![\w(-]))*) | (?P<string>"[^"]*")
     | (?P<number>0x[0-9a-f]+|\d+) | (?P<letter>[A-Za-zα-ωΔ]) | (?P<large>[∏Σ])
     | (?P<power>[{"".join(_SUPERSCRIPTS)}]+) | (?P<index>[{"".join(_SUBSCRIPTS)}]+) | (?P<script>[_^])
-    | (?P<open>[(\[{{]) | (?P<close>[)\]}}]) | (?P<operator>\|\||[-+−·/=<>≤≥≠∈,;|…′])""",
+    | (?P<open>[(\[{{]) | (?P<close>[)\]}}]) | (?P<operator>\|\||[-+−±·/=<>≤≥≠∈,;|…′])""",
     re.VERBOSE,
 )
 _RELATION: Final = re.compile(r"\s(?=[=≤]\s)")
