@@ -27,8 +27,7 @@ from evote.ballot import Choice
 from evote.ballot.qr import reference_url
 from evote.board.ballot_bundles import read_ballots
 from evote.board.ballot_lookup import check_reference_in, find_code_in
-from evote.board.witness.protocol import Submission
-from evote.board.witness.server import Witness
+from evote.board.witness.server import Submission, Witness
 from evote.cli.terminal.secret_input import read_codes
 from evote.cli.verify import inspect_file
 from evote.cli.verify.selftest import ARCHIVE, unpack

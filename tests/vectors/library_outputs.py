@@ -20,7 +20,7 @@ from unittest.mock import patch
 from evote.ballot import Choice, EncryptedBallot, encrypt, encrypt_ballot
 from evote.ballot.qr import reference_url
 from evote.board.log_reader import LogReader
-from evote.board.witness.protocol import Submission, consistency_refusal
+from evote.board.witness.server import Submission, consistency_refusal
 from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey, verification_base
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fixed_base import chain_power, signed_power

@@ -10,7 +10,7 @@ import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.verify import audit_record
-from evote.web import file_routes
+from evote.web import api_routes
 from support.web_api import connect, head, read_all
 from web.raw_requests import RawRequest
 
@@ -144,8 +144,8 @@ def fetch(site, path: str) -> tuple[int, bytes]:
 
 
 def test_record_file_is_closed_when_client_disconnects_early(site, monkeypatch) -> None:
-    opened, open_plain = [], file_routes.open_plain
-    monkeypatch.setattr(file_routes, "open_plain", lambda path: opened.append(open_plain(path)) or opened[-1])
+    opened, open_plain = [], api_routes.open_plain
+    monkeypatch.setattr(api_routes, "open_plain", lambda path: opened.append(open_plain(path)) or opened[-1])
     assert RawRequest("GET", "/v1/record/seal.json", reads_answer=False).send_to(site.app).content == b""
     assert [one.closed for one in opened] == [True]
 

@@ -123,11 +123,7 @@ def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> CheckpointUpdate:
 def _save_conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> BoardInconsistency:
     """Save two conflicting signed checkpoints as evidence, and return the error that names their files."""
     names = (f"{saved_file.name}.conflict" + (f"-{number}" if number > 1 else "") for number in count(1))
-    path = next(
-        candidate
-        for candidate in map(saved_file.with_name, names)
-        if not exists(candidate) or holds(candidate, other)
-    )
+    path = next(free for free in map(saved_file.with_name, names) if not exists(free) or holds(free, other))
     saved_copy = path.with_name(f"{path.name}.saved")
     if not exists(path) or not exists(saved_copy):
         write_durably(saved_copy, known)
@@ -145,20 +141,20 @@ def _save_conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> B
 
 
 def _read_saved(path: Path, key: NoteKey) -> Checkpoint:
+    """Read and verify a checkpoint that an earlier run saved; errors name the file."""
+    name = printable(path)
     try:
         return Checkpoint.from_note(read_bounded(path, MAX_NOTE_BYTES), key)
     except (InvalidSignature, BoardInconsistency):
         raise InvalidSignature(
             "{path} was not signed by the key of this log: it is from another log, or the election was "
             "sealed again. Keep the file, and use another one for this log.",
-            path=printable(path),
+            path=name,
             check="BRD-6",
-            subject=printable(path),
+            subject=name,
         ) from None
     except EncodingError:
-        raise EncodingError(
-            "{path} is not a checkpoint.", path=printable(path), check="BRD-7", subject=printable(path)
-        ) from None
+        raise EncodingError("{path} is not a checkpoint.", path=name, check="BRD-7", subject=name) from None
 
 
 def _log_extends(saved: Checkpoint, current: Checkpoint, fetch: Fetch) -> bool:

@@ -83,6 +83,11 @@ class Bundle:
         """The log index that follows the bundle's last entry."""
         return self.first + len(self.entries)
 
+    @property
+    def digests(self) -> tuple[bytes, ...]:
+        """The digest of each entry's ballot; b"" for an entry that is not a ballot."""
+        return tuple(entry.ballot_digest for entry in self.entries)
+
 
 @dataclass(frozen=True, slots=True)
 class LogPrefix:
@@ -173,8 +178,7 @@ class LogReader:
             BoardInconsistency: As `entries`; or a ballot does not match its entry (BRD-12).
         """
         for bundle in self.bundles():
-            digests = [entry.ballot_digest for entry in bundle.entries]
-            ballots = read_ballots(self.folder, bundle.number, bundle.width, 0, digests)
+            ballots = read_ballots(self.folder, bundle.number, bundle.width, 0, bundle.digests)
             for index, (entry, ballot) in enumerate(zip(bundle.entries, ballots, strict=True), bundle.first):
                 yield LogItem(index, entry, ballot)
 

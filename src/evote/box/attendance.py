@@ -6,6 +6,7 @@ Spec: ATT, BOX-11, ACT-4, ACT-9
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final, Literal
@@ -171,12 +172,11 @@ def turnout_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[
     return {contest: sum(hours.values()) for contest, hours in _hours_by_contest(election, counts).items()}
 
 
-def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
+def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, Counter[int]]:
     """Return hourly turnout by contest, including small counts that must not leave the service."""
-    found: dict[str, dict[int, int]] = {contest.id: {} for contest in election.contests}
+    found = {contest.id: Counter[int]() for contest in election.contests}
     for count in counts:
-        hours = found.setdefault(count.contest, {})
-        hours[count.hour] = hours.get(count.hour, 0) + count.voters
+        found.setdefault(count.contest, Counter())[count.hour] += count.voters
     return found
 
 

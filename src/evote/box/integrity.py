@@ -25,7 +25,7 @@ from evote.box.service_keys import KEY_FILES
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
-from evote.phrases import utc
+from evote.phrases import Phrase, utc
 from evote.record import paths
 from evote.record.acts import Closing, Opening
 from evote.software import software
@@ -55,19 +55,14 @@ def check_integrity(context: BoxContext, *, actor: str, reason: str) -> Integrit
     with locks.sequencer_lock(context.private):
         time, alerts = int(context.clock()), _run_checks(context)
         try:
-            _record_check(context, alerts, actor, reason)
+            if context.phase != Phase.TALLIED:
+                context.record_operation("integrity-checked", actor=actor, reason=reason)
+                for kind in dict.fromkeys(alert.kind for alert in alerts):
+                    context.record_operation("alert", detail=kind.value)
         except StateError as error:
             alerts.append(Alert(AlertKind.CHECK_NOT_NOTED, "events", error.phrase))
     context.ask_witnesses()  # the check added entries to the log
     return IntegrityReport(time, tuple(alerts))
-
-
-def _record_check(context: BoxContext, alerts: list[Alert], actor: str, reason: str) -> None:
-    """Record the check, and the kind of each alert, in the log of operations."""
-    if context.phase != Phase.TALLIED:
-        context.record_operation("integrity-checked", actor=actor, reason=reason)
-        for kind in dict.fromkeys(alert.kind for alert in alerts):
-            context.record_operation("alert", detail=kind.value)
 
 
 def _run_checks(context: BoxContext) -> list[Alert]:
@@ -255,13 +250,8 @@ def _check_record(context: BoxContext) -> Iterator[Alert]:
         _verify_no_act_is_half_done(context)
     report = audit_record(context.record.path, until=_STAGES[context.phase])
     for finding in report.failures:
-        yield make_alert(
-            AlertKind.RECORD_WRONG,
-            finding.subject,
-            "{detail} ({rule})",
-            detail=finding.phrase,
-            rule=finding.check,
-        )
+        message = Phrase("{detail} ({rule})", detail=finding.phrase, rule=finding.check)
+        yield Alert(AlertKind.RECORD_WRONG, finding.subject, message)
 
 
 def _check_witnesses(context: BoxContext) -> Iterator[Alert]:

@@ -139,8 +139,12 @@ def verify_proof(
     source: _Source = str(record.path)
     if not isinstance(record.path, Path):  # another process can open only a folder
         source = tuple((name, record.bytes_of(name)) for name in (paths.SEAL, paths.MANIFEST, paths.KEYS))
+    call = partial(_verify_in_worker, source, election.id, data)
     try:
-        found = _run_in_worker(processes, partial(_verify_in_worker, source, election.id, data))
+        if isinstance(processes, ProofProcesses):  # this pool replaces a worker that hangs
+            found = processes._run_with_timeout(call)  # noqa: SLF001 - not for the pool's users
+        else:
+            found = processes.submit(call).result()
     except (BrokenExecutor, OSError, RuntimeError):
         raise CouldNotCheck(
             "No process could verify the ballot; cast the same one again, or restart the service."
@@ -152,13 +156,6 @@ def verify_proof(
             "The ballot could not be verified ({reason}); cast the same one again.", reason=found.reason
         )
     return found.square
-
-
-def _run_in_worker(processes: Executor, call: Callable[[], _Verdict]) -> _Verdict:
-    """Submit a call to a worker, replacing a hung one if the pool allows it."""
-    if isinstance(processes, ProofProcesses):
-        return processes._run_with_timeout(call)  # noqa: SLF001 - not for the pool's users
-    return processes.submit(call).result()
 
 
 def _verify(election: PublicElection, data: bytes) -> bytes:

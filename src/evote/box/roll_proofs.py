@@ -96,13 +96,8 @@ def slot_with_proof(context: BoxContext, slot: Slot, voter: str) -> Slot:
     if not context.manifest.seals_weights:
         return slot
     place, salt, path = prove_roll_entry(context, slot.contest, voter)
-    return replace(
-        slot,
-        voter=voter,
-        salt=encode_base64url(salt),
-        place=place,
-        roll_path=tuple(map(encode_base64url, path)),
-    )
+    roll_path = tuple(map(encode_base64url, path))
+    return replace(slot, voter=voter, salt=encode_base64url(salt), place=place, roll_path=roll_path)
 
 
 def prove_mark(context: BoxContext, unit: str, place: int, mark: bytes) -> tuple[bytes, ...]:
@@ -110,13 +105,8 @@ def prove_mark(context: BoxContext, unit: str, place: int, mark: bytes) -> tuple
 
     Spec: ATT-3, BOX-3
     """
-    return _read_tree(
-        context,
-        _mark_roots(context)[unit],
-        unit,
-        lambda tree: tree.prove(place, mark),
-        _changed_marks_error(unit),
-    )
+    root = _mark_roots(context)[unit]
+    return _read_tree(context, root, unit, lambda tree: tree.prove(place, mark), _changed_marks_error(unit))
 
 
 def cache_missing_trees(context: BoxContext) -> None:
@@ -244,11 +234,8 @@ class CachedTree:
         """Read the whole cache file and tell whether it matches the tree's root."""
         data = self._read(2 * self._size + 1, 0)
         entries = split_hashes(data)[: self._size]
-        return (
-            len(entries) == self._size
-            and data == _pack(entries)
-            and tree_root(self._size, self._node) == self._root
-        )
+        is_whole = len(entries) == self._size and data == _pack(entries)
+        return is_whole and tree_root(self._size, self._node) == self._root
 
     def remove(self) -> None:
         """Remove the cache file so that the tree is rebuilt."""

@@ -118,13 +118,10 @@ def entries_of(
         return []
     except OSError as error:
         raise unreadable(folder, error) from None
-    skipped = set() if leftovers else {name for name, _ in listing if is_leftover(name)}
+    entries = [FolderEntry(cast("AnyLocation", folder / name), name, kind) for name, kind in listing]
+    skipped = set() if leftovers else {entry.name for entry in entries if is_leftover(entry.name)}
     leave_alone(printable(folder / name) for name in skipped)
-    return [
-        FolderEntry(cast("AnyLocation", folder / name), name, kind)
-        for name, kind in listing
-        if name not in skipped
-    ]
+    return [entry for entry in entries if entry.name not in skipped]
 
 
 def paths_in(folder: AnyLocation, pattern: str = "*", *, leftovers: bool = False) -> list[AnyLocation]:

@@ -6,6 +6,7 @@ Spec: BOX-4, BOX-9, BAL-4
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from hashlib import sha256
@@ -43,6 +44,10 @@ def _published(name: str, slot: int = 20) -> PublishedBallot:
 def _put(box: BoxStore, name: str, slot_key: bytes = _KEY) -> PutResult:
     plain = _published(name)
     return box.put(_sealed(name), plain.digest, plain.square, slot_key)
+
+
+def _sealed_keys(box: BoxStore) -> list[bytes]:
+    return [head.key for head in box.sealed_heads()]
 
 
 def _open_with(box: BoxStore, *names: str) -> None:
@@ -116,7 +121,7 @@ class BoxStoreSuite:
         two = sorted((_published("a"), _published("b")), key=lambda ballot: ballot.digest)
         for _ in range(2):
             box.add(two)
-        require_equal(sum(1 for _ in box.sealed_heads()), 3, "add must keep the sealed ballots.")
+        require_equal(len(_sealed_keys(box)), 3, "add must keep the sealed ballots.")
         require_equal(
             list(box.digests()), [ballot.digest for ballot in two], "digests must be in ascending order."
         )
@@ -135,9 +140,7 @@ class BoxStoreSuite:
             )
         box.turn(_STATE, replace(_STATE, slot_key=b"next key"), [_sealed("c")])
         require_equal(
-            [head.key for head in box.sealed_heads()],
-            [_sealed("c").key],
-            "Only the unpublished ballot must remain sealed.",
+            _sealed_keys(box), [_sealed("c").key], "Only the unpublished ballot must remain sealed."
         )
         require_equal(box.count(), 3, "count must include each ballot exactly once.")
 
@@ -162,9 +165,7 @@ class BoxStoreSuite:
         for _ in range(2):
             box.forget([_sealed(name).key for name in "abx"])
         require_equal(
-            [head.key for head in box.sealed_heads()],
-            [_sealed("c").key],
-            "Only the unpublished ballot must remain sealed.",
+            _sealed_keys(box), [_sealed("c").key], "Only the unpublished ballot must remain sealed."
         )
         require_equal(box.state(), _STATE, "The box's state must not change.")
 
@@ -182,7 +183,7 @@ class BoxStoreSuite:
             "digests must yield every digest in order.",
         )
         require_equal(sum(1 for _ in box.bodies()), _MANY, "bodies must yield every published ballot.")
-        keys = [head.key for head in box.sealed_heads()]
+        keys = _sealed_keys(box)
         require_equal(keys, sorted(keys), "sealed_heads must be in key order.")
         require_equal(box.count(), _MANY + 20, "count must include sealed and published ballots.")
 
@@ -200,11 +201,8 @@ class BoxStoreSuite:
     def test_failed_add_stores_nothing(self, box: BoxStore) -> None:
         """`add` rejects a whole batch in which two ballots have the same ciphertext digest (`square`)."""
         twins = [_published("a"), replace(_published("b"), square=_published("a").square)]
-        try:
+        with suppress(OSError):  # any adapter's StorageError
             box.add(twins)
-        except OSError:  # any adapter's StorageError
-            pass
-        else:
             raise AssertionError(
                 "The store must reject a second published ballot with the same ciphertext digest (`square`)."
             )

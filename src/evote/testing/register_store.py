@@ -36,6 +36,11 @@ _ROLL: Final = (
 )
 
 
+def _contents(voters: list[RegisteredVoter]) -> list[tuple[str, list[Slot]]]:
+    """Return each voter's name and slots; a store may list the slots in any order."""
+    return [(voter.name, sorted(voter.slots, key=lambda slot: slot.contest)) for voter in voters]
+
+
 class RegisterStoreSuite:
     """Tests for a `RegisterStore`. Subclass it and provide a `register` fixture that returns an empty store.
 
@@ -56,16 +61,11 @@ class RegisterStoreSuite:
         require_equal(register.roll_salt(), _SALT, "roll_salt must return the imported salt.")
         expected = sorted(_ROLL, key=lambda voter: voter.id)
         found = list(register.voters())
+        ids = [voter.id for voter in found]
         require_equal(
-            [voter.id for voter in found],
-            [voter.id for voter in expected],
-            "voters must be in code point order of their ids.",
+            ids, [voter.id for voter in expected], "voters must be in code point order of their ids."
         )
-        require_equal(
-            [(voter.name, sorted(voter.slots, key=lambda slot: slot.contest)) for voter in found],
-            [(voter.name, sorted(voter.slots, key=lambda slot: slot.contest)) for voter in expected],
-            "voters must return names and slots unchanged.",
-        )
+        require_equal(_contents(found), _contents(expected), "voters must return names and slots unchanged.")
 
     def test_import_replaces_previous_roll(self, register: RegisterStore) -> None:
         """`import_roll` removes the previous voters, entitlements and salt."""

@@ -170,13 +170,7 @@ class LogAudit:
         """Submit consecutive bundles as one part, and merge the results that are ready."""
         root = batch[-1].root
         bundles = tuple(
-            BundlePart(
-                bundle.number,
-                bundle.width,
-                bundle.first,
-                tuple(entry.ballot_digest for entry in bundle.entries),
-            )
-            for bundle in batch
+            BundlePart(bundle.number, bundle.width, bundle.first, bundle.digests) for bundle in batch
         )
         saved = self.journal and self.journal.find(self.election.id, batch[0].first, batch[-1].end, root)
         folder = self.reader.folder

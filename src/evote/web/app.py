@@ -23,7 +23,7 @@ from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.record.ballot import Ballot
 from evote.storage.location import LocationLike
-from evote.web import api_routes, file_routes
+from evote.web import api_routes
 from evote.web.errors import (
     BodyTooLarge,
     BodyTooSlow,
@@ -108,7 +108,7 @@ def create_app(
     )
     folder = None if record is None else RecordFolder(record)
     app.state.service = Service(box, authenticate, bureau, host, folder, threads)
-    for router in (api_routes.voter_router, api_routes.public_router, file_routes.router):
+    for router in (api_routes.voter_router, api_routes.public_router, api_routes.file_router):
         app.include_router(router, prefix=_PREFIX)
     for kind in (EvoteError, HTTPException, RequestValidationError):
         app.add_exception_handler(kind, handle_error)

@@ -140,19 +140,13 @@ def error_response(error: EvoteError) -> JSONResponse:
 
     Spec: WEB-6
     """
+    content = {"error": type(error).__name__, "check": error.check, "message": str(error)}
     if isinstance(error, RequestRefused):
-        return _response(error, type(error), error.status, error.headers)
+        return JSONResponse(content, error.status, error.headers)
     for kind, status in _STATUSES:
-        if isinstance(error, kind):
-            return _response(error, kind, status, {})  # clients do not know the names of subclasses
+        if isinstance(error, kind):  # clients do not know the names of subclasses
+            return JSONResponse(content | {"error": kind.__name__}, status)
     return error_response(ServiceFailed())
-
-
-def _response(
-    error: EvoteError, kind: type[EvoteError], status: int, headers: dict[str, str]
-) -> JSONResponse:
-    content = {"error": kind.__name__, "check": error.check, "message": str(error)}
-    return JSONResponse(content, status, headers)
 
 
 async def handle_error(_: Request, error: Exception) -> JSONResponse:

@@ -11,7 +11,7 @@ import logging
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Annotated, Any, Final, TypeVar
+from typing import Annotated, Any, Final, TypeVar, cast
 from urllib.parse import unquote
 
 from anyio import CapacityLimiter, sleep
@@ -142,8 +142,7 @@ class Service:
 
 
 def _service(request: Request) -> Service:
-    found: Service = request.app.state.service
-    return found
+    return cast("Service", request.app.state.service)
 
 
 CurrentService = Annotated[Service, Depends(_service)]

@@ -21,9 +21,8 @@ from evote.board.witness.client import (
     cosign_record,
     verify_no_rollback,
 )
-from evote.board.witness.protocol import SIZE_TYPE, Submission
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures, verify_cosigned
-from evote.board.witness.server import Witness
+from evote.board.witness.server import SIZE_TYPE, Submission, Witness
 from evote.crypto.cosignatures import WitnessSigner, read_cosignatures
 from evote.crypto.signed_notes import split_note
 from evote.errors import (

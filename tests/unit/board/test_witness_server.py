@@ -14,8 +14,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.board.witness.protocol import MAX_REQUEST_BYTES, SIZE_TYPE, Submission
-from evote.board.witness.server import CONFLICTS, KEY_FILE, WITNESS_STATE, Witness, WitnessApp, WitnessState
+from evote.board.witness.server import (
+    CONFLICTS,
+    KEY_FILE,
+    MAX_REQUEST_BYTES,
+    SIZE_TYPE,
+    WITNESS_STATE,
+    Submission,
+    Witness,
+    WitnessApp,
+    WitnessState,
+)
 from evote.crypto.cosignatures import read_cosignatures
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.crypto.signed_notes import NoteSigner, encode_base64, sign_note

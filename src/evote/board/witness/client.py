@@ -18,8 +18,8 @@ from typing import Final, LiteralString
 
 from evote.board.http_fetch import HttpResponse, http_request
 from evote.board.record_folder import RecordFolder, log_key
-from evote.board.witness.protocol import ADD_CHECKPOINT, SIZE_TYPE, Submission, keep_only_signature_of
 from evote.board.witness.quorum import Cosigned, checkpoint_files, count_cosignatures, merge_cosignatures
+from evote.board.witness.server import ADD_CHECKPOINT, SIZE_TYPE, Submission, keep_only_signature_of
 from evote.board.witness.server import Witness as LocalWitness
 from evote.crypto.cosignatures import select_cosignatures
 from evote.crypto.signed_notes import MAX_NOTE_BYTES

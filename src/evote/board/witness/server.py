@@ -1,34 +1,44 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A log witness and its ASGI application: it cosigns a checkpoint only if it extends the last one that it cosigned.
+"""A log witness (C2SP tlog-witness): its messages, its decision to cosign, and its ASGI application.
 
-Its state is a single file, written durably before it answers and required for it to run, so no crash can make
-it cosign two histories.
+It cosigns a checkpoint only if it extends the last one that it cosigned. Its state is a single file, written durably
+before it answers and required for it to run, so no crash can make it cosign two histories.
 
-Spec: WIT-5, WIT-6
+Spec: WIT-4, WIT-5, WIT-6
 """
 
 from __future__ import annotations
 
 import asyncio
 import hashlib
+import re
 from collections.abc import Awaitable, Callable, MutableMapping, Sequence
 from contextlib import AbstractContextManager
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
-from evote.board.witness.protocol import (
-    ADD_CHECKPOINT,
-    MAX_REQUEST_BYTES,
-    Submission,
-    WitnessResponse,
-    consistency_refusal,
-    keep_only_signature_of,
-)
 from evote.clock import Clock, system_clock
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
-from evote.crypto.signed_notes import NoteKey, open_note, split_note
+from evote.crypto.merkle import EMPTY_ROOT, HASH_BYTES, verify_consistency
+from evote.crypto.signed_notes import (
+    MAX_NOTE_BYTES,
+    NoteKey,
+    decode_base64,
+    encode_base64,
+    open_note,
+    parse_signature,
+    split_note,
+)
 from evote.encoding import Bytes, Document, Field, Part, Text
-from evote.errors import EncodingError, EvoteError, InvalidSignature, StateError, WrongFile
+from evote.errors import (
+    BoardInconsistency,
+    EncodingError,
+    EvoteError,
+    InvalidSignature,
+    StateError,
+    WrongFile,
+)
 from evote.record.checkpoint import Checkpoint
 from evote.storage.files import (
     exists,
@@ -42,6 +52,12 @@ from evote.storage.files import (
 )
 from evote.storage.key_files import load_key, save_key
 
+ADD_CHECKPOINT: Final = "/add-checkpoint"
+SIZE_TYPE: Final = "text/x.tlog.size"
+TEXT_TYPE: Final = "text/plain; charset=utf-8"
+MAX_PROOF: Final = 63
+MAX_REQUEST_BYTES: Final = MAX_NOTE_BYTES + 4096
+_OLD: Final = re.compile(r"old (0|[1-9][0-9]{0,15})", re.ASCII)
 KEY_FILE: Final = "witness.key"
 WITNESS_STATE: Final = "witness.json"
 CONFLICTS: Final = "conflicts"
@@ -52,6 +68,81 @@ Message = MutableMapping[str, Any]
 Receive = Callable[[], Awaitable[Message]]
 Send = Callable[[Message], Awaitable[None]]
 _BODY_TIMEOUT_SECONDS: Final = 10.0
+
+
+@dataclass(frozen=True, slots=True)
+class WitnessResponse:
+    """A witness's HTTP response to a checkpoint: its cosignature, or a refusal."""
+
+    status: int
+    body: str
+    content_type: str = TEXT_TYPE
+
+
+@dataclass(frozen=True, slots=True)
+class Submission:
+    """A request to a witness: a signed checkpoint, and the proof that it extends the log at size `old`.
+
+    Spec: WIT-4
+    """
+
+    old: int
+    proof: tuple[bytes, ...]
+    note: bytes
+
+    def to_bytes(self) -> bytes:
+        """Return the body of the `add-checkpoint` request."""
+        lines = [f"old {self.old}", *map(encode_base64, self.proof), ""]
+        return "".join(f"{line}\n" for line in lines).encode() + self.note
+
+    @classmethod
+    def from_bytes(cls, data: bytes) -> Self:
+        """Parse an untrusted request body; raise EncodingError if it is malformed (WIT-4)."""
+        head, blank, note = data.partition(b"\n\n")
+        lines = head.decode("ascii", "replace").split("\n")
+        old = _OLD.fullmatch(lines[0])
+        if len(data) > MAX_REQUEST_BYTES or not blank or old is None or len(lines) > MAX_PROOF + 1:
+            raise EncodingError("This is not a checkpoint with a proof of growth.", check="WIT-4")
+        try:
+            proof = tuple(decode_base64(line) for line in lines[1:])
+        except EncodingError as error:
+            raise EncodingError(error.phrase, check="WIT-4") from None
+        if any(len(value) != HASH_BYTES for value in proof):
+            raise EncodingError("A proof of growth consists of 32-byte hashes.", check="WIT-4")
+        return cls(int(old.group(1)), proof, note)
+
+
+def consistency_refusal(
+    submission: Submission, checkpoint: Checkpoint, known: Checkpoint | None
+) -> WitnessResponse | None:
+    """Return the HTTP refusal for a checkpoint that does not extend the last cosigned one, or None if it does.
+
+    Args:
+        submission: Gives old size and proof; untrusted.
+        checkpoint: From the note, with the log's signature verified.
+        known: The last one that was cosigned, or None.
+
+    Spec: WIT-5
+    """
+    size, root = (known.size, known.root) if known else (0, EMPTY_ROOT)
+    if submission.old > checkpoint.size:
+        return WitnessResponse(400, "The old size is greater than the checkpoint's.\n")
+    if submission.old != size:
+        return WitnessResponse(409, f"{size}\n", SIZE_TYPE)
+    if checkpoint.size == size and checkpoint.root != root:
+        return WitnessResponse(422, "Another history of this log was cosigned at this size.\n")
+    try:
+        verify_consistency(size, root, checkpoint.size, checkpoint.root, submission.proof)
+    except BoardInconsistency:
+        return WitnessResponse(422, "The proof of growth does not verify.\n")
+    return None
+
+
+def keep_only_signature_of(note: bytes, key: NoteKey) -> bytes:
+    """Return a verified signed note with all signatures removed but that of `key`."""
+    text, lines = split_note(note)
+    mine = next(line for line in lines if parse_signature(line)[:2] == (key.name, key.id))
+    return f"{text}\n{mine}\n".encode()
 
 
 class WitnessedLog(Part):

@@ -6,10 +6,10 @@ Spec: BOX-2, STO-3
 
 from __future__ import annotations
 
+import re
 import sqlite3
 import threading
 from contextlib import ExitStack
-from dataclasses import replace
 from pathlib import Path
 from typing import Final, TypeVar, cast
 from weakref import WeakKeyDictionary, finalize
@@ -63,31 +63,24 @@ def resolve_locations(private: Location, given: StoreLocations) -> StoreLocation
         ParameterError: A URL is unsupported or, for another storage, missing; or both are one database (BOX-2).
         EncodingError: `stores.json` is damaged (ENC-5).
     """
-    path = private / STORES_FILE
-    if is_file(path):
+    register, box, spare = given.register, given.box, given.spare
+    if is_file(path := private / STORES_FILE):
         found = read_document(path, StoresFile)
-        given = replace(
-            given,
-            register=given.register or found.register_url,
-            box=given.box or found.box_url,
-            spare=given.spare or found.spare_folder,
-        )
+        register, box = register or found.register_url, box or found.box_url
+        spare = spare or found.spare_folder
     if isinstance(private, Path):  # SQLite needs a file system
-        given = replace(
-            given,
-            register=given.register or connect(sqlite_url(private / "register.db")),
-            box=given.box or connect(sqlite_url(private / "box.db")),
-        )
-    elif not (given.register and given.box) and not isinstance(private.storage, MemoryStorage):
+        register = register or connect(sqlite_url(private / "register.db"))
+        box = box or connect(sqlite_url(private / "box.db"))
+    elif not (register and box) and not isinstance(private.storage, MemoryStorage):
         raise ParameterError(
             "{folder} is not a folder on a disk, so it cannot hold the register and the box: give a database "
             "URL or an adapter for each.",
             folder=printable(private.parent),
             check="BOX-2",
         )
-    if (place := _database_of(given.register)) is not None and place == _database_of(given.box):
+    if (place := _database_of(register)) is not None and place == _database_of(box):
         raise ParameterError("The register and the box must be two databases.", check="BOX-2")
-    return given
+    return StoreLocations(register, box, spare)
 
 
 def _database_of(where: object) -> tuple[object, ...] | None:
@@ -142,9 +135,7 @@ def read_url(url: str) -> URL:
         ParameterError: Another kind of database, or no database is named (BOX-2).
     """
     try:
-        found = make_url(
-            url.replace("postgres://", "postgresql://", 1) if url.startswith("postgres://") else url
-        )
+        found = make_url(re.sub(r"^postgres://", "postgresql://", url))
         backend, name = found.get_backend_name(), found.drivername
     except (SQLAlchemyError, ValueError):
         found, backend, name = URL.create("none"), "", ""

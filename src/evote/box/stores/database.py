@@ -192,9 +192,8 @@ class Database:
                     "process and database, or raise the server's max_connections.",
                     setting=postgresql.POOL_SIZE_VARIABLE,
                 )
-            return self._unavailable(
-                "{name}: {reason}.", reason=str(cause).strip().partition("\n")[0].rstrip(".")
-            )
+            first_line = str(cause).strip().partition("\n")[0]
+            return self._unavailable("{name}: {reason}.", reason=first_line.rstrip("."))
         state = getattr(cause, "sqlstate", None) or type(cause or error).__name__
         return self._unavailable("{name}: the database failed ({state}); try again.", state=state)
 
@@ -229,9 +228,7 @@ class Database:
 
         A new connection may reach a different server, or one restarted from a backup.
         """
-        is_verified = (
-            self._fingerprint.is_current() if self._path is not None else _VERIFIED in connection.info
-        )
+        is_verified = self._fingerprint.is_current() if self._path else _VERIFIED in connection.info
         if not is_verified and self._guard is not None:
             where = postgresql.server_identity(connection) if self._is_postgresql else ""
             if not where or where != self._counted_in:
@@ -258,8 +255,7 @@ class Database:
 
     def count(self) -> int:
         """Return the number of marks or ballots."""
-        with self._converting_errors(), self._readers.connect() as connection:
-            return int(connection.execute(self._counted).scalar_one())
+        return int(self.rows(self._counted)[0][0])
 
     @contextmanager
     def snapshot(self) -> Iterator[Callable[[], int]]:

@@ -115,9 +115,8 @@ def _warn_once(folder: Path) -> None:
         place, depth = folder.resolve(), 0
         for line in MOUNTS.read_bytes().splitlines():
             _, point, system = line.split(b" ")[:3]
-            mounted = Path(
-                os.fsdecode(re.sub(rb"\\([0-7]{3})", lambda found: bytes([int(found[1], 8)]), point))
-            )
+            unescaped = re.sub(rb"\\([0-7]{3})", lambda found: bytes([int(found[1], 8)]), point)
+            mounted = Path(os.fsdecode(unescaped))
             if len(mounted.parts) >= depth and place.is_relative_to(mounted):
                 kind, depth = os.fsdecode(system), len(mounted.parts)
     if _REMOTE.fullmatch(kind):

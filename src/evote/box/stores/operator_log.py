@@ -77,15 +77,11 @@ class ClockJumpDetector:
     """Detects that the clock was changed or the machine was suspended."""
 
     def __init__(self) -> None:
-        self._offset = self._now()
-
-    @staticmethod
-    def _now() -> float:
-        return time.time() - time.monotonic()
+        self._offset = time.time() - time.monotonic()
 
     def check(self) -> None:
         """Log any clock jump since the last call."""
-        offset = self._now()
+        offset = time.time() - time.monotonic()
         if abs(leap := offset - self._offset) > _MAX_CLOCK_STEP:
             log_for_operator(
                 f"The machine's clock has leapt by {leap:+.0f} s. Hours of voting go by it: is it right?"

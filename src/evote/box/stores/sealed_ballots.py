@@ -135,8 +135,8 @@ class SealedBallots:
         Spec: BOX-9
         """
         old = self.store.state()
-        if until > old.closed_until and not self.store.set_state(old, replace(old, closed_until=until)):
-            raise _written_by_another()
+        if until > old.closed_until:
+            self._set_state(old, replace(old, closed_until=until))
 
     def due(self, until: int, *, pausing: bool = True) -> dict[bytes, bytes]:
         """Return digest -> name for the sealed ballots due by `until`; `pausing` leaves time for casts."""
@@ -208,8 +208,7 @@ class SealedBallots:
 
         Spec: BOX-12
         """
-        if not self.store.set_state(self.store.state(), BoxState()):
-            raise _written_by_another()
+        self._set_state(self.store.state(), BoxState())
 
     def finish(self, head: Checkpoint) -> None:
         """After closing, erase slots, traces of arrival and the slot key. Every ballot must be published (BOX-9).
@@ -219,11 +218,14 @@ class SealedBallots:
         if next(self.store.sealed_heads(), None) is not None:
             raise StateError("A ballot in the box is not published.", check="BOX-9")
         old = self.store.state()
-        new = replace(old, slot_key=b"", log_size=head.size, log_root=head.root)
-        if not self.store.set_state(old, new):
-            raise _written_by_another()
+        self._set_state(old, replace(old, slot_key=b"", log_size=head.size, log_root=head.root))
         self.store.rebuild()
         self.keys.destroy()
+
+    def _set_state(self, old: BoxState, new: BoxState) -> None:
+        """Replace the box's state; raise `StateError` if another machine has changed it (BOX-4)."""
+        if not self.store.set_state(old, new):
+            raise _written_by_another()
 
     def sort_in_batches(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
         """Sort in short runs that are merged lazily; one long `sorted` would hold the GIL and block casts."""

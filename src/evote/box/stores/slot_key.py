@@ -130,7 +130,7 @@ class SlotKeyFiles:
         """Write the next key (a fresh one by default); the current key stays until `settle`."""
         key = key or SlotKey.generate()
         for path in _paths(self._folders, _NEXT):
-            _write(path, key)
+            write_durably(path, key.key, mode=0o600)
         return key
 
     def settle(self, mark: bytes) -> None:
@@ -150,7 +150,7 @@ class SlotKeyFiles:
                 if other != key:
                     _erase(path)
             for path in _paths(folders, FILE):
-                _write(path, key)
+                write_durably(path, key.key, mode=0o600)
         for path in _paths(folders, _NEXT):
             _remove(path)
 
@@ -198,10 +198,6 @@ def mark_spare(folder: Location) -> None:
             "{folder} is not a folder; create it first.", folder=printable(folder), check="BOX-15"
         )
     write_durably(folder / SPARE_MARK, b"Spare copies of the slot key; in no backup.\n", mode=0o600)
-
-
-def _write(path: Location, key: SlotKey) -> None:
-    write_durably(path, key.key, mode=0o600)
 
 
 def _read(path: Location) -> SlotKey | None:

@@ -159,11 +159,10 @@ class SqlBox(Database):
             {"digest": ballot.digest, "square": ballot.square, "slot": ballot.slot, "body": ballot.body}
             for ballot in ballots
         ]
-        key_columns = [_PUBLISHED.c.digest]  # any other conflict must raise
+        # Any other conflict must raise.
+        statement = self._insert(_PUBLISHED).on_conflict_do_nothing(index_elements=[_PUBLISHED.c.digest])
         with self.transaction() as connection:
-            connection.execute(
-                self._insert(_PUBLISHED).on_conflict_do_nothing(index_elements=key_columns), rows
-            )
+            connection.execute(statement, rows)
 
     def turn(self, old: BoxState, new: BoxState, rest: Sequence[SealedBallot]) -> bool:
         with self.transaction() as connection:
@@ -172,19 +171,17 @@ class SqlBox(Database):
             rows = [_sealed_values(ballot) for ballot in sorted(rest, key=lambda ballot: ballot.key)]
             if connection.engine.driver == "psycopg":
                 replace_rows(connection, _SEALED, rows)
-                return True
-            connection.execute(delete(_SEALED))
-            if rows:
-                connection.execute(insert(_SEALED), rows)
+            else:
+                connection.execute(delete(_SEALED))
+                if rows:
+                    connection.execute(insert(_SEALED), rows)
             return True
 
     # Published ballots
 
     def published(self, digest: bytes) -> PublishedBallot | None:
         row = self.first_row(select(_PUBLISHED).where(_PUBLISHED.c.digest == digest))
-        return (
-            PublishedBallot(bytes(row.digest), bytes(row.square), row.slot, bytes(row.body)) if row else None
-        )
+        return PublishedBallot(digest, bytes(row.square), row.slot, bytes(row.body)) if row else None
 
     def digests(self) -> Iterator[bytes]:
         return (bytes(row.digest) for row in self._paged(_PUBLISHED.c.digest))

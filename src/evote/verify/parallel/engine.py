@@ -116,20 +116,9 @@ def verify_part(part: LogPart, election: PublicElection | None = None) -> PartRe
     try:
         election = election or read_election(part.source, part.election)
         auditor = BallotAuditor(election)
-        error = _feed_ballots(part, auditor)
     except REFUSALS as failure:  # this worker sees a different record
         return PartResult(error=_as_plain_error(failure, paths.SEAL))
-    auditor.finish()
-    tallies = {
-        unit: (dict(tally.weights), tuple(map(election.key.ciphertext_bytes, tally.products)))
-        for unit, tally in auditor.tallies.items()
-        if tally.ballots
-    }
-    return PartResult(tuple(auditor.findings), tallies, bytes(auditor.squares), error)
-
-
-def _feed_ballots(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple[()]:
-    """Feed the bundles' ballots to the auditor; return the error that stopped reading, if any."""
+    error: tuple[str, str, Phrase] | tuple[()] = ()
     try:
         for bundle in part.bundles:
             skip = bundle.first % TILE_WIDTH
@@ -137,9 +126,15 @@ def _feed_ballots(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phra
             for index, ballot in enumerate(ballots, bundle.first):
                 if ballot and not part.known:
                     auditor.add(index, ballot)
-    except REFUSALS as failure:
-        return _as_plain_error(failure, "ballots")
-    return ()
+    except REFUSALS as failure:  # the ballots read so far are still verified
+        error = _as_plain_error(failure, "ballots")
+    auditor.finish()
+    tallies = {
+        unit: (dict(tally.weights), tuple(map(election.key.ciphertext_bytes, tally.products)))
+        for unit, tally in auditor.tallies.items()
+        if tally.ballots
+    }
+    return PartResult(tuple(auditor.findings), tallies, bytes(auditor.squares), error)
 
 
 def _as_plain_error(failure: EvoteError, subject: str) -> tuple[str, str, Phrase]:
