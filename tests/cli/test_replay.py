@@ -16,8 +16,7 @@ import pytest
 from evote.board.record_folder import RecordFolder
 from evote.cli.demo import _close_vote
 from evote.demo import synthetic_voters
-from evote.demo.june_2024 import plan_2024
-from evote.demo.synthetic_voters import Plan
+from evote.demo.synthetic_voters import Plan, plan_2024
 from evote.errors import NotEligible, ParameterError, StateError
 from evote.manifest import verify_election
 from evote.manifest.june_2024_figures import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024

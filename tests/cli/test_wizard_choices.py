@@ -24,9 +24,8 @@ from evote.office.setup.folder import create_election_folder
 from evote.phrases import Phrase
 from evote.record.key_share import ShareDestruction
 from evote.wizard import dkg, dkg_steps
-from evote.wizard.ceremony import CeremonySession
+from evote.wizard.ceremony import CeremonySession, show_draft
 from evote.wizard.dealing import deal_guided, hand_over_guided
-from evote.wizard.draft_summary import show_draft
 from evote.wizard.file_transfer import exchange_files, export_to_usb_drive
 from evote.wizard.lots import run_drawings
 from evote.wizard.manual_lots import correction_menu

@@ -24,7 +24,7 @@ from support.waiting import DEADLINE, wait_until
 pytestmark = pytest.mark.e2e
 BALLOTS = 2000
 WITH_TIMEOUT = (
-    "from evote.cli.verify import cluster; cluster._SECONDS = {}; from evote.__main__ import main; main()"
+    "from evote.cli.verify import command; command._SECONDS = {}; from evote.__main__ import main; main()"
 )
 
 

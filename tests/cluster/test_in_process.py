@@ -19,7 +19,7 @@ def cluster(tmp_path, monkeypatch) -> Iterator:
     import dask
     from distributed import LocalCluster
 
-    monkeypatch.setattr("evote.cli.verify.cluster._SECONDS", DEADLINE)
+    monkeypatch.setattr("evote.cli.verify.command._SECONDS", DEADLINE)
     # The worker would take the memory of all tests for its own, and pause.
     options = {
         "n_workers": 1,

@@ -72,17 +72,8 @@ _SECTIONS: Final = {
 """Heading of the help -> command -> its module below `evote.cli` (and its name there, if another), and a summary."""
 _MODULES: Final = {name: home for section in _SECTIONS.values() for name, (home, _) in section.items()}
 _PORTABLE: Final = {
-    *(
-        "verify",
-        "check",
-        "inspect",
-        "selftest",
-        "events",
-        "minutes",
-        "results",
-        "lists print",
-        "board monitor",
-    ),
+    *("verify", "check", "inspect", "selftest", "events", "board monitor"),
+    *("minutes", "results", "lists print"),
     *("attendance check", "attendance check-list", "archive verify", "archive open-roll"),
     *("share", "sign", "tally guided", "tally decrypt", "draw commit", "draw reveal", "draw accept"),
     *(f"ceremony {step}" for step in ("guided", "codes", "check", "join", "expect", "fetch", "open")),

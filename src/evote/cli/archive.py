@@ -88,12 +88,10 @@ def make(
     with progress_bar("Verifying the record first") as progress:
         made, verified = office.archive(out, given, reason=reason, progress=progress)
     say(
-        Phrase(
-            "{path}: {number} file and its contents list.",
-            "{path}: {number} files and their contents list.",
-            len(made.files),
-            path=out,
-        )
+        "{path}: {number} file and its contents list.",
+        "{path}: {number} files and their contents list.",
+        len(made.files),
+        path=out,
     )
     if made.signer == "nobody":
         say("The contents list is not signed: neither the register's key nor the log's is here.")
@@ -140,13 +138,7 @@ def verify(bundle: Path) -> None:
     say_digest(found.digest(), "SHA-256 of the contents list:")
     if wrong:
         raise SystemExit(1)
-    say(
-        Phrase(
-            "{number} file is as it was archived.",
-            "{number} files are as they were archived.",
-            len(found.files),
-        )
-    )
+    say("{number} file is as it was archived.", "{number} files are as they were archived.", len(found.files))
     if found.signer == "nobody":
         say("Nobody signed the contents list: compare its SHA-256 with the one kept separately.")
     if is_folder(bundle):

@@ -28,6 +28,7 @@ from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.phrases import Phrase, printable
+from evote.plurals import voters_in_words
 from evote.record import paths
 from evote.record.attendance import (
     ATTENDANCE_NOTE_HEADER,
@@ -128,12 +129,10 @@ def _print_attendance(
     say_digest(election.id, "Election:")
     if minute:
         say("The register certifies that this voter has voted.")
+    elif present:
+        say("This voter is marked as having voted.")
     else:
-        say(
-            "This voter is marked as having voted."
-            if present
-            else "This voter is not marked as having voted."
-        )
+        say("This voter is not marked as having voted.")
 
 
 @attendance.command(short_help="Write the bureau's attendance list; secret.")
@@ -198,7 +197,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
         say(
             "  {contest}: {voters} on the roll, {marked} marked as having voted",
             contest=contest.id,
-            voters=Phrase("{number} voter", "{number} voters", len(marks)),
+            voters=voters_in_words(len(marks)),
             marked=sum(marks),
         )
 

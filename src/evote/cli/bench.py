@@ -98,6 +98,7 @@ def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progre
         ballots.append(bench.encrypt(number, powers))
         progress("ballots", number + 1, max(sizes))
     ciphertexts = [bench.read(ballot)[0].ciphertext for ballot in ballots[:_SUMMED]]
+    batches = {f"verify_batch_{size}": size for size in sizes}
     tasks: dict[str, Task] = {
         "naive_prove": bench.naive.prove,
         "encrypt_table": partial(bench.encrypt, 1, powers),
@@ -105,7 +106,7 @@ def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progre
         "naive_verify": bench.naive.verify,
         "verify_cast": partial(bench.verify_at_cast, ballots[0]),
         "verify_alone": partial(bench.verify_alone, ballots[0]),
-        **{f"verify_batch_{size}": partial(bench.verify_batch, ballots[:size]) for size in sizes},
+        **{name: partial(bench.verify_batch, ballots[:size]) for name, size in batches.items()},
         "naive_sum": partial(product, ciphertexts, bench.key.square),
         "sum": partial(bench.add_up, ciphertexts),
         "naive_share": partial(bench.decrypt_naively, ciphertexts[0]),
@@ -118,17 +119,12 @@ def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progre
         "encrypt_cold": TimingComparison(least["encrypt_cold"], prove),
         "verify_cast": TimingComparison(least["verify_cast"], verify),
         "verify_alone": TimingComparison(least["verify_alone"], verify),
-        **{name: TimingComparison(least[name] / size, verify) for name, size in _batch_names(sizes).items()},
+        **{name: TimingComparison(least[name] / size, verify) for name, size in batches.items()},
         "sum": TimingComparison(least["sum"] / len(ciphertexts), least["naive_sum"] / len(ciphertexts)),
         "share": TimingComparison(least["share"], least["naive_share"]),
     }
     naive = {"prove": prove, "verify": verify}
     return _Results(figures, naive, table_memory(bench.key), table_seconds, len(ballots[0]))
-
-
-def _batch_names(sizes: tuple[int, ...]) -> dict[str, int]:
-    """Map the name of each batch measurement to its batch size."""
-    return {f"verify_batch_{size}": size for size in sizes}
 
 
 def _print_results(results: _Results, parameters: str, lists: int) -> None:

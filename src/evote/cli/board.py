@@ -16,7 +16,8 @@ from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
-from evote.phrases import Joined, Phrase
+from evote.phrases import Joined
+from evote.plurals import entries_in_words
 from evote.record import paths
 from evote.storage.files import read_bounded
 
@@ -84,23 +85,21 @@ def monitor(place: str, saved: Path, pinned: str) -> None:
         if getattr(answer.__cause__, "check", "") == "BRD-15":
             raise
         raise MonitorFailure("{reason}", reason=answer.message) from answer
-    head = found.current
+    head, entries = found.current, entries_in_words(found.current.size)
     if found.saved is None:
         say(
             "First run: {log} with {entries} is saved in {path}.",
             log=head.origin,
-            entries=Phrase("{number} entry", "{number} entries", head.size),
+            entries=entries,
             path=saved,
         )
         say("Its key: {key}", key=key.to_text())
     else:
-        grown = head.size - found.saved.size
-        entries = Phrase("{number} entry", "{number} entries", head.size)
         say(
             "{log} has only grown: {entries}, {grown} more than before. Saved in {path}.",
             log=head.origin,
             entries=entries,
-            grown=grown,
+            grown=head.size - found.saved.size,
             path=saved,
         )
     say_digest(head.root, "Root, to compare aloud:")

@@ -42,8 +42,7 @@ from evote.record import paths
 from evote.record.key_share import KeyShareFile
 from evote.record.quorum import names_at
 from evote.storage.files import make_folder, read_document
-from evote.wizard.dealing import show_key_fingerprint
-from evote.wizard.dkg_steps import show_dkg_participants
+from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.prompts import confirm
 
 
@@ -216,18 +215,15 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
         make_folder(home)  # before anybody waits for it
 
     def save(file: KeyShareFile) -> Path:
-        say(
-            "Written for {who}: {path}",
-            who=file.header.name,
-            path=(path := write_share(file, home or Path())),
-        )
+        path = write_share(file, home or Path())
+        say("Written for {who}: {path}", who=file.header.name, path=path)
         return path
 
     agree = str if yes else dkg.confirm_attempt_fingerprint
     finished = dkg_steps.join_dkg(
         directory, transport, DkgParticipant(invitation, me), code, agree=agree, save=save
     )
-    dkg.show_key_fingerprint(finished.keys.digest())
+    dkg.show_generated_key(finished.keys)
 
 
 def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:

@@ -177,11 +177,8 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
     )
     lines += [detail for detail in known if detail.values["value"]]
     if verdict.overdue:
-        return (
-            {**verdict.to_dict(), "unchecked": verdict.presence_sentence, "verified": None},
-            lines,
-            Unchecked.exit_code,
-        )
+        answer = {**verdict.to_dict(), "unchecked": verdict.presence_sentence, "verified": None}
+        return answer, lines, Unchecked.exit_code
     return verdict.to_dict(), lines, 0 if verdict else 1
 
 

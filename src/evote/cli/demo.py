@@ -25,9 +25,8 @@ from evote.cli.terminal.i18n import Unchecked, language_in_use, translated
 from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.report_format import print_steps
 from evote.demo import scripted_bureau
-from evote.demo.june_2024 import plan_2024
 from evote.demo.scripted_bureau import plan_answers, plan_voters
-from evote.demo.synthetic_voters import Plan, cast_all
+from evote.demo.synthetic_voters import Plan, cast_all, plan_2024
 from evote.documents.outcome_text import describe_verdict
 from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
 from evote.documents.record_data import read_record
@@ -305,12 +304,11 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
                 contest=contest.id,
                 subject=contest.id,
             )
-    matches = Phrase(
+    say(
         "   The count matches what the synthetic voters chose.",
         "   All {number} counts match what the synthetic voters chose.",
         len(draft.contests),
     )
-    say(matches)
 
 
 def _print_replay(manifest: Manifest, outcome: Outcome) -> None:

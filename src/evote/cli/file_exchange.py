@@ -10,7 +10,6 @@ import click
 from evote.cli.terminal.console import say
 from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument
 from evote.office.office import Office
-from evote.phrases import Phrase
 from evote.wizard.file_transfer import show_collected
 
 medium_argument = click.argument("folder", metavar="FOLDER", type=FOLDER_PATH)
@@ -28,13 +27,11 @@ def export(directory: Path, folder: Path) -> None:
     """
     done = Office(directory).export(folder)
     say(
-        Phrase(
-            "{folder} holds {number} file of the election, {written} of them new or changed.",
-            "{folder} holds {number} files of the election, {written} of them new or changed.",
-            done.files,
-            folder=folder,
-            written=done.written,
-        )
+        "{folder} holds {number} file of the election, {written} of them new or changed.",
+        "{folder} holds {number} files of the election, {written} of them new or changed.",
+        done.files,
+        folder=folder,
+        written=done.written,
     )
     say("None of them is secret. Eject the medium before removing it.")
     say(

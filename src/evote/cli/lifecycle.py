@@ -25,12 +25,7 @@ from evote.cli.terminal.options import (
     signed_option,
     verify_is_election,
 )
-from evote.documents.act_text import (
-    describe_act,
-    describe_hours,
-    describe_minimum,
-    describe_warnings,
-)
+from evote.documents.act_text import describe_act, describe_hours, describe_minimum, describe_warnings
 from evote.documents.question_text import seats_in_words
 from evote.errors import StateError
 from evote.manifest import roll_digest
@@ -42,6 +37,7 @@ from evote.office.setup.checklist import candidate_warnings
 from evote.office.setup.folder import create_from_rehearsal
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
+from evote.plurals import ballots_in_words
 from evote.wizard.prompts import confirm, show_lines
 from evote.wizard.sealing import show_check_list
 
@@ -172,7 +168,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     say(
         "{contests}, {ballots} to cast at most.",
         contests=Phrase("{number} contest", "{number} contests", len(manifest.contests)),
-        ballots=Phrase("{number} ballot", "{number} ballots", most),
+        ballots=ballots_in_words(most),
     )
     show_lines(describe_hours(manifest))
     show_lines(describe_minimum(manifest))

@@ -16,7 +16,7 @@ from evote.manifest import roll_digest
 from evote.manifest.anonymity import ballots_to_cast
 from evote.office.office import Office
 from evote.office.setup.folder import roll_commitments
-from evote.phrases import Phrase
+from evote.plurals import ballots_in_words, voters_in_words
 
 
 @click.group(cls=OrderedGroup)
@@ -39,13 +39,8 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
     sealed = ElectionFolder(directory).is_sealed
     counted = Office(directory, actor).import_roll(voters)
     commitments = roll_commitments(directory)
-    say(
-        "{voters} imported, {ballots} to cast.",
-        voters=Phrase("{number} voter", "{number} voters", counted.voters),
-        ballots=Phrase(
-            "{number} ballot", "{number} ballots", ballots_to_cast(read_draft(directory), commitments)
-        ),
-    )
+    ballots = ballots_in_words(ballots_to_cast(read_draft(directory), commitments))
+    say("{voters} imported, {ballots} to cast.", voters=voters_in_words(counted.voters), ballots=ballots)
     say_digest(roll_digest(commitments), "Digest of the roll:")
     if sealed:
         say(
@@ -70,21 +65,12 @@ def show(directory: Path, *, as_json: bool) -> None:
     digest = roll_digest(commitments)
     if as_json:
         units = [
-            {
-                "unit": commitment.unit,
-                "voters": commitment.voters,
-                "weight": commitment.weight,
-                "root": commitment.root.hex(),
-            }
-            for commitment in commitments
+            {"unit": unit.unit, "voters": unit.voters, "weight": unit.weight, "root": unit.root.hex()}
+            for unit in commitments
         ]
         say_json({"digest": digest.hex(), "units": units})
         return
-    for commitment in commitments:
-        say(
-            "{unit}: {voters}, total weight {weight}",
-            unit=commitment.unit,
-            voters=Phrase("{number} voter", "{number} voters", commitment.voters),
-            weight=commitment.weight,
-        )
+    for unit in commitments:
+        voters = voters_in_words(unit.voters)
+        say("{unit}: {voters}, total weight {weight}", unit=unit.unit, voters=voters, weight=unit.weight)
     say_digest(digest, "Digest of the roll:")

@@ -152,14 +152,8 @@ def status(directory: Path, *, as_json: bool) -> None:
     if as_json:
         state |= {"handover": [file.header.trustee for file in left.values()]} if left else {}
         waits = [{"kind": wait.kind, "missing": wait.missing} for wait in agenda.waits]
-        say_json(
-            {
-                **state,
-                "waits": waits,
-                "next": str(agenda.command),
-                "session": str(agenda.session or agenda.command),
-            }
-        )
+        commands = {"next": str(agenda.command), "session": str(agenda.session or agenda.command)}
+        say_json({**state, "waits": waits, **commands})
     else:
         _say_state(state)
         remind_of_handover(left)

@@ -16,10 +16,7 @@ from evote.ballot.qr import draw_qr, verify_qr_options
 from evote.box import BallotBox, Phase
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import (
-    FILE_PATH,
-    folder_argument,
-)
+from evote.cli.terminal.options import FILE_PATH, folder_argument
 from evote.cli.terminal.secret_input import ask_without_echo
 from evote.documents.question_text import how_to_vote, option_label
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
@@ -83,14 +80,8 @@ def vote(
         verify_qr_options(qr_file.name, host)  # before anything is marked
     with BallotBox.open(directory) as box:
         box.publish()  # any ballots that are due
-        if (
-            ballot_file
-            and exists(ballot_file)
-            and (cast := _receipt_of_saved_ballot(box, ballot_file, contest))
-        ):
-            ballot, receipt = cast
-        else:
-            ballot, receipt = _cast(box, voter, contest, choice, ballot_file)
+        saved = ballot_file and exists(ballot_file) and _receipt_of_saved_ballot(box, ballot_file, contest)
+        ballot, receipt = saved or _cast(box, voter, contest, choice, ballot_file)
         replace(ballot, election=box.public).check_receipt(receipt)  # with any amendment made meanwhile
     lines = (
         Phrase("Your ballot is in the box. The receipt is checked: keep it."),
@@ -195,11 +186,8 @@ def _ask_answers(contest: QuestionContest) -> Choice:
     for question in contest.questions:
         say("{text}", text=question.title)
         for option in question.options:
-            say(
-                "  {id}: {name}",
-                id=option.id,
-                name=option.name if question.strike else option_label(option),
-            )
+            name = option.name if question.strike else option_label(option)
+            say("  {id}: {name}", id=option.id, name=name)
             for place, candidate in enumerate(option.candidates if question.strike else (), 1):
                 say("    {place}. {name}", place=place, name=candidate.name)
         say(how_to_vote(question))

@@ -8,10 +8,9 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.demo.june_2024 import plan_2024
     from evote.demo.scripted_bureau import QUORUM, RandomSource, hold_ceremony, hold_tally, plan_answers
     from evote.demo.synthetic_voters import Plan as VotingPlan
-    from evote.demo.synthetic_voters import cast_all
+    from evote.demo.synthetic_voters import cast_all, plan_2024
     from evote.demo.timings import (
         Bench,
         NaiveMethod,

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import as_completed
 from dataclasses import dataclass, field
 from functools import lru_cache
@@ -14,8 +14,10 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
+from evote.manifest import Draft
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.contests import AnyContest
+from evote.manifest.june_2024_figures import VOTERS, Turnout, turnout_2024
 from evote.manifest.questions import Answer, Question
 from evote.verify import Engine
 from evote.verify.log_audit import Progress
@@ -139,3 +141,43 @@ def _cast_ballots(box: BallotBox, voters: Sequence[VoterChoices]) -> tuple[int, 
             ballot.check_receipt(receipt)
             ballots, reference = ballots + 1, str(receipt.reference)
     return ballots, reference
+
+
+Shuffle = Callable[[list[str]], None]
+
+
+def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
+    """Plan votes that add up to the results of the hospital doctors' election of June 2024.
+
+    Args:
+        draft: From `replay_2024`.
+        voters: The number of voters, or None for the 2024 figure.
+        shuffle: Randomises who votes when and for what, without changing the totals.
+
+    Raises:
+        ParameterError: There are too few voters, or more than in 2024.
+    """
+    turnout = turnout_2024(VOTERS if voters is None else voters)
+    remaining = {contest.id: _shuffled_choices(contest, turnout, shuffle) for contest in draft.contests}
+    ids = [str(FIRST_VOTER + number) for number in range(sum(group.electors for group in turnout.groups))]
+    shuffle(ids)
+    choices: dict[str, dict[str, str]] = {}
+    absent: dict[str, tuple[str, ...]] = {}
+    for group in turnout.groups:
+        for number in range(group.electors):
+            if number < group.voters:
+                choices[ids.pop()] = {contest: remaining[contest].pop() for contest in group.contests}
+            else:
+                absent[ids.pop()] = group.contests
+    arrivals = list(choices)
+    shuffle(arrivals)
+    return Plan({voter: choices[voter] for voter in arrivals}, absent)
+
+
+def _shuffled_choices(contest: AnyContest, turnout: Turnout, shuffle: Shuffle) -> list[str]:
+    """Return the choices of a contest in a random order."""
+    options = ("blank", *contest.questions[0].ids)
+    counts = zip(options, turnout.counts[contest.id], strict=True)
+    stack = [option for option, count in counts for _ in range(count)]
+    shuffle(stack)
+    return stack

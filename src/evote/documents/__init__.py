@@ -15,6 +15,7 @@ from evote.lazy_imports import lazy_exports
 if TYPE_CHECKING:
     from evote.documents.bureau_text import describe_quorum
     from evote.documents.fonts import missing_fonts
+    from evote.documents.formatting import rounded_percent
     from evote.documents.outcome_text import (
         decision_thresholds,
         describe_candidate_tie,
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
         valid_votes_label,
         winning_options,
     )
-    from evote.documents.percent import rounded_percent
     from evote.documents.question_text import (
         contest_name,
         describe_affiliation,

@@ -13,6 +13,7 @@ from evote.documents.question_text import (
     describe_question,
     join_sentences,
     option_label,
+    seats_in_words,
 )
 from evote.documents.record_data import ContestResult, read_contest_result
 from evote.documents.works_council import describe_mandates
@@ -23,6 +24,7 @@ from evote.manifest.candidate_checks import namesake_warnings
 from evote.manifest.contests import AnyContest
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
+from evote.plurals import ballots_in_words
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.amendments import (
     Amendment,
@@ -114,12 +116,8 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
             yield Phrase("  {line}", line=line)
     for asked in manifest.contests:
         if isinstance(asked, QuestionContest):
-            voters = manifest.voters_of(asked.id)
-            yield Phrase(
-                "{contest}; voters on the roll: {voters}.",
-                contest=contest_name(manifest, asked.id),
-                voters=voters,
-            )
+            name, voters = contest_name(manifest, asked.id), manifest.voters_of(asked.id)
+            yield Phrase("{contest}; voters on the roll: {voters}.", contest=name, voters=voters)
             yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
     yield from describe_warnings(namesake_warnings(manifest.questions))
     yield from describe_minimum(manifest)
@@ -153,7 +151,7 @@ def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
 
 def describe_minimum(manifest: Manifest) -> Lines:
     """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
-    least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
+    least = ballots_in_words(manifest.counting.minimum)
     held = [contest for contest in manifest.contests if contest.has_candidates]
     small = [contest_name(manifest, contest.id) for contest in held if contest.accept_small]
     if len(small) < len(held):
@@ -174,18 +172,13 @@ def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contes
         if isinstance(contest, Contest):
             groups.setdefault(contest.lists, []).append(contest)
     for lists, found in groups.items():
-        yield (
-            found,
-            [
-                Phrase(
-                    "{place}. {list}: {candidates}",
-                    place=place,
-                    list=party.name,
-                    candidates=", ".join(candidate.name for candidate in party.candidates),
-                )
-                for place, party in enumerate(lists, 1)
-            ],
-        )
+        lines = []
+        for place, party in enumerate(lists, 1):
+            names = ", ".join(candidate.name for candidate in party.candidates)
+            lines.append(
+                Phrase("{place}. {list}: {candidates}", place=place, list=party.name, candidates=names)
+            )
+        yield found, lines
 
 
 def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
@@ -233,7 +226,7 @@ def _describe_seats(name: str, counted: ContestResult, outcome: SeatsRecord) -> 
             "{list}: {votes}, {seats}",
             list=party.name,
             votes=Phrase("{number} vote", "{number} votes", won.votes),
-            seats=Phrase("{number} seat", "{number} seats", won.seats),
+            seats=seats_in_words(won.seats),
         )
         for party, won in counted.questions[0].lists
     ]

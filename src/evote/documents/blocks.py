@@ -262,3 +262,8 @@ def fingerprint_table(caption: Phrase, *digests: tuple[Phrase, bytes]) -> Table:
     """Return a table of labelled digests."""
     columns = (Column(Phrase("Fingerprint of")), Column(Phrase("SHA-256, in groups of four"), width=1))
     return Table(caption, columns, [(label, Fingerprint(digest)) for label, digest in digests])
+
+
+def number_columns(*titles: Phrase) -> tuple[Column, ...]:
+    """Return table columns that are aligned for figures."""
+    return tuple(Column(title, number=True) for title in titles)

@@ -24,6 +24,7 @@ from evote.documents.blocks import (
     Section,
     Table,
     ZoneName,
+    number_columns,
     prose,
 )
 from evote.documents.question_minutes import text_blocks
@@ -78,8 +79,7 @@ def _first_page(election: PublicElection, contests: Sequence[AnyContest]) -> Ite
         (
             Column(Phrase("Contest"), width=3),
             Column(Phrase("College"), width=2),
-            Column(Phrase("Lists or choices"), number=True),
-            Column(Phrase("Seats"), number=True),
+            *number_columns(Phrase("Lists or choices"), Phrase("Seats")),
         ),
         tuple(
             (question.title, contest.college, len(question.options), _seats_cell(question))

@@ -9,15 +9,14 @@ Spec: DOC-9
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from fractions import Fraction
 from typing import Final
 
 from evote.documents.blocks import DateTime
-from evote.documents.formatting import LocaleFormatter
+from evote.documents.formatting import LocaleFormatter, rounded_percent
 from evote.documents.minutes import cautions
 from evote.documents.outcome_text import quorum_needed
-from evote.documents.percent import rounded_percent
 from evote.documents.question_text import describe_second_round
 from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
 from evote.documents.short_lists import describe_short_lists, has_no_candidate_left
@@ -61,7 +60,7 @@ def cerfa_csv(reading: RecordContents) -> bytes:
     rows += [
         (translate("fr", caution.stamp), translate("fr", caution.sentence)) for caution in cautions(reading)
     ]
-    rows += [(translate("fr", line),) for line in describe_second_round(manifest)]
+    rows += _french_rows(describe_second_round(manifest))
     rows.append(("Fuseau horaire", translate("fr", zone_in_words(display_zone()))))
     for counted, each in found:
         rows += [(), ("Scrutin", each.question.title), ("Collège", counted.contest.college)]
@@ -73,12 +72,14 @@ def cerfa_csv(reading: RecordContents) -> bytes:
         rows += (
             _figure_rows(counted, each) if counted.contest.has_candidates else _rows_without_candidates(each)
         )
-        rows += [
-            (translate("fr", line),)
-            for line in describe_mandates(manifest, reading.outcomes, counted.contest.id)
-        ]
+        rows += _french_rows(describe_mandates(manifest, reading.outcomes, counted.contest.id))
     rows += _audience_rows(reading)
     return write_table(rows, separator=";", mark=True)
+
+
+def _french_rows(sentences: Iterable[Phrase]) -> list[_Row]:
+    """Return a row for each sentence, in French."""
+    return [(translate("fr", sentence),) for sentence in sentences]
 
 
 def _rows_without_candidates(result: QuestionResult) -> Iterator[_Row]:
@@ -93,11 +94,8 @@ def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
     audience = union_audience(manifest, reading.outcomes)
     if audience is None:
         return
-    yield from (
-        (),
-        (translate("fr", audience_title()),),
-        (translate("fr", describe_audience_basis(manifest, audience)),),
-    )
+    yield ()
+    yield from _french_rows([audience_title(), describe_audience_basis(manifest, audience)])
     if audience.valid:
         yield (
             "Organisation syndicale", "Suffrages", "Audience (%)", "Au moins 10 %", "Poids (%)",
@@ -153,18 +151,15 @@ def _figure_rows(contest: ContestResult, result: QuestionResult) -> Iterator[_Ro
         yield from _candidate_rows(result, index)
     if not outcome.quorum:
         yield (translate("fr", Phrase("The quorum is not reached: no seats are allocated.")),)
-    yield from ((translate("fr", line),) for line in describe_short_lists(result))
+    yield from _french_rows(describe_short_lists(result))
 
 
 def _average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
     for claim in step.claims:
         if claim.list == result.question.ids[index]:
             return _decimal(Fraction(claim.numerator, claim.denominator))
-    return (
-        translate("fr", Phrase("no candidate left"))
-        if has_no_candidate_left(result, index, step.seat)
-        else ""
-    )
+    exhausted = has_no_candidate_left(result, index, step.seat)
+    return translate("fr", Phrase("no candidate left")) if exhausted else ""
 
 
 def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
@@ -188,9 +183,8 @@ def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
 
 
 def _affiliation_cell(party: Option) -> str:
-    if (
-        not party.unions
-    ):  # a list that declares no affiliation has its own name there, which is mostly a union's
+    # A list that declares no affiliation has its own name there, which is mostly a union's.
+    if not party.unions:
         return "" if _NO_UNION.search(" ".join(plain_words(party.affiliation))) else party.affiliation
     parts = sum(union.parts for union in party.unions)
     return ", ".join(

@@ -83,10 +83,8 @@ def _blocks_without_candidates(counted: ContestResult) -> Iterator[Block]:
 
 def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterator[Section]:
     """Yield a section for each question; a single vote for lists has one for each of its steps."""
-    questions, twice = (
-        counted.questions,
-        describe_double_mandates(reading.election.manifest, reading.outcomes, counted.contest.id),
-    )
+    questions = counted.questions
+    twice = describe_double_mandates(reading.election.manifest, reading.outcomes, counted.contest.id)
     mandates = [
         *map(Paragraph, describe_passed_over(counted.contest, counted.outcome)),
         *(Paragraph(sentence, kind="warning") for sentence in twice),

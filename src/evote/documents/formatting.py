@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Localised formatting of numbers, fractions, dates, times and fingerprints.
 
-Spec: DOC-2
+Spec: DOC-2, SEA-21
 """
 
 from __future__ import annotations
 
 import fractions
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
 from decimal import Decimal
@@ -24,7 +25,6 @@ from evote.documents.blocks import (
     TimeRange,
     ZoneName,
 )
-from evote.documents.percent import rounded_percent
 from evote.languages import MONTHS, Language, translate, zone_in_words
 from evote.phrases import Phrase
 
@@ -93,8 +93,7 @@ class LocaleFormatter:
             case ZoneName():
                 return self.write(zone_in_words(self.zone))
             case Fingerprint():
-                text = value.digest.hex()
-                return " ".join(text[start : start + 4] for start in range(0, len(text), 4))
+                return value.digest.hex(" ", -2)
         return str(value)
 
     def _filled(self, phrase: Phrase) -> Phrase:
@@ -156,3 +155,28 @@ class LocaleFormatter:
         if len(offsets) > 1:  # the clocks change
             return f"{since}\u00a0{start.tzname()} – {until}\u00a0{end.tzname()}"
         return f"{since} – {until}"
+
+
+THRESHOLDS: Final = tuple(fractions.Fraction(percent, 100) for percent in (0, 10, 30, 50, 100))
+
+
+def rounded_percent(
+    share: fractions.Fraction, thresholds: Iterable[fractions.Fraction] = (), *, places: int = 2
+) -> Decimal:
+    """Return a share in percent, rounded half up, with more decimals where fewer would mislead: 9.999, not 10.00.
+
+    Args:
+        thresholds: Besides 0, 10, 30, 50 and 100 %, such as a question's majority and quorum.
+        places: The fewest decimals.
+
+    Spec: SEA-21
+    """
+    others = [threshold for threshold in (*THRESHOLDS, *thresholds) if threshold != share]
+    while True:
+        scale = 10 ** (places + 2)
+        digits = (2 * share * scale + 1) // 2
+        if all(
+            (fractions.Fraction(digits, scale) - threshold) * (share - threshold) > 0 for threshold in others
+        ):
+            return Decimal(f"{digits}e-{places}")
+        places += 1

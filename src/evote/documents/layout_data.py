@@ -28,6 +28,7 @@ from evote.documents.blocks import (
     Table,
     TimeRange,
     TurnoutByDay,
+    number_columns,
 )
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.seat_chart import MAX_CHART_SEATS, MAX_WEDGES, WIDTH, lay_out_seats, lay_out_wedges
@@ -107,13 +108,8 @@ class _Composer:
             case Paragraph():
                 return {"type": block.kind, "text": self.write(block.text)}
             case Items():
-                return {
-                    "type": "items",
-                    "items": [
-                        {"text": self.write(list_id.text), "command": list_id.command}
-                        for list_id in block.items
-                    ],
-                }
+                items = [{"text": self.write(item.text), "command": item.command} for item in block.items]
+                return {"type": "items", "items": items}
             case BarChart():
                 return self.bars(block)
             case SeatChart():
@@ -121,13 +117,11 @@ class _Composer:
             case BlankLines():
                 return {"type": "space", "lines": block.lines}
             case Signatures():
-                return {
-                    "type": "signatures",
-                    "places": [
-                        {"name": name, "role": self.write(role), "state": self.write(state)}
-                        for name, role, state in block.places
-                    ],
-                }
+                places = [
+                    {"name": name, "role": self.write(role), "state": self.write(state)}
+                    for name, role, state in block.places
+                ]
+                return {"type": "signatures", "places": places}
 
     def table(self, table: Table) -> LayoutData:
         return {
@@ -143,11 +137,7 @@ class _Composer:
         }
 
     def days(self, turnout: TurnoutByDay) -> list[LayoutData]:
-        columns = (
-            Column(Phrase("Hours"), width=1),
-            Column(Phrase("Voters"), number=True),
-            Column(Phrase("So far"), number=True),
-        )
+        columns = (Column(Phrase("Hours"), width=1), *number_columns(Phrase("Voters"), Phrase("So far")))
         days: dict[str, list[tuple[Cell, ...]]] = {}
         so_far = 0
         for cell in turnout.cells:

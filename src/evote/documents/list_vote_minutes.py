@@ -23,6 +23,7 @@ from evote.documents.blocks import (
     Strong,
     Table,
     exact_votes,
+    number_columns,
     prose,
 )
 from evote.documents.labels import STRIKE_OUT_RULES, comma_separated
@@ -67,7 +68,7 @@ def _strike_out_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Bloc
         Phrase("Candidates"),
         Phrase("Mean"),
     )
-    columns = (Column(Phrase("List"), width=1), *(Column(title, number=True) for title in figures))
+    columns = (Column(Phrase("List"), width=1), *number_columns(*figures))
     yield Table(Phrase("Mean votes of each list"), columns, means)
     yield Paragraph(STRIKE_OUT_RULES[rule.struck])
     yield from (_candidates_table(result, index) for index in range(len(result.lists)))
@@ -87,11 +88,7 @@ def _candidates_table(result: QuestionResult, index: int) -> Table:
         for place, (candidate, struck) in enumerate(zip(party.candidates, result.struck(index), strict=True))
     ]
     figures = (Phrase("Strike-outs"), Phrase("Votes"), Phrase("A tenth or more"), Phrase("Final rank"))
-    columns = (
-        Column(Phrase("No.")),
-        Column(Phrase("Candidate"), width=1),
-        *(Column(title, number=True) for title in figures),
-    )
+    columns = (Column(Phrase("No.")), Column(Phrase("Candidate"), width=1), *number_columns(*figures))
     return Table(Phrase("Candidates of list {list}", list=result.name_of(party.id)), columns, rows)
 
 
@@ -116,8 +113,7 @@ def _vote_blocks(result: QuestionResult) -> Iterator[Block]:
         Column(Phrase("No.")),
         Column(Phrase("List"), width=1),
         Column(Phrase("Ballots") if result.question.strike else Phrase("Votes"), number=True),
-        Column(Phrase("Exact share"), number=True),
-        Column(Phrase("Percentage"), number=True),
+        *number_columns(Phrase("Exact share"), Phrase("Percentage")),
     )
     in_order = Phrase("Votes for each list, in the sealed order of the lists")
     yield Table(_title(result) if result.question.strike else in_order, columns, rows, total=True)
@@ -165,11 +161,7 @@ def _union_blocks(result: QuestionResult) -> Iterator[Block]:
         )
     if shared := result.question.shared_affiliations:
         yield prose("Separate lists of one affiliation are not added up: {unions}.", unions=", ".join(shared))
-    columns = (
-        Column(Phrase("Union"), width=1),
-        Column(Phrase("Votes"), number=True),
-        Column(Phrase("Percentage"), number=True),
-    )
+    columns = (Column(Phrase("Union"), width=1), *number_columns(Phrase("Votes"), Phrase("Percentage")))
     found = votes_of_unions(list(zip(result.outcome.votes, union_parts(result.question), strict=True)))
     rows = tuple(
         (

@@ -22,6 +22,7 @@ from evote.documents.blocks import (
     Table,
     exact_votes,
     fingerprint_table,
+    number_columns,
 )
 from evote.documents.contest_minutes import contest_chapter, turnout
 from evote.documents.operations_minutes import operations_chapter
@@ -133,12 +134,14 @@ def _contests_table(reading: RecordContents) -> Table:
         Phrase("All contests"),
         (
             Column(Phrase("Contest"), width=1),
-            Column(Phrase("Registered"), number=True),
-            Column(Phrase("Voters"), number=True),
-            Column(Phrase("Turnout"), number=True),
-            Column(Phrase("Blank"), number=True),
-            Column(Phrase("Valid votes"), number=True),
-            Column(Phrase("Seats filled"), number=True),
+            *number_columns(
+                Phrase("Registered"),
+                Phrase("Voters"),
+                Phrase("Turnout"),
+                Phrase("Blank"),
+                Phrase("Valid votes"),
+                Phrase("Seats filled"),
+            ),
         ),
         tuple(_contest_row(reading, counted) for counted in reading.contests),
     )
@@ -232,7 +235,7 @@ def _audience_blocks(reading: RecordContents) -> Iterator[Block]:
             Phrase("Over 30%"),
             Phrase("Over 50%"),
         )
-        columns = (Column(Phrase("Union"), width=1), *(Column(title, number=True) for title in titles))
+        columns = (Column(Phrase("Union"), width=1), *number_columns(*titles))
         yield Table(audience_title(), columns, [_union_row(union) for union in audience.unions])
     if audience.valid or audience.withheld:
         yield Paragraph(describe_audience_basis(manifest, audience))

@@ -59,11 +59,9 @@ def valid_votes_label(question: Question) -> Phrase:
     """Return the label for `outcome.votes_cast`: "Valid votes", and whether empty ballots or abstentions count."""
     if not question.least:
         return Phrase("Valid votes, including empty ballots")
-    return (
-        Phrase("Valid votes, including abstentions")
-        if _counts_abstentions(question)
-        else Phrase("Valid votes")
-    )
+    if _counts_abstentions(question):
+        return Phrase("Valid votes, including abstentions")
+    return Phrase("Valid votes")
 
 
 def describe_valid_votes(question: Question) -> Iterator[Phrase]:

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator
 from fractions import Fraction
 from typing import Final
 
+from evote.documents.formatting import rounded_percent
 from evote.documents.labels import STRIKE_OUT_RULES
-from evote.documents.percent import rounded_percent
 from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule
 from evote.manifest.candidate_checks import is_second_round
 from evote.manifest.questions import HALF
@@ -89,11 +89,9 @@ def elects_pairs(question: Question) -> bool:
 def describe_seats(question: Question, number: int | None = None) -> Phrase:
     """Return "3 seats" or "3 pairs", as fits the question; `number` defaults to all that it fills."""
     number = question.seats if number is None else number
-    return (
-        Phrase("{number} pair", "{number} pairs", number)
-        if elects_pairs(question)
-        else seats_in_words(number)
-    )
+    if elects_pairs(question):
+        return Phrase("{number} pair", "{number} pairs", number)
+    return seats_in_words(number)
 
 
 def option_label(option: Option) -> Phrase | str:
@@ -141,11 +139,9 @@ def how_to_vote(question: Question) -> Phrase:
         number = Phrase("one") if most == 1 else Phrase("exactly {most}", most=most)
     else:
         number = Phrase("from {least} to {most}", least=least, most=most)
-    return (
-        Phrase("Choose {number}, or vote blank.", number=number)
-        if question.blank
-        else Phrase("Choose {number}.", number=number)
-    )
+    if question.blank:
+        return Phrase("Choose {number}, or vote blank.", number=number)
+    return Phrase("Choose {number}.", number=number)
 
 
 def describe_winning_rule(question: Question) -> Iterator[Phrase]:

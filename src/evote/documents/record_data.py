@@ -63,11 +63,9 @@ class QuestionResult:
 
     def struck(self, index: int) -> tuple[int, ...]:
         """Return how often each candidate of the list at `index` (from 0) was struck out."""
-        return (
-            self.outcome.struck[index]
-            if self.outcome.struck
-            else (0,) * len(self.question.options[index].candidates)
-        )
+        if self.outcome.struck:
+            return self.outcome.struck[index]
+        return (0,) * len(self.question.options[index].candidates)
 
     def order(self, index: int) -> tuple[int, ...]:
         """Return the positions (from 0) of a list's candidates, in the order in which they take seats (SEA-14)."""

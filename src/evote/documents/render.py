@@ -5,14 +5,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
+
+from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from evote.board.record_folder import ElectionFolder
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.cerfa import cerfa_csv
 from evote.documents.fonts import missing_fonts
 from evote.documents.formatting import LocaleFormatter
-from evote.documents.html import render_html
 from evote.documents.layout_data import LayoutData, compose
 from evote.documents.minutes import minutes_printout
 from evote.documents.pdf import render_pdf, render_png
@@ -142,3 +144,32 @@ def render_minutes(reading: RecordContents, form: str, language: Language | None
     """Return the minutes as «html» or «pdf», by default in the election's first language."""
     wording = LocaleFormatter(language or reading.election.manifest.languages[0], display_zone())
     return render(compose(minutes_printout(reading), wording), form, "minutes")[0][1]
+
+
+@cache
+def _template() -> Template:
+    environment = Environment(
+        loader=PackageLoader("evote.documents"),
+        autoescape=True,
+        undefined=StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+    )
+    environment.filters["css"] = css_text
+    return environment.get_template("document.html.jinja")
+
+
+def css_text(text: str) -> str:
+    """Escape everything but ASCII letters and digits, for use in a CSS string."""
+    return "".join(
+        character if character.isascii() and character.isalnum() else f"\\{ord(character):06x}"
+        for character in text
+    )
+
+
+def render_html(document: LayoutData) -> bytes:
+    """Render the output of `compose` as UTF-8 HTML, escaping all text.
+
+    Spec: DOC-3
+    """
+    return _template().render(document).encode()

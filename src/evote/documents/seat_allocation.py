@@ -20,10 +20,11 @@ from evote.documents.blocks import (
     Ratio,
     Strong,
     Table,
+    number_columns,
     prose,
 )
 from evote.documents.labels import DECISIONS, METHOD_NAMES, comma_separated, display_name
-from evote.documents.question_text import join_sentences
+from evote.documents.question_text import join_sentences, seats_in_words
 from evote.documents.record_data import QuestionResult
 from evote.documents.short_lists import describe_short_lists, has_no_candidate_left
 from evote.manifest import Drawing, SeatsRule
@@ -44,7 +45,7 @@ def seat_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
     yield prose(
         "{seats} to be filled, {method}. The quotient is valid votes divided by seats: {quotient}. "
         "It is never rounded.",
-        seats=Phrase("{number} seat", "{number} seats", rule.seats),
+        seats=seats_in_words(rule.seats),
         method=METHOD_NAMES[rule.method],
         quotient=Ratio(outcome.votes_cast, rule.seats),
     )
@@ -59,38 +60,21 @@ def seat_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
 
 
 def _summary_table(result: QuestionResult) -> Table:
-    rows: list[tuple[Cell, ...]] = [
-        (
-            str(number),
-            party.name,
-            len(party.candidates),
-            outcome.by_quotient,
-            outcome.won - outcome.by_quotient,
-            outcome.won,
-            Strong(outcome.seats),
-        )
-        for number, (party, outcome) in enumerate(result.lists, 1)
+    figures = [
+        (len(party.candidates), got.by_quotient, got.won - got.by_quotient, got.won, got.seats)
+        for party, got in result.lists
     ]
-    lists = [outcome for _, outcome in result.lists]
-    rows.append(
-        (
-            "",
-            Phrase("All lists"),
-            sum(len(party.candidates) for party, _ in result.lists),
-            sum(party.by_quotient for party in lists),
-            sum(party.won - party.by_quotient for party in lists),
-            sum(party.won for party in lists),
-            sum(party.seats for party in lists),
-        )
-    )
+    rows: list[tuple[Cell, ...]] = [
+        (str(number), party.name, *row[:-1], Strong(row[-1]))
+        for number, (party, row) in enumerate(zip(result.question.options, figures, strict=True), 1)
+    ]
+    rows.append(("", Phrase("All lists"), *map(sum, zip(*figures, strict=True))))
     columns = (
         Column(Phrase("No.")),
         Column(Phrase("List"), width=1),
-        Column(Phrase("Candidates"), number=True),
-        Column(Phrase("By quotient"), number=True),
-        Column(Phrase("Added"), number=True),
-        Column(Phrase("Won"), number=True),
-        Column(Phrase("Filled"), number=True),
+        *number_columns(
+            Phrase("Candidates"), Phrase("By quotient"), Phrase("Added"), Phrase("Won"), Phrase("Filled")
+        ),
     )
     return Table(Phrase("Seats of each list"), columns, rows, total=True)
 

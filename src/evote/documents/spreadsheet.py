@@ -11,6 +11,7 @@ from decimal import Decimal
 from fractions import Fraction
 from typing import Final
 
+from evote.documents.formatting import rounded_percent
 from evote.documents.minutes import cautions
 from evote.documents.outcome_text import (
     decision_thresholds,
@@ -18,7 +19,6 @@ from evote.documents.outcome_text import (
     describe_valid_votes,
     describe_verdict,
 )
-from evote.documents.percent import rounded_percent
 from evote.documents.question_text import describe_second_round, join_sentences
 from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
 from evote.documents.works_council import (
@@ -66,9 +66,8 @@ def results_table(reading: RecordContents, language: Language) -> bytes:
         return value if isinstance(value, str | int) else f"{value:f}".replace(".", "," if french else ".")
 
     warning = Joined(" – ", (caution.stamp for caution in cautions(reading)))
-    rows = [row for counted in reading.contests for row in _contest_rows(reading, counted)] + list(
-        _audience_rows(reading)
-    )
+    rows = [row for counted in reading.contests for row in _contest_rows(reading, counted)]
+    rows += _audience_rows(reading)
     lines = ([written((row | {"warning": warning}).get(name, "")) for name in _HEADINGS] for row in rows)
     headings = map(written, _HEADINGS.values())
     return write_table([headings, *lines], separator=";" if french else ",", mark=True, quote=True)

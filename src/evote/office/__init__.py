@@ -15,11 +15,10 @@ if TYPE_CHECKING:
     from evote.office.count.remarks import publishable_remarks, tidy_remarks
     from evote.office.file_exchange import Collected, Exported
     from evote.office.lots.commit_reveal import DrawingTable
-    from evote.office.office import Settings
-    from evote.office.return_types import Archived, CheckList
+    from evote.office.office import Archived, Settings
     from evote.office.setup.age_ranks import Ages as AgeColumn
     from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES, in_drawn_order
-    from evote.office.setup.checklist import CheckItem
+    from evote.office.setup.checklist import CheckItem, CheckList
     from evote.office.setup.first_round_winners import already_elected as reelection_warnings
     from evote.office.setup.first_round_winners import barred as reelection_errors
     from evote.office.setup.first_round_winners import follows_first_round

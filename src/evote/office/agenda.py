@@ -29,7 +29,7 @@ from evote.manifest.model import Draft
 from evote.manifest.validation import undrawn
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.dealing import describe_trustee_change, read_verified_keys
-from evote.office.ceremony.drill import is_drilled, read_drill_progress
+from evote.office.ceremony.drill import is_drilled, position_of, read_drill_progress
 from evote.office.count.remarks import Remarks
 from evote.office.count.ties import open_ties
 from evote.office.lots.commit_reveal import DrawingTable, next_step
@@ -148,7 +148,7 @@ def _phase(folder: ElectionFolder, now: float) -> Phase:
     return Phase.GRACE if phase == Phase.OPEN and now >= folder.election().timetable.closes else phase
 
 
-def _milestones_up_to(last: Milestone) -> frozenset[Milestone]:
+def _reached(last: Milestone) -> frozenset[Milestone]:
     """Return all milestones up to and including `last`."""
     milestones = get_args(Milestone)
     return frozenset(milestones[: milestones.index(last) + 1])
@@ -164,11 +164,9 @@ def _next_step(folder: ElectionFolder, phase: Phase) -> Agenda:
         case Phase.SEALED:
             return _opening_step(folder)
         case Phase.OPEN:
-            return Agenda(
-                "vote", Phrase("evote publish {directory} --watch"), (), _milestones_up_to("opening")
-            )
+            return Agenda("vote", Phrase("evote publish {directory} --watch"), (), _reached("opening"))
         case Phase.GRACE | Phase.CLOSING:
-            return Agenda("close_vote", _CLOSE_COMMAND, (), _milestones_up_to("opening"))
+            return Agenda("close_vote", _CLOSE_COMMAND, (), _reached("opening"))
     return _step_after_closing(folder, ended=phase == Phase.TALLIED)
 
 
@@ -189,11 +187,8 @@ def _setup_step(folder: ElectionFolder) -> Agenda:
         name, question = next(iter(unordered.items()))
         table = DrawingTable(folder.path, question.order_drawing(draft.origin, name))
         text = Phrase("the order of the lists of {contest}, to be drawn", contest=name)
-        found = Agenda(
-            "draw",
-            next_step(folder.path, table),
-            (Wait("lots", text, (), table.subject.contest, table.subject.items),),
-        )
+        wait = Wait("lots", text, (), table.subject.contest, table.subject.items)
+        found = Agenda("draw", next_step(folder.path, table), (wait,))
     return replace(found, done=done | {"roll"})
 
 
@@ -235,13 +230,11 @@ def _opening_step(folder: ElectionFolder) -> Agenda:
     except REFUSALS as error:
         wait = Wait("sealing", Phrase("a new sealing. {reason}", reason=error))
     else:
-        return Agenda("open_vote", Phrase("evote open {directory}"), (), _milestones_up_to("seal"))
+        return Agenda("open_vote", Phrase("evote open {directory}"), (), _reached("seal"))
     with suppress(*REFUSALS):  # the wait names a draft that cannot be read
         if (first := _setup_step(folder)).step != "seal":
             return replace(first, waits=(wait, *first.waits))
-    return Agenda(
-        "seal", Phrase('evote seal {directory} --reason "why"'), (wait,), _milestones_up_to("drill")
-    )
+    return Agenda("seal", Phrase('evote seal {directory} --reason "why"'), (wait,), _reached("drill"))
 
 
 def _step_on_copy(folder: ElectionFolder, phase: Phase) -> Agenda:
@@ -253,21 +246,17 @@ def _step_on_copy(folder: ElectionFolder, phase: Phase) -> Agenda:
     stage = "sealed" if phase == Phase.SEALED else "open"
     verify = Phrase("evote verify {record} --until {stage}", record=record.path, stage=stage)
     wait = Wait("service", Phrase("the office's private folder, which is not here"))
-    return Agenda(
-        "verify", verify, (wait,), _milestones_up_to("seal" if phase == Phase.SEALED else "opening")
-    )
+    return Agenda("verify", verify, (wait,), _reached("seal" if phase == Phase.SEALED else "opening"))
 
 
 def _step_after_closing(folder: ElectionFolder, *, ended: bool) -> Agenda:
     """Return the next step after the closing: cosignatures, decryption, count or verification."""
     record, election = folder.record, folder.election()
     if ended and record.has(paths.CLOSING_CHECKPOINT):
-        return Agenda(
-            "verify", Phrase("evote verify {record}", record=record.path), (), _milestones_up_to("end")
-        )
+        return Agenda("verify", Phrase("evote verify {record}", record=record.path), (), _reached("end"))
     if not record.has(paths.CLOSING_CHECKPOINT):
         wait = Wait("closing", Phrase("the end of the closing, which was interrupted"))
-        return Agenda("close_vote", _CLOSE_COMMAND, (wait,), _milestones_up_to("opening"))
+        return Agenda("close_vote", _CLOSE_COMMAND, (wait,), _reached("opening"))
     found = count_cosignatures(record, election.manifest, paths.CLOSING_CHECKPOINT)
     if not found.complete:
         text = Phrase(
@@ -276,13 +265,11 @@ def _step_after_closing(folder: ElectionFolder, *, ended: bool) -> Agenda:
             found=found.phrase,
             directory=folder.path,
         )
-        return Agenda("close_vote", _CLOSE_COMMAND, (Wait("witnesses", text),), _milestones_up_to("closing"))
+        return Agenda("close_vote", _CLOSE_COMMAND, (Wait("witnesses", text),), _reached("closing"))
     if is_folder(record.path / "shares"):
-        return replace(_count_step(folder, election), done=_milestones_up_to("decryption"))
-    return replace(
-        _decryption_step(folder, election) or _count_step(folder, election),
-        done=_milestones_up_to("witnesses"),
-    )
+        return replace(_count_step(folder, election), done=_reached("decryption"))
+    step = _decryption_step(folder, election) or _count_step(folder, election)
+    return replace(step, done=_reached("witnesses"))
 
 
 def published_sums(record: RecordFolder) -> list[Sum]:
@@ -300,11 +287,8 @@ def _decryption_step(folder: ElectionFolder, election: PublicElection) -> Agenda
     wanted = [unit_sum for unit_sum in sums if needs_opening(unit_sum)]
     given = [member.id for member in keys.trustees if has_posted_shares(folder.path, member.id, wanted)]
     if (wanted or not sums) and (need := describe_need(keys, given)):
-        wait = Wait(
-            "decryption-shares",
-            Phrase("decryption shares: {need}", need=need),
-            _trustees_still_needed(keys, given),
-        )
+        text = Phrase("decryption shares: {need}", need=need)
+        wait = Wait("decryption-shares", text, _trustees_still_needed(keys, given))
         return Agenda("decrypt", Phrase("evote tally decrypt {directory} --share FILE"), (wait,))
     return None
 
@@ -354,10 +338,8 @@ def _with_pending_acts(directory: Location, agenda: Agenda, *, signed: bool) -> 
     """Return the agenda with any proposed acts as its first steps (ACT-8)."""
     folder = ActsFolder(directory)
     names = folder.proposed()
-    if not names or any(
-        wait.kind in ("key", "drill") for wait in agenda.waits
-    ):  # proposed with an earlier key
-        return agenda
+    if not names or any(wait.kind in ("key", "drill") for wait in agenda.waits):
+        return agenda  # any proposal was made with an earlier key
     pending = {}
     for name in names:
         try:
@@ -390,12 +372,5 @@ def _pending_act_step(folder: ActsFolder, name: str, *, signed: bool) -> tuple[W
         command = Phrase("evote sign {directory} --share FILE", directory=folder.directory)
         return Wait("signatures", text, _trustees_still_needed(keys, given)), command
     command = Phrase("evote {command} {directory}", command=office_command(name), directory=folder.directory)
-    return Wait(
-        "act", Phrase("{act}, to be put into force with: {command}", act=what, command=command)
-    ), command
-
-
-def position_of(keys: KeyRecord, trustee: str) -> tuple[int, int]:
-    """Return a trustee's group and member numbers; a substitute has those of the trustee they stand in for."""
-    position, _ = keys.trustee(trustee)
-    return position.group, position.member
+    text = Phrase("{act}, to be put into force with: {command}", act=what, command=command)
+    return Wait("act", text), command

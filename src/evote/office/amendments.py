@@ -63,9 +63,10 @@ def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now
     """
 
     def make(election: PublicElection) -> Change:
-        return ReferenceKeyChange.make(
-            key=_pending_reference_key(ElectionFolder(directory).private, election), cause=cause
-        )
+        path = ElectionFolder(directory).private / NEW_KEY_FILE
+        if not exists(path):
+            save_key(path, NoteSigner.generate(f"{election.manifest.origin}/reference"))
+        return ReferenceKeyChange.make(key=load_key(path, NoteSigner).note_key.to_text(), cause=cause)
 
     return _propose(directory, make, reason, now)
 
@@ -158,14 +159,6 @@ def _verify_amendable(private: Location) -> None:
     if phase not in _AMENDABLE:
         state = Phrase("not sealed yet") if phase == LogPhase.EMPTY else Phrase("ended")
         raise StateError("The election is {state}; there is nothing to amend.", state=state, check="ACT-7")
-
-
-def _pending_reference_key(private: Location, election: PublicElection) -> str:
-    """Return the pending reference key's public text, generating the key if needed."""
-    path = private / NEW_KEY_FILE
-    if not exists(path):
-        save_key(path, NoteSigner.generate(f"{election.manifest.origin}/reference"))
-    return load_key(path, NoteSigner).note_key.to_text()
 
 
 def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool = False) -> Amendment:

@@ -47,11 +47,7 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.location import (
-    Location,
-    is_within,
-    name_below,
-)
+from evote.storage.location import Location, is_within, name_below
 
 _MIRRORED_FOLDERS: Final = ("record", "acts")  # an export removes from these what the office no longer has
 _MERGED_FOLDERS: Final = ("ceremony", DRAWS, INBOX)
@@ -128,9 +124,8 @@ def export_election(directory: Location, folder: Location) -> Exported:
     Spec: EXC-4
     """
     home = ElectionFolder(directory)
-    with (
-        locks.sequencer_lock(home.private) if home.is_office else nullcontext()
-    ):  # never during a publication
+    # The lock keeps the export from running during a publication.
+    with locks.sequencer_lock(home.private) if home.is_office else nullcontext():
         names = list(_exported_names(directory))
         _verify_target(directory, folder)
         _verify_no_damage(directory, folder, names)
@@ -227,9 +222,9 @@ def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -
     for name in (name for name in names if name.startswith("record/")):
         data = read_bounded(directory / name, MAX_FILE_BYTES)
         exported = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
-        is_truncated = (
-            data != exported and exported.startswith(data) and "checkpoint" not in name
-        )  # checkpoints may gain cosignatures
+        # Checkpoints may gain cosignatures.
+        is_truncated = data != exported and exported.startswith(data) and "checkpoint" not in name
+
         if is_truncated or not data:
             raise damaged_file_error(directory / name)
     record = ElectionFolder(directory).record

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from hashlib import sha256
 from pathlib import Path
-from typing import Any, Generic, Self, TypedDict, Unpack, cast, overload
+from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
 from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.file_repair import repair_acts
@@ -38,7 +38,6 @@ from evote.office.count.remarks import Remarks
 from evote.office.count.ties import open_ties
 from evote.office.file_exchange import Collected, Exported, collect_posts, export_election
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.return_types import Archived, CheckList
 from evote.office.setup.candidate_lists import (
     apply_drawing,
     attach_text,
@@ -47,7 +46,7 @@ from evote.office.setup.candidate_lists import (
     profession_files,
     verify_lists_editable,
 )
-from evote.office.setup.checklist import check_set_up
+from evote.office.setup.checklist import CheckList, check_set_up
 from evote.office.setup.folder import (
     Table,
     configure_stores,
@@ -72,6 +71,7 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
+from evote.record.archive import Archive
 from evote.record.election import PublicElection
 from evote.record.roll import RegisteredVoter, Roll
 from evote.software import software
@@ -96,6 +96,21 @@ class Settings(TypedDict, total=False):
     signed: bool
     workers: int | None
     clock: Clock
+
+
+class Archived(NamedTuple):
+    """The result of `Office.archive`; true only if the archived record passed verification.
+
+    Attributes:
+        contents: The list of the archive's files, with their digests.
+        verified: Whether the record verified.
+    """
+
+    contents: Archive
+    verified: bool
+
+    def __bool__(self) -> bool:
+        return self.verified
 
 
 @dataclass(frozen=True, slots=True)
@@ -339,13 +354,12 @@ class Office(Generic[LocationT_co]):
             _, posted = trustee.drill()
             done += posted
             progress("trustees", done, len(trustees))
-        complete_drill(
-            self.folder, read_verified_keys(self.folder, self.draft), actor=self.actor, clock=self.clock
-        )
+        keys = read_verified_keys(self.folder, self.draft)
+        complete_drill(self.folder, keys, actor=self.actor, clock=self.clock)
 
     def check_list(self) -> CheckList:
         """Run every check that precedes sealing, without changing anything, and return the results."""
-        return CheckList(check_set_up(self.folder, clock=self.clock))
+        return check_set_up(self.folder, clock=self.clock)
 
     def seal(self, *, reason: str = "") -> PublicElection:
         """Check the set-up, freeze the manifest and keys, start the public log, and return the sealed election.
@@ -418,9 +432,8 @@ class Office(Generic[LocationT_co]):
 
         With `new_key`, a key that was dealt on the copy replaces the election's.
         """
-        return collect_posts(
-            self.folder, as_location(stick), new_key=new_key, actor=self.actor, clock=self.clock
-        )
+        medium = as_location(stick)
+        return collect_posts(self.folder, medium, new_key=new_key, actor=self.actor, clock=self.clock)
 
     def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
         """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""

@@ -19,9 +19,9 @@ from evote.errors import StateError
 from evote.keys.share_encryption import open_key_share
 from evote.languages import Language, translate
 from evote.office.act_signing import sign_act, verify_pending_act
-from evote.office.agenda import has_posted_shares, position_of, published_sums
+from evote.office.agenda import has_posted_shares, published_sums
 from evote.office.ceremony.dealing import read_verified_keys
-from evote.office.ceremony.drill import read_drill_progress, take_part_in_drill
+from evote.office.ceremony.drill import position_of, read_drill_progress, take_part_in_drill
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.ceremony.share_statements import (
     sign_destruction_statement,

@@ -23,6 +23,7 @@ from evote.board.trustee_inbox import (
 from evote.crypto.signing import verify_signature
 from evote.encoding import Document
 from evote.errors import REFUSALS, StateError, VerificationError
+from evote.office.ceremony.drill import position_of
 from evote.protocol.drill import drill_contexts, drill_seed, verify_drill_shares
 from evote.protocol.sums import find_invalid_shares
 from evote.record import paths
@@ -151,9 +152,8 @@ class InboxValidator:
         """Refuse a drill file made for another key or share index; return the dealt key record."""
         if self.keys is None:
             raise StateError("No key has been dealt here yet.", check="KEY-8")
-        position, _ = self.keys.trustee(trustee)
-        made_for = (posted.keys, posted.group, posted.member)
-        if made_for != (self.keys.digest(), position.group, position.member):
+        position = position_of(self.keys, trustee)
+        if (posted.keys, (posted.group, posted.member)) != (self.keys.digest(), position):
             raise VerificationError(
                 "It was made for another key or position.", check="KEY-8", subject=trustee
             )
@@ -181,10 +181,7 @@ class InboxValidator:
         if isinstance(new, ShareCheck) and isinstance(old, ShareCheck):
             return new.time > old.time
         if isinstance(new, DrillShares) and isinstance(old, DrillShares) and self.keys is not None:
-            by_position = {
-                (contribution.group, contribution.member): contribution
-                for contribution in contributions.values()
-            }
+            by_position = {(posted.group, posted.member): posted for posted in contributions.values()}
             try:
                 seed = drill_seed(self.keys, [by_position[position] for position in sorted(by_position)])
             except REFUSALS:

@@ -12,17 +12,19 @@ from functools import partial
 
 from evote.board.ceremony_folder import read_keys
 from evote.board.draft_file import DRAFT_FILE, odd_hours
-from evote.documents.act_text import describe_warnings
-from evote.documents.bureau_text import describe_quorum
+from evote.documents.act_text import describe_questions, describe_warnings, group_by_lists
+from evote.documents.bureau_text import describe_member, describe_quorum
+from evote.documents.question_text import seats_in_words
 from evote.errors import FaultyTrustee, ProtocolError, StateError
-from evote.manifest import Draft
+from evote.languages import hour_in_words
+from evote.manifest import Draft, QuestionContest
 from evote.manifest.anonymity import ballots_to_cast
 from evote.manifest.candidate_checks import verify_candidates
 from evote.manifest.draft_completion import complete_draft
 from evote.manifest.validation import undrawn
-from evote.office.agenda import Agenda, position_of
+from evote.office.agenda import Agenda
 from evote.office.ceremony.dealing import describe_trustee_change, read_verified_keys
-from evote.office.ceremony.drill import remove_drill_shares
+from evote.office.ceremony.drill import position_of, remove_drill_shares
 from evote.office.ceremony.share_handover import common_folders, unclaimed_share_files
 from evote.office.office import Office
 from evote.office.setup.candidate_lists import drawing_tables
@@ -31,16 +33,11 @@ from evote.office.setup.first_round_winners import verify_none_barred
 from evote.office.setup.folder import roll_commitments
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
+from evote.plurals import ballots_in_words, voters_in_words
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import names_at
-from evote.wizard.dealing import (
-    current_keys,
-    deal_guided,
-    hand_over_guided,
-    remind_of_handover,
-    show_key_fingerprint,
-)
-from evote.wizard.draft_summary import show_draft
+from evote.wizard.dealing import current_keys, deal_guided, hand_over_guided, remind_of_handover
+from evote.wizard.dkg_steps import show_key_fingerprint
 from evote.wizard.lots import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import (
@@ -49,11 +46,12 @@ from evote.wizard.prompts import (
     offer,
     show_lines,
     tell,
+    tell_each,
     tell_in_terminal,
     waiting,
     wording_for_ui,
 )
-from evote.wizard.runner import LATER, GuidedStep, QuitSession, SessionPlan, quit_session, run_session
+from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session
 from evote.wizard.sealing import SealingSteps
 from evote.wizard.share_operations import take_part_in_drill
 from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
@@ -104,11 +102,7 @@ class CeremonySession:
         if "opening" in done:
             return draft, ()
         keys, due = current_keys(self.office.folder), agenda.missing("drill")
-        names = (
-            names_at(keys, sorted({position_of(keys, trustee_id) for trustee_id in due}))
-            if keys and due
-            else ""
-        )
+        names = names_at(keys, sorted({position_of(keys, who) for who in due})) if keys and due else ""
         return draft, (
             self._review_step(draft, done=self.looked_at or "key" in done),
             self._roll_step(draft, done="roll" in done),
@@ -159,9 +153,8 @@ class CeremonySession:
         path = current_ui().ask_path(Phrase("Electoral roll file (CSV or .xlsx):"), "roll")
         counted = self.office.import_roll(path)
         ballots = ballots_to_cast(self.office.draft, roll_commitments(self.office.folder))
-        tell("On the roll: {voters}, {ballots} to cast.",
-             voters=Phrase("{number} voter", "{number} voters", counted.voters),
-             ballots=Phrase("{number} ballot", "{number} ballots", ballots))  # fmt: skip
+        voters = voters_in_words(counted.voters)
+        tell("On the roll: {voters}, {ballots} to cast.", voters=voters, ballots=ballots_in_words(ballots))
 
     def _roll_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         return GuidedStep(
@@ -204,19 +197,14 @@ class CeremonySession:
             if keys is None:
                 deal_guided(self.office.folder, draft, self.share_prompt, self.office.actor, None)
                 return
-            tell(
-                "{change} Every trustee needs a share of a new key.",
-                change=describe_trustee_change(keys, draft),
-            )
+            change = describe_trustee_change(keys, draft)
+            tell("{change} Every trustee needs a share of a new key.", change=change)
             restored = wording_for_ui(
                 terminal=Phrase("That was a mistake, and manifest.json is restored: check again"),
                 page=Phrase("That was a mistake, and the bureau is as before: check again"),
             )
             anew = partial(self._deal_anew, draft, keys)
-            offer(
-                "What now?",
-                [(Phrase("Deal a new key"), anew), (restored, lambda: None), (LATER, quit_session)],
-            )
+            offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), QUIT_ENTRY])
 
         return GuidedStep(
             title=Phrase("The key is created and handed out"),
@@ -284,16 +272,14 @@ class CeremonySession:
         keys = read_verified_keys(self.office.folder, draft)
         due = [trustee for trustee in keys.trustees if trustee.id in missing]
         spare = [trustee for trustee in keys.trustees if trustee.role == "substitute" and trustee not in due]
+        absent = wording_for_ui(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE)
         entries: list[MenuEntry] = [
             *trustee_menu(AT_THIS_MACHINE, due, partial(self._take_part, keys), _HELP_DRILL),
             *trustee_menu(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_DRILL),
             usb_drive_entry(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_DRILL),
             (_NEW_KEY, partial(self._deal_anew, draft, keys)),
-            (
-                Phrase("A trustee is absent"),
-                partial(tell, wording_for_ui(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE)),
-            ),
-            (LATER, quit_session),
+            (Phrase("A trustee is absent"), partial(tell, absent)),
+            QUIT_ENTRY,
         ]
         try:
             offer("Who is next?", entries)
@@ -329,7 +315,7 @@ class CeremonySession:
         if isinstance(error, FaultyTrustee):
             forget = partial(remove_drill_shares, self.office.folder, keys, error.subject)
             entries.append((Phrase("The trustee named redoes their drill shares"), forget))
-        offer("What now?", [*entries, (LATER, quit_session)])
+        offer("What now?", [*entries, QUIT_ENTRY])
 
     def _deal_anew(self, draft: Draft, keys: KeyRecord | None) -> None:
         if confirm("Deal a new key? All share files for the old one will become useless."):
@@ -364,3 +350,34 @@ def _sample_contests_cell(draft: Draft) -> str:
         f"{contest.id}:{contest.sections[0].id}" if len(contest.sections) > 1 else contest.id
         for contest in draft.contests[:2]
     )
+
+
+def show_draft(draft: Draft) -> None:
+    """Show a draft's title, voting times, contests, trustees and quorum."""
+    if draft.event == draft.title:
+        tell(Phrase("{text}", text=draft.event))
+    else:
+        tell("{event}: {title}", event=draft.event, title=draft.title)
+    tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
+    tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
+    _show_contests(draft)
+    tell("Trustees:")
+    tell_each(describe_member(member) for _, member in draft.policy.members)
+    tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
+
+
+def _show_contests(draft: Draft) -> None:
+    """Print the contests, showing shared lists and candidates only once."""
+    for contests, lists in group_by_lists(draft.contests):
+        tell("Contests:")
+        tell_each(
+            Phrase("{title}, {college}: {seats}", title=contest.title, college=contest.college,
+                   seats=seats_in_words(contest.seats))
+            for contest in contests
+        )  # fmt: skip
+        tell("Their lists, in the order of the ballot:")
+        tell_each(lists)
+    for contest in draft.contests:
+        if isinstance(contest, QuestionContest):
+            tell("{title}, {college}", title=contest.title, college=contest.college)
+            tell_each(describe_questions(contest))

@@ -29,16 +29,8 @@ from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord
 from evote.storage.files import make_folder, remove_file
 from evote.wizard.dkg import host_dkg
-from evote.wizard.dkg_steps import DkgInterrupted
-from evote.wizard.prompts import (
-    ask_folder,
-    choose,
-    confirm,
-    show_fingerprint,
-    tell,
-    tell_in_terminal,
-    waiting,
-)
+from evote.wizard.dkg_steps import DkgInterrupted, show_key_fingerprint
+from evote.wizard.prompts import ask_folder, choose, confirm, tell, tell_in_terminal, waiting
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
 from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.ui import GoBack, current_ui
@@ -230,12 +222,3 @@ def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
             names=", ".join(file.header.name for file in left.values()),
             folder=printable(next(iter(left)).parent),
         )
-
-
-def show_key_fingerprint(keys: KeyRecord) -> None:
-    """Show the fingerprint of the public key for comparison."""
-    show_fingerprint(
-        "Fingerprint of the public key",
-        keys.digest(),
-        "Everybody writes it down. It must be the same on every machine on which a share is checked.",
-    )

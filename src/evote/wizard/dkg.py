@@ -19,11 +19,12 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.phrases import Phrase
 from evote.record.key_share import KeyShareFile
+from evote.record.keys import KeyRecord
 from evote.storage.files import is_folder, paths_in
 from evote.wizard import dkg_steps
-from evote.wizard.file_transfer import export_to_usb_drive
-from evote.wizard.prompts import BACK, MenuEntry, ask, ask_folder, choose, confirm, show_fingerprint, tell
-from evote.wizard.runner import LATER, quit_session, run_with_retry
+from evote.wizard.file_transfer import ask_usb_folder, export_to_usb_drive
+from evote.wizard.prompts import BACK, MenuEntry, ask, ask_folder, choose, choose_entry, confirm, tell
+from evote.wizard.runner import QUIT_ENTRY, run_with_retry
 from evote.wizard.ui import GoBack, current_ui
 
 _HELP: Final = Phrase("Every attempt starts from nothing, so it is always safe to begin again.")
@@ -36,18 +37,14 @@ def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
     first = draft.policy.members[0][1].id
 
     def add_absent_trustees() -> None:
-        found = dkg_steps.read_absent_keys(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange"))
+        found = dkg_steps.read_absent_keys(ask_usb_folder())
         absent.update({draft.policy.find(keys.trustee)[1].id: keys for keys in found})
 
     def choose_first() -> None:
         nonlocal first
         present = [member for _, member in draft.policy.members if member.id not in absent]
-        first = present[
-            choose(
-                "Who counts twice, if the number of participants is even?",
-                list(map(describe_member, present)),
-            )
-        ].id
+        question = Phrase("Who counts twice, if the number of participants is even?")
+        first = present[choose(question, list(map(describe_member, present)))].id
 
     def begin(*, by_usb_drive: bool) -> None:
         invitation = Invitation.of(
@@ -69,11 +66,7 @@ def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
             dkg_steps.host_by_relay(directory, invitation, actor, "", RELAY_PORT)
 
     def show_blame() -> None:
-        dkg_steps.show_blame_verdict(
-            read_opened_attempt(
-                UsbTransport(current_ui().ask_path(Phrase("Folder on the stick:"), "exchange"))
-            )
-        )
+        dkg_steps.show_blame_verdict(read_opened_attempt(UsbTransport(ask_usb_folder())))
 
     tell(
         "Each participant needs a copy of the election on their own machine, where they start the session too."
@@ -101,10 +94,10 @@ def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
         ),
         (Phrase("Choose who counts twice in an even circle"), choose_first),
         (Phrase("See why an attempt by stick was refused"), show_blame),
-        (LATER, quit_session),
+        QUIT_ENTRY,
     ]
     while True:
-        way = ways[choose("What now?", [words for words, _ in ways])]
+        way = choose_entry("What now?", ways)
         if run_with_retry(way[1], help_text=_HELP, other=BACK) and way in start_entries:
             return
 
@@ -170,15 +163,11 @@ def _join(directory: Path, draft: Draft, transport: Transport) -> None:
         )
         return written[-1]
 
+    participant = DkgParticipant(invitation, index)
     finished = dkg_steps.join_dkg(
-        directory,
-        transport,
-        DkgParticipant(invitation, index),
-        code,
-        agree=confirm_attempt_fingerprint,
-        save=save,
+        directory, transport, participant, code, agree=confirm_attempt_fingerprint, save=save
     )
-    show_key_fingerprint(finished.keys.digest())
+    show_generated_key(finished.keys)
 
 
 def confirm_attempt_fingerprint() -> None:
@@ -189,13 +178,9 @@ def confirm_attempt_fingerprint() -> None:
         )
 
 
-def show_key_fingerprint(fingerprint: bytes) -> None:
+def show_generated_key(keys: KeyRecord) -> None:
     """Show the new public key's fingerprint, and tell the participant to restart their machine."""
-    show_fingerprint(
-        "Fingerprint of the public key",
-        fingerprint,
-        "Everybody writes it down. It must be the same on every machine on which a share is checked.",
-    )
+    dkg_steps.show_key_fingerprint(keys)
     tell(
         "Switch this machine off and on again, so that its memory forgets. Open your share on no other machine."
     )
@@ -206,10 +191,8 @@ def _prepare_absence(directory: Path, draft: Draft) -> None:
     members = [member for _, member in draft.policy.members]
     member = members[choose("Who are you?", list(map(describe_member, members)))]
     code = _ask_new_code(draft, member)
-    current_ui().deliver_share(
-        describe_member(member),
-        dkg_steps.prepare_absent_keys(directory, draft, member.id, code, _ask_share_folder(member)),
-    )
+    path = dkg_steps.prepare_absent_keys(directory, draft, member.id, code, _ask_share_folder(member))
+    current_ui().deliver_share(describe_member(member), path)
 
 
 def fetch_share_guided(directory: Path) -> None:

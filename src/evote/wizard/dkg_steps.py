@@ -33,7 +33,7 @@ from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord
 from evote.storage.files import exists, is_file, paths_in, read_document, write_durably
 from evote.verify.dkg import describe_circle
-from evote.wizard.prompts import show_fingerprint, show_lines, tell, tell_each, waiting
+from evote.wizard.prompts import show_fingerprint, tell, tell_each, waiting
 from evote.wizard.runner import QuitSession
 from evote.wizard.ui import current_ui
 
@@ -73,14 +73,8 @@ def show_trust_assumptions(invitation: Invitation) -> None:
     )
     for absent in invitation.absent:
         name = invitation.policy.find(absent.trustee)[1].name
-        show_lines(
-            [
-                Phrase(
-                    "{name} is absent. Ask them whether this is the fingerprint of their keys:", name=name
-                ),
-                absent.digest(),
-            ]
-        )
+        tell("{name} is absent. Ask them whether this is the fingerprint of their keys:", name=name)
+        current_ui().show_digest(absent.digest())
     if coalitions := invitation.unsafe_coalitions():
         tell("Besides a lawful quorum, these people could take the key unseen, if they all cheat now:")
         tell_each(", ".join(map(invitation.name, coalition)) for coalition in coalitions)
@@ -189,11 +183,8 @@ def _store_result(directory: Path, result: DkgResult, actor: str) -> None:
 
 def verify_invitation_matches(draft: Draft, invitation: Invitation) -> None:
     """Raise `ParameterError` unless a key generation invitation has this draft's mode, parameters and key policy."""
-    if (invitation.mode, invitation.parameters, invitation.policy) != (
-        draft.mode,
-        draft.parameters,
-        draft.policy,
-    ):
+    expected = (draft.mode, draft.parameters, draft.policy)
+    if (invitation.mode, invitation.parameters, invitation.policy) != expected:
         raise ParameterError(
             "This circle is for another bureau or election than this folder's; ask for a new copy.",
             check="KEY-8",
@@ -377,3 +368,12 @@ def fetch_share_file(directory: Path, path: Path, code: str) -> Path:
     destroy_share_file(path)  # with the public files, it would give the share again
     tell(describe_circle(keys, circle))
     return written
+
+
+def show_key_fingerprint(keys: KeyRecord) -> None:
+    """Show the fingerprint of the public key for comparison."""
+    show_fingerprint(
+        "Fingerprint of the public key",
+        keys.digest(),
+        "Everybody writes it down. It must be the same on every machine on which a share is checked.",
+    )

@@ -20,6 +20,11 @@ from evote.wizard.ui import GoBack, current_ui
 USB_DRIVE_LABEL: Final = Phrase("A trustee uses their own machine: carry the files on a spare USB stick")
 
 
+def ask_usb_folder() -> Path:
+    """Ask for the folder on a USB drive from which public files are to be read."""
+    return current_ui().ask_path(Phrase("Folder on the stick:"), "exchange")
+
+
 def exchange_files(directory: Path, trustees_command: Phrase) -> None:
     """Offer to export the election to a USB drive (EXC-4) or collect trustees' files; may raise `GoBack`."""
     entries = (
@@ -31,11 +36,7 @@ def exchange_files(directory: Path, trustees_command: Phrase) -> None:
     if entries[chosen] is BACK:
         raise GoBack
     if chosen == 1:
-        show_collected(
-            Office(directory, SERVICE).collect(
-                current_ui().ask_path(Phrase("Folder on the stick:"), "exchange")
-            )
-        )
+        show_collected(Office(directory, SERVICE).collect(ask_usb_folder()))
     else:
         export_to_usb_drive(directory, trustees_command)
 

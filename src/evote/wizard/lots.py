@@ -17,7 +17,7 @@ from evote.phrases import Phrase
 from evote.verify.lot_drawing_summary import drawing_title, list_names
 from evote.wizard.manual_lots import ask_names, election_of, enter_manual_draw, titles_of
 from evote.wizard.prompts import MenuEntry, ask, confirm, offer, show_fingerprint, tell, tell_each
-from evote.wizard.runner import LATER, quit_session
+from evote.wizard.runner import QUIT_ENTRY
 from evote.wizard.ui import current_ui
 
 
@@ -71,12 +71,8 @@ class _DrawingSession:
         if state.announced:
             _offer_reveals(tables, state.missing)
             return
-        entries: list[MenuEntry] = [
-            (
-                Phrase("Each participant types secret words, in turn"),
-                partial(_commit_and_reveal_in_turn, tables),
-            )
-        ]
+        in_turn = Phrase("Each participant types secret words, in turn")
+        entries: list[MenuEntry] = [(in_turn, partial(_commit_and_reveal_in_turn, tables))]
         if state.committed:
             tell("Committed so far: {names}.", names=", ".join(state.committed))
             entries = [(Phrase("Somebody commits to secret words"), partial(_commit_another, tables))]
@@ -89,7 +85,7 @@ class _DrawingSession:
         if self.together and len(left) > 1 and not state.committed:
             tell("One draw serves all ballots that have the same lists.")
             entries.append((Phrase("Draw a separate order for each ballot instead"), self._separate))
-        offer("How are lots drawn?", [*entries, (LATER, quit_session)])
+        offer("How are lots drawn?", [*entries, QUIT_ENTRY])
 
     def _separate(self) -> None:
         self.together = False
@@ -98,9 +94,8 @@ class _DrawingSession:
         by_lists: dict[str, list[DrawingTable]] = {}
         for table in tables:
             names = list_names(self.election, table.subject)
-            by_lists.setdefault(", ".join(names[list_id] for list_id in table.subject.items), []).append(
-                table
-            )
+            items = ", ".join(names[list_id] for list_id in table.subject.items)
+            by_lists.setdefault(items, []).append(table)
         for items, found in by_lists.items():
             titles = titles_of(self.election, (table.subject for table in found))
             tell("Lots decide between: {items}, in {contest}.", items=items, contest=titles)
@@ -155,7 +150,7 @@ def _offer_reveals(tables: Sequence[DrawingTable], missing: Sequence[str]) -> No
     ]
     offer(
         "Who reveals next?",
-        [*entries, (never, partial(_void_attempt, tables, ", ".join(missing))), (LATER, quit_session)],
+        [*entries, (never, partial(_void_attempt, tables, ", ".join(missing))), QUIT_ENTRY],
     )
 
 

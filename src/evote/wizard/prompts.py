@@ -89,9 +89,14 @@ def choose(question: LiteralString | Phrase, entries: Sequence[Phrase]) -> int:
     return current_ui().choose(_phrase(question), entries)
 
 
+def choose_entry(question: LiteralString | Phrase, entries: Sequence[MenuEntry]) -> MenuEntry:
+    """Show a menu and return the chosen entry, without running its action."""
+    return entries[choose(question, [label for label, _ in entries])]
+
+
 def offer(question: LiteralString | Phrase, entries: Sequence[MenuEntry]) -> object:
     """Show a menu, run the chosen action and return its result."""
-    return entries[choose(question, [words for words, _ in entries])][1]()
+    return choose_entry(question, entries)[1]()
 
 
 def ask(question: LiteralString | Phrase) -> str:

@@ -26,10 +26,9 @@ from evote.wizard.lots import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, tell
 from evote.wizard.results_summary import show_results
-from evote.wizard.runner import LATER, GuidedStep, quit_session
-from evote.wizard.share_operations import destroy_share
+from evote.wizard.runner import QUIT_ENTRY, GuidedStep
+from evote.wizard.share_operations import RETENTION_ADVICE, destroy_share, keeps_shares
 from evote.wizard.share_prompt import SharePrompt
-from evote.wizard.share_retention import RETENTION_ADVICE, keeps_shares
 from evote.wizard.signing import (
     AT_THIS_MACHINE,
     HELP_SHARES,
@@ -177,12 +176,9 @@ class ResultSteps:
             )
 
     def _undestroyed(self) -> list[TrusteeRecord]:
-        trustees = self.election.keys.trustees
-        return [
-            trustee
-            for trustee in trustees
-            if not is_file(inbox_folder(self.office.folder, trustee.id) / DESTROYED)
-        ]
+        """Return the trustees who have posted no statement that their share is destroyed."""
+        folder, trustees = self.office.folder, self.election.keys.trustees
+        return [trustee for trustee in trustees if not is_file(inbox_folder(folder, trustee.id) / DESTROYED)]
 
     def _keep_shares_step(self, *, ended: bool) -> GuidedStep:
         def keep() -> None:
@@ -194,7 +190,7 @@ class ResultSteps:
         entries: list[MenuEntry] = [
             (Phrase("Each trustee keeps their share under seal (recommended)"), keep),
             (Phrase("The expert has agreed: destroy the shares"), destroy),
-            (LATER, quit_session),
+            QUIT_ENTRY,
         ]
         return GuidedStep(
             title=Phrase("The key shares are kept under seal"),
@@ -214,7 +210,7 @@ class ResultSteps:
                     self.office.folder, Phrase("evote share destroy FOLDER --share FILE"), _HELP_DESTROY
                 ),
                 (enough, partial(self._agree_to_end, left)),
-                (LATER, quit_session),
+                QUIT_ENTRY,
             ]
             offer("Whose share is to be destroyed?", entries)
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote.documents.outcome_text import describe_outcome
+from evote.documents.question_text import seats_in_words
 from evote.documents.works_council import audience_title, describe_audience, describe_mandates
 from evote.manifest import Manifest
 from evote.manifest.contests import AnyContest
@@ -58,12 +59,8 @@ def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutco
         return
     tell("  Valid votes: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
     for party, option in zip(contest.questions[0].options, seats.lists, strict=True):
-        tell(
-            "  {list}: {votes}, {seats}",
-            list=party.name,
-            votes=Phrase("{number} vote", "{number} votes", option.votes),
-            seats=Phrase("{number} seat", "{number} seats", option.seats),
-        )
+        votes = Phrase("{number} vote", "{number} votes", option.votes)
+        tell("  {list}: {votes}, {seats}", list=party.name, votes=votes, seats=seats_in_words(option.seats))
         tell_each(option.elected)
     if seats.vacant:
-        tell("  Vacant: {seats}", seats=Phrase("{number} seat", "{number} seats", seats.vacant))
+        tell("  Vacant: {seats}", seats=seats_in_words(seats.vacant))

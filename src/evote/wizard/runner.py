@@ -15,7 +15,7 @@ from evote.notices import collect_notices, leave_alone
 from evote.office.agenda import Agenda
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.wizard.prompts import choose, show_failure, tell, tell_in_terminal
+from evote.wizard.prompts import MenuEntry, choose, show_failure, tell, tell_in_terminal
 from evote.wizard.ui import GoBack, current_ui
 
 PROGRESS_SAVED: Final = Phrase("Nothing is lost: your progress is saved.")
@@ -92,6 +92,10 @@ def _plan_with_retry(plan: Callable[[], SessionPlan]) -> SessionPlan:
 def quit_session(*_: object) -> NoReturn:
     """Raise `QuitSession`; serves as a menu action and as a signal handler."""
     raise QuitSession
+
+
+QUIT_ENTRY: Final[MenuEntry] = (LATER, quit_session)
+"""The menu entry that quits the session."""
 
 
 def run_with_retry(

@@ -29,7 +29,7 @@ from evote.wizard.prompts import (
     tell,
     wording_for_ui,
 )
-from evote.wizard.runner import LATER, GuidedStep, quit_session
+from evote.wizard.runner import QUIT_ENTRY, GuidedStep
 from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import with_signatures
 from evote.wizard.ui import current_ui
@@ -38,10 +38,7 @@ from evote.wizard.ui import current_ui
 def show_check_list(items: Iterable[CheckItem]) -> None:
     """Print each item of the check list with its outcome."""
     for item in items:
-        if item.failure is None:
-            current_ui().show_check(item.name, item.found, right=True)
-        else:
-            current_ui().show_check(item.name, item.failure, right=False)
+        current_ui().show_check(item.name, item.found if item.right else item.failure, right=item.right)
         show_lines(describe_warnings(item.doubts))
 
 
@@ -83,7 +80,7 @@ class SealingSteps:
                 terminal=Phrase("Something was corrected in manifest.json: check again"),
                 page=Phrase("Something was corrected: check again"),
             )
-            offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, quit_session)])
+            offer("What now?", [(again, lambda: None), *self.changes(draft), QUIT_ENTRY])
 
         return GuidedStep(
             title=Phrase("The sealing checklist"),
@@ -134,7 +131,7 @@ class SealingSteps:
         def open_vote() -> None:
             if not confirm("Open the vote now?"):
                 self.listed = False
-                offer("What now?", [(LATER, quit_session), *self.changes(draft), (BACK, lambda: None)])
+                offer("What now?", [QUIT_ENTRY, *self.changes(draft), (BACK, lambda: None)])
                 return
             with_signatures(self.office.folder, self.share_prompt, self._open_signed)
 

@@ -4,8 +4,10 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Final
 
 from evote.documents.bureau_text import describe_member
+from evote.manifest import Election
 from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
 from evote.wizard.prompts import progress_bar, show_lines, tell, tell_in_terminal, waiting
@@ -48,3 +50,20 @@ def destroy_share(trustee: Trustee, workers: int | None = None, *, by_hand: bool
         "USB sticks and solid-state disks may keep old copies of overwritten data, still protected by the activation "
         "code: destroy the stick itself, and the envelope with the code. Destroy other copies of the file too."
     )
+
+
+RETENTION_ADVICE: Final = Phrase(
+    "A works council's count must remain repeatable until any dispute is settled (code du travail, R2314-17). Each "
+    "trustee keeps their share and activation code under seal. Ask the independent expert before destroying any."
+)
+
+
+def keeps_shares(election: Election) -> bool:
+    """Tell whether the key shares must be kept after the count: in a works council, known by its strike-outs."""
+    return any(question.strike for question in election.questions.values())
+
+
+def warn_before_destroying(election: Election) -> None:
+    """Warn against destroying key shares if the election is a works council's."""
+    if keeps_shares(election):
+        tell(RETENTION_ADVICE)

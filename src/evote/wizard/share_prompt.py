@@ -61,25 +61,20 @@ class SharePrompt:
         """Ask a trustee for their share file; given a folder, find their file for this key."""
 
         def find(folder: Path) -> Path | None:
-            wanted = (trustee.id, keys.digest())
-            found = (
-                path
-                for path, file in read_share_files(folder)
-                if (file.header.trustee, file.header.keys) == wanted
-            )
-            return next(found, None)
+            for path, file in read_share_files(folder):
+                if (file.header.trustee, file.header.keys) == (trustee.id, keys.digest()):
+                    return path
+            return None
 
         known = self.files.get(trustee.id) or (find(self.folder) if self.folder else None)
         path = current_ui().ask_share_file(Phrase("Share file of {name}:", name=trustee.name), known, find)
         if not is_folder(path):
             file = read_share_file(path)
             void = file.header.trustee == trustee.id and file.header.keys != keys.digest()
-            return (
-                find(path.parent) if void else None
-            ) or path  # a new key's share is saved next to the old one
-        others = [
-            share_path for share_path, _ in read_share_files(path)
-        ]  # so that a mixed-up stick's owner can be named
+            # A new key's share is saved next to the old one.
+            return (find(path.parent) if void else None) or path
+        # Another trustee's file is returned too, so that the owner of a mixed-up USB drive can be named.
+        others = [share_path for share_path, _ in read_share_files(path)]
         return find(path) or (others[0] if len(others) == 1 else path / f"{trustee.id}.share")
 
     def open_share(

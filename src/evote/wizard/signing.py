@@ -14,11 +14,11 @@ from evote.errors import StateError
 from evote.office.count.remarks import Remarks
 from evote.office.trustee import Proposal
 from evote.phrases import Phrase
-from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.record.keys import TrusteeRecord
 from evote.record.quorum import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
-from evote.wizard.prompts import MenuEntry, choose, tell
-from evote.wizard.runner import LATER, quit_session, run_with_retry
+from evote.wizard.prompts import MenuEntry, choose_entry, tell
+from evote.wizard.runner import QUIT_ENTRY, run_with_retry
 from evote.wizard.share_operations import show_pending_act
 from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
 
@@ -72,9 +72,7 @@ def collect_signatures(
     """
     proposal = show_pending_act(directory, name, 1, Phrase("This is what the bureau signs:"))
     try:
-        return _SignatureRound(ActsFolder(directory), proposal, proposal.election.keys, share_prompt).collect(
-            changes
-        )
+        return _SignatureRound(ActsFolder(directory), proposal, share_prompt).collect(changes)
     except ConcurrentChange:
         tell(
             "This act was changed in another window after it was read out. Nobody signs what they have not heard."
@@ -88,15 +86,14 @@ class _SignatureRound:
 
     folder: ActsFolder[Path]
     proposal: Proposal
-    keys: KeyRecord
     share_prompt: SharePrompt
 
     def collect(self, changes: Sequence[MenuEntry]) -> bool:
         stick = usb_drive_entry(self.folder.directory, Phrase("evote tally FOLDER"))
         while left := self._still_to_sign():
             signs = trustee_menu(Phrase("{who} signs, at this machine"), left, self._sign, HELP_SHARES)
-            entries: list[MenuEntry] = [*signs, stick, *changes, (LATER, quit_session)]
-            entry = entries[choose("Who is next?", [words for words, _ in entries])]
+            entries: list[MenuEntry] = [*signs, stick, *changes, QUIT_ENTRY]
+            entry = choose_entry("Who is next?", entries)
             entry[1]()
             if entry in changes:
                 return False
@@ -104,17 +101,14 @@ class _SignatureRound:
 
     def _still_to_sign(self) -> list[TrusteeRecord]:
         self._verify_unchanged()
-        collected = self.folder.signatures_received(self.proposal.name, self.keys)
+        keys = self.proposal.election.keys
+        collected = self.folder.signatures_received(self.proposal.name, keys)
         if not collected.need:
             return []
         for sentence in collected.refused:
             tell("Refused: {sentence}", sentence=sentence)
         tell("Signatures still needed: {need}.", need=collected.need)
-        return [
-            trustee
-            for trustee in self.keys.trustees
-            if advances_quorum(self.keys, trustee, collected.act.signers)
-        ]
+        return [trustee for trustee in keys.trustees if advances_quorum(keys, trustee, collected.act.signers)]
 
     def _verify_unchanged(self) -> None:
         objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).has_draft()
@@ -122,5 +116,7 @@ class _SignatureRound:
             raise ConcurrentChange
 
     def _sign(self, trustee: TrusteeRecord) -> None:
-        self.share_prompt.open_share(self.keys, trustee, self._verify_unchanged).sign(self.proposal)
+        self.share_prompt.open_share(self.proposal.election.keys, trustee, self._verify_unchanged).sign(
+            self.proposal
+        )
         tell("Signed by {who}.", who=describe_member(trustee))

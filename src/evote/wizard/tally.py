@@ -20,6 +20,7 @@ from evote.office.agenda import Agenda
 from evote.office.count.decryption_shares import trustees_with_valid_shares
 from evote.office.office import Office
 from evote.phrases import Phrase
+from evote.plurals import ballots_in_words, marks_in_words
 from evote.protocol.sums import needs_opening
 from evote.record import paths
 from evote.record.election import PublicElection
@@ -39,15 +40,7 @@ from evote.wizard.prompts import (
     waiting,
 )
 from evote.wizard.result_steps import ResultSteps
-from evote.wizard.runner import (
-    LATER,
-    GuidedStep,
-    QuitSession,
-    SessionPlan,
-    quit_session,
-    run_session,
-    run_with_retry,
-)
+from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session, run_with_retry
 from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, OTHER_TRUSTEE, usb_drive_entry, with_signatures
 from evote.wizard.ui import WizardUI, current_ui, using_ui
@@ -132,10 +125,9 @@ class TallySession:
     def _close_vote(self) -> None:
         with waiting("Closing"):
             act = self.office.close_vote()
-        voters = sum(marks.voters for marks in act.marks)
-        tell("Closed {time}: {ballots}, {marks}.", time=hour_in_words(act.time),
-             ballots=Phrase("{number} ballot", "{number} ballots", voters),
-             marks=Phrase("{number} attendance mark", "{number} attendance marks", voters))  # fmt: skip
+        voters = sum(unit.voters for unit in act.marks)
+        ballots, marks = ballots_in_words(voters), marks_in_words(voters)
+        tell("Closed {time}: {ballots}, {marks}.", time=hour_in_words(act.time), ballots=ballots, marks=marks)
 
     def _witness_step(self, *, done: bool) -> GuidedStep:
         def say_how() -> None:
@@ -147,7 +139,7 @@ class TallySession:
         entries: list[MenuEntry] = [
             (Phrase("Ask them again now"), self._close_vote),
             (Phrase("Show how to import cosignatures from a file"), say_how),
-            (LATER, quit_session),
+            QUIT_ENTRY,
         ]
         found = count_cosignatures(
             RecordFolder(self.office.record), self.election.manifest, paths.CLOSING_CHECKPOINT
@@ -167,10 +159,8 @@ class TallySession:
         def start() -> None:
             with progress_bar("Verifying the record") as progress:
                 self.closing = self.office.start_count(progress=progress)
-            tell(
-                "The record is valid up to the closing, {time}.",
-                time=hour_in_words(self.closing.closing.time),
-            )
+            closed = hour_in_words(self.closing.closing.time)
+            tell("The record is valid up to the closing, {time}.", time=closed)
             show_fingerprint(
                 "Closing root",
                 self.closing.root,
@@ -212,28 +202,16 @@ class TallySession:
     def _next_trustee(self, given: Sequence[str]) -> None:
         keys = self.election.keys
         left = [trustee for trustee in keys.trustees if trustee.id not in given]
-        due = (
-            sorted(left, key=lambda trustee: not advances_quorum(keys, trustee, given)) if self.common else []
-        )
+        due = sorted(left, key=lambda who: not advances_quorum(keys, who, given)) if self.common else []
         here = Phrase("Trustees work at this machine: a common machine, which the minutes will record")
         lost = Phrase("A share or a code is lost or faulty: who can act instead?")
+        decrypt = partial(self._decrypt_with_retry, given=given)
         entries: list[MenuEntry] = [
-            *(
-                (
-                    AT_THIS_MACHINE.filled(who=describe_member(trustee)),
-                    partial(self._decrypt_with_retry, trustee, given),
-                )
-                for trustee in due
-            ),
+            *((AT_THIS_MACHINE.filled(who=describe_member(who)), partial(decrypt, who)) for who in due),
             usb_drive_entry(self.office.folder, Phrase("evote tally FOLDER")),
             *(() if self.common else ((here, self._choose_this_machine),)),
-            (
-                lost,
-                partial(
-                    self._declare_lost, [trustee for trustee in left if trustee.id not in self.lost], given
-                ),
-            ),
-            (LATER, quit_session),
+            (lost, partial(self._declare_lost, [who for who in left if who.id not in self.lost], given)),
+            QUIT_ENTRY,
         ]
         offer("Who is next?", entries)
 

@@ -33,9 +33,8 @@ from evote.record import paths
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file, is_folder
-from evote.wizard.dealing import show_key_fingerprint
 from evote.wizard.dkg import fetch_share_guided, trustee_dkg_menu
-from evote.wizard.dkg_steps import show_dkg_participants
+from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.prompts import (
     MenuEntry,
     confirm,
@@ -47,9 +46,13 @@ from evote.wizard.prompts import (
     waiting,
 )
 from evote.wizard.runner import QuitSession, run_with_retry
-from evote.wizard.share_operations import destroy_share, show_pending_act, take_part_in_drill
+from evote.wizard.share_operations import (
+    destroy_share,
+    show_pending_act,
+    take_part_in_drill,
+    warn_before_destroying,
+)
 from evote.wizard.share_prompt import open_with_code
-from evote.wizard.share_retention import warn_before_destroying
 from evote.wizard.signing import HELP_SHARES
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 
@@ -94,12 +97,12 @@ def _run_session(directory: Path) -> None:
         _perform_duties(directory, path, file)
 
     def choose_a_task() -> None:
-        entries: list[MenuEntry] = [(Phrase("Open my share, and do what is due"), serve)] * is_key_dealt(
-            directory
-        )
-        entries += [
-            (Phrase("I was absent from the circle: fetch my share"), partial(fetch_share_guided, directory))
-        ] * is_file(ceremony_folder(directory) / SENT_FILE)
+        entries: list[MenuEntry] = []
+        if is_key_dealt(directory):
+            entries.append((Phrase("Open my share, and do what is due"), serve))
+        if is_file(ceremony_folder(directory) / SENT_FILE):
+            fetch = partial(fetch_share_guided, directory)
+            entries.append((Phrase("I was absent from the circle: fetch my share"), fetch))
         if not entries:
             tell("This copy has no key yet. If the circle has already met, ask the office for a new copy.")
         offer("What do you want to do?", [*entries, *trustee_dkg_menu(directory, read_draft(directory))])

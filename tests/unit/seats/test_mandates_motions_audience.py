@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.documents.percent import rounded_percent
+from evote.documents.formatting import rounded_percent
 from evote.errors import ParameterError
 from evote.manifest import MostVotesRule, Option, Partner, Threshold
 from evote.manifest.ballot_plan import QuestionCount

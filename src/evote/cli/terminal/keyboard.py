@@ -33,9 +33,8 @@ from evote.interrupts import interrupts
 Echo = Callable[[str], str]
 """Maps typed text to displayed text."""
 _INPUT, _LOCAL, _CONTROLS = 0, 3, 6  # positions in the list of `termios.tcgetattr`
-_EVENT: Final = struct.Struct(
-    "<H2xiHH2x2s4x"
-)  # Windows' INPUT_RECORD: type, key down, repeats, key, character
+# Windows' INPUT_RECORD: type, key down, repeats, key, character.
+_EVENT: Final = struct.Struct("<H2xiHH2x2s4x")
 _KEY_EVENT, _ALT, _WAIT_TIMEOUT = 1, 0x12, 0x102
 _PAUSE: Final = 0.25  # seconds without a key: longer than any gap in a paste
 _CTRL_D: Final = "\x04"
@@ -72,9 +71,8 @@ class Keyboard(ABC):
         """Keep echo off, even after suspension to a shell, and always restore the terminal on exit."""
         with (
             signal_handler("SIGCONT", self._resume),
-            signal_handler(
-                "SIGQUIT", lambda *_: signal.raise_signal(signal.SIGINT)
-            ),  # a core file holds secrets
+            # A core file would hold secrets.
+            signal_handler("SIGQUIT", lambda *_: signal.raise_signal(signal.SIGINT)),
         ):
             try:
                 self._reset(raw=True)

@@ -86,11 +86,6 @@ def show_command(text: LiteralString | Phrase, **values: object) -> None:
     console.print("    " + translated(text, **values), markup=False)
 
 
-def _with_default(question: LiteralString | Phrase, default: object) -> str:
-    """Translate a question and append its default answer in brackets."""
-    return translated(question) + (f" [{default}]" if default else "")
-
-
 def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
     """Ask for a possibly empty line, with an already translated prompt.
 
@@ -121,9 +116,8 @@ def ask_path(
 
     With `before_a_code`, input that does not look like a path is masked, since it may be a code typed too early.
     """
-    prompt = _with_default(
-        Phrase("{question} (0 = back)", question=_phrase(question)), default and printable(default)
-    )
+    prompt = translated("{question} (0 = back)", question=_phrase(question))
+    prompt += f" [{printable(default)}]" if default else ""
     fits: Callable[[str], bool] = _looks_like_a_path if before_a_code else bool
     while (typed := ask_line(prompt, fits)) != _BACK:
         if typed and fits(typed):
@@ -220,9 +214,8 @@ def ask_new_code(
 
     Spec: KEY-13
     """
-    can_hide = console.is_terminal and not (
-        console.is_dumb_terminal or console.legacy_windows
-    )  # needs a second screen
+    # Hiding a code again needs a second screen.
+    can_hide = console.is_terminal and not (console.is_dumb_terminal or console.legacy_windows)
     if can_hide:
         tell("A random code is best: just press Enter to get one, and write it down.")
     else:

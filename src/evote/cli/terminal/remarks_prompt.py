@@ -17,8 +17,8 @@ from evote.cli.terminal.secret_input import read_text
 from evote.office.count.remarks import Remarks, publishable_remarks, tidy_remarks
 from evote.phrases import Phrase
 from evote.storage.location import local_path
-from evote.wizard.prompts import BACK, MenuEntry, choose, confirm, tell, tell_each
-from evote.wizard.runner import LATER, quit_session, run_with_retry
+from evote.wizard.prompts import BACK, MenuEntry, choose, choose_entry, confirm, tell, tell_each
+from evote.wizard.runner import QUIT_ENTRY, run_with_retry
 
 
 def write_observations(remarks: Remarks) -> str:
@@ -41,9 +41,9 @@ def write_observations(remarks: Remarks) -> str:
             (Phrase("Add them from a text file"), partial(_add_file, remarks)),
             (Phrase("Remove one"), partial(_remove, remarks)),
             (Phrase("Correct them in an editor"), partial(_edit, remarks)),
-            (LATER, quit_session),
+            QUIT_ENTRY,
         ]
-        entry = entries[choose("What now?", [words for words, _ in entries])]
+        entry = choose_entry("What now?", entries)
         done = run_with_retry(
             entry[1], help_text=Phrase("Your text is saved in {file}.", file=remarks.file), other=BACK
         )
@@ -87,15 +87,11 @@ def _remove(remarks: Remarks) -> None:
 
 def _edit(remarks: Remarks) -> None:
     """Open the draft observations in the user's text editor, or ask the user to do so."""
+    file = local_path(remarks.file).absolute()
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR") or shutil.which("nano")
     with keyboard() as keys, suppress(click.ClickException):  # the editor did not start
         if editor and keys is not None:
             with keys.released():
-                click.edit(editor=editor, filename=str(local_path(remarks.file).absolute()))
+                click.edit(editor=editor, filename=str(file))
             return
-    press_enter(
-        Phrase(
-            "Open {file} in a text editor, save it, then press Enter.",
-            file=local_path(remarks.file).absolute(),
-        )
-    )
+    press_enter(Phrase("Open {file} in a text editor, save it, then press Enter.", file=file))

@@ -207,9 +207,8 @@ def _format_ballot_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 def _parse_json(file: Path, data: bytes) -> object:
     """Parse untrusted JSON; raise `EncodingError` if it is malformed or would take too much memory."""
-    if (
-        data.count(b"{") + data.count(b"[") > len(data) // 12 + 100_000
-    ):  # each takes up to 200 bytes of memory
+    # Each object or array takes up to 200 bytes of memory.
+    if data.count(b"{") + data.count(b"[") > len(data) // 12 + 100_000:
         raise EncodingError(
             "{file} is no file of an election: it has too many parts.", file=file, check="ENC-6"
         )

@@ -262,10 +262,8 @@ class _Session:
         """
         invitation, n = self.invitation, key.n
         groups, members = invitation.policy.groups, invitation.policy.members
-        v, share_bytes = (
-            verification_base(key, delta_of(invitation)),
-            invitation.sizes.share_bits("distributed") // 8,
-        )
+        v = verification_base(key, delta_of(invitation))
+        share_bytes = invitation.sizes.share_bits("distributed") // 8
         # Feldman commitments to the sum of the polynomials that this participant leads. Each set has one leader, so
         # the product over all participants commits to the sum of all polynomials.
         led = [

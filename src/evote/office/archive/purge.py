@@ -169,7 +169,7 @@ def items_left(folder: Location, purge: Purge) -> tuple[PurgeItem, ...]:
     Spec: ARC-5
     """
     done = {entry.item for entry in purge.done}
-    here = [item for item in _LOCAL_ITEMS if any(True for _ in _item_files(folder, item, purge))]
+    here = [item for item in _LOCAL_ITEMS if any(_item_files(folder, item, purge))]
     return (*here, *(item for item in _EXTERNAL_ITEMS if item.id not in done))
 
 
@@ -198,7 +198,7 @@ def record_destruction(folder: Location, item: str, *, by: str, now: float, rema
         raise ParameterError(
             "There is no item {item}; choose from {items}.", item=item, items=", ".join(ITEMS), check="ARC-5"
         )
-    if any(True for _ in _item_files(folder, ITEMS[item], purge)):
+    if any(_item_files(folder, ITEMS[item], purge)):
         raise StateError(
             "{item} is still in {folder}; destroy it with --delete.",
             item=item,
@@ -238,7 +238,7 @@ def delete_due(folder: Location, *, by: str, now: float) -> Purge:
     """
     purge = _save(folder, verify_due(folder, now))  # save the dates before the closing is deleted
     for item in _LOCAL_ITEMS:
-        if not any(True for _ in _item_files(folder, item, purge)):
+        if not any(_item_files(folder, item, purge)):
             continue
         _delete_item(folder, item, purge)
         entry = PurgeEntry.make(item=item.id, time=int(now), by=by, how="deleted", remark="")

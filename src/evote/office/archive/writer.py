@@ -11,7 +11,7 @@ import io
 import os
 import secrets
 import tarfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -29,7 +29,7 @@ from evote.box.service_keys import REGISTER_KEY, load_service_key
 from evote.box.stores.locations import StoreLocations
 from evote.crypto.password_encryption import SealingCost, encrypt_with_key, seal
 from evote.crypto.signed_notes import NoteSigner
-from evote.errors import REFUSALS, ParameterError, StateError, StorageError, WrongFile, storage_error
+from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
 from evote.record import paths
@@ -126,10 +126,8 @@ def make_archive(
         raise WrongFile("{path} already exists; choose another name.", path=printable(out), check="ARC-4")
     if not settings.locks:
         raise ParameterError("Specify who can open the sealed roll.", check="ARC-2")
-    try:
+    with _writing():
         make_folder(out.parent)
-    except OSError as error:
-        raise _cannot_write(error) from None
     with BoxContext.open(directory, places, lambda: settings.now) as context:
         if not context.record.has(paths.SEAL) or context.phase != Phase.TALLIED:
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
@@ -153,7 +151,7 @@ def pack_record(directory: Location, out: Location) -> None:
     record = ElectionFolder(directory).record
     closed = record.read(paths.CLOSE, Closing).time
     sink = _TarSink(local_path(out), "record", closed)
-    with _removing_on_failure(sink):
+    with _writing(sink.abort):
         for name, path in sorted(_regular_files(record.path)):
             sink.add(name, read_bounded(path, MAX_FILE_BYTES))
         sink.finish()
@@ -236,11 +234,9 @@ class _TarSink:
     def __init__(self, out: Path, top: str, time: int) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
         self._top, self._time = top, time
-        try:
+        with _writing():
             make_folder(out.parent)
             self._file = self._part.open("wb")
-        except OSError as error:
-            raise _cannot_write(error) from None
         self._tar = tarfile.open(fileobj=self._file, mode="w", format=tarfile.USTAR_FORMAT)  # noqa: SIM115
 
     def add(self, name: str, data: bytes) -> None:
@@ -268,7 +264,7 @@ def _write_archive(
 ) -> Archive:
     """Write the files and then their signed list of contents to the archive, and return that list."""
     listed = []
-    with _removing_on_failure(sink):
+    with _writing(sink.abort):
         for name, source in sorted(files.items()):
             data = source if isinstance(source, bytes) else read_bounded(source, MAX_FILE_BYTES)
             listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
@@ -290,17 +286,14 @@ def _write_archive(
 
 
 @contextmanager
-def _removing_on_failure(sink: _FolderSink | _TarSink) -> Iterator[None]:
-    """Remove the partial output if writing fails."""
+def _writing(abort: Callable[[], None] = lambda: None) -> Iterator[None]:
+    """If writing fails, remove the partial output with `abort`; report an `OSError` as a `StorageError`."""
     try:
         yield
-    except OSError as error:
-        sink.abort()
-        raise _cannot_write(error) from None
-    except BaseException:
-        sink.abort()
-        raise
-
-
-def _cannot_write(error: OSError) -> StorageError:
-    return storage_error(error, "The bundle cannot be written ({reason}); nothing was kept.", check="ARC-4")
+    except BaseException as error:
+        abort()
+        if not isinstance(error, OSError):
+            raise
+        raise storage_error(
+            error, "The bundle cannot be written ({reason}); nothing was kept.", check="ARC-4"
+        ) from None

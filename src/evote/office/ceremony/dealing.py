@@ -24,11 +24,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import INBOX
 from evote.clock import Clock, system_clock
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
-from evote.errors import (
-    ParameterError,
-    StateError,
-    VerificationError,
-)
+from evote.errors import ParameterError, StateError, VerificationError
 from evote.keys.activation_codes import random_code, verify_new_code
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share

@@ -100,10 +100,8 @@ class Relay(Transport):
             for_everybody: Also wait until every participant has read the last round, for which they would otherwise
                 wait for ever. Readers are anonymous, so downloads are counted.
         """
-        deadline, participants = (
-            time.monotonic() + _MAX_SHUTDOWN_SECONDS,
-            self.session.access_structure.participants,
-        )
+        deadline = time.monotonic() + _MAX_SHUTDOWN_SECONDS
+        participants = self.session.access_structure.participants
         last, readers = max(self._rounds, default=0), len(participants) * for_everybody
         while time.monotonic() < self.last_request + _IDLE_SECONDS or any(
             self._delivered[last, j] < readers for j in participants

@@ -7,7 +7,7 @@ Spec: DKG
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from typing import Final
 
@@ -56,6 +56,7 @@ class RoundRunner:
         self._invitation, self._transcript = party.invitation, party.transcript
         self._name, self._limit = attempt_name(party.invitation), max_message_bytes(party.invitation)
         self._participant = party if isinstance(party, DkgParticipant) else None
+        self._indices = party.invitation.access_structure.participants
         self._openings: dict[int, bytes] = {}
 
     def run_round(self) -> None:
@@ -76,36 +77,33 @@ class RoundRunner:
 
     def _exchange_messages(self) -> list[bytes]:
         """Post this participant's message, and poll until every participant's has arrived or somebody has aborted."""
-        round_number, participants = (
-            self._transcript.next_round,
-            self._invitation.access_structure.participants,
-        )
+        round_number = self._transcript.next_round
         unposted, received = self._participant and self._participant.message, dict[int, bytes]()
         while True:
             try:
                 if self._participant and unposted:
                     self._transport.post(self._name, round_number, self._participant.index, unposted)
                     unposted = None
-                for sender in (self._transport.senders(self._name, round_number) & set(participants)) - set(
-                    received
-                ):
+                for sender in self._new_senders(round_number, received):
                     received[sender] = self._transport.read(self._name, round_number, sender, self._limit)
-                if len(received) == len(participants):
-                    return [received[j] for j in participants]
+                if len(received) == len(self._indices):
+                    return [received[j] for j in self._indices]
                 if self._read_openings():
                     names = ", ".join(map(self._invitation.name, self._openings))
                     raise ProtocolError(
                         "The attempt was refused on the machine of {names}.", names=names, check="DKG-1"
                     )
-                self._wait(
-                    self._waiting_message(round_number, [j for j in participants if j not in received])
-                )
+                self._wait(self._waiting_message(round_number, received))
             except TransportUnavailable:
                 self._wait(_NO_USB_DRIVE if self._transport.is_offline else _NO_RELAY)
 
-    def _waiting_message(self, round_number: int, missing: list[int]) -> Phrase:
+    def _new_senders(self, round_number: int, known: Collection[int]) -> set[int]:
+        """Return the participants who have posted in a round, apart from those already `known`."""
+        return self._transport.senders(self._name, round_number).intersection(self._indices).difference(known)
+
+    def _waiting_message(self, round_number: int, received: Collection[int]) -> Phrase:
         """Return the progress message that names the participants still awaited in a round."""
-        names = ", ".join(map(self._invitation.name, missing))
+        names = ", ".join(self._invitation.name(j) for j in self._indices if j not in received)
         if self._transport.is_offline:
             return Phrase(
                 "Step {number}: eject the stick and pass it on. Still to come: {names}",
@@ -116,10 +114,7 @@ class RoundRunner:
 
     def _read_openings(self) -> bool:
         """Fetch newly revealed secrets from the transport, and tell whether any participant has aborted."""
-        participants = set(self._invitation.access_structure.participants)
-        for sender in (self._transport.senders(self._name, OPENING_ROUND) & participants) - set(
-            self._openings
-        ):
+        for sender in self._new_senders(OPENING_ROUND, self._openings):
             message = self._transport.read(self._name, OPENING_ROUND, sender, self._limit)
             if read_opening(self._transcript, sender, message):
                 self._openings[sender] = message
@@ -129,11 +124,9 @@ class RoundRunner:
         """After an abort, reveal this participant's secret and collect the others'; a USB drive is read only once."""
         if not self._transcript.first_round:
             return None
-        participants, participant = self._invitation.access_structure.participants, self._participant
-        deadline, unposted = (
-            time.monotonic() + _OPENING_TIMEOUT * (not self._transport.is_offline),
-            participant and participant.opening(),
-        )
+        participant = self._participant
+        deadline = time.monotonic() + _OPENING_TIMEOUT * (not self._transport.is_offline)
+        unposted = participant and participant.opening()
         while True:
             try:
                 if participant and unposted:
@@ -146,10 +139,10 @@ class RoundRunner:
                 if self._transport.is_offline:
                     self._wait(_NO_USB_DRIVE)
                     continue
-            if len(self._openings) == len(participants) or time.monotonic() >= deadline:
+            if len(self._openings) == len(self._indices) or time.monotonic() >= deadline:
                 break
             self._wait(Phrase("Waiting for the others to open the attempt"))
-        openings = [self._openings.get(j, b"") for j in participants]
+        openings = [self._openings.get(j, b"") for j in self._indices]
         return OpenedAttempt.make(
             invitation=self._invitation, first=self._transcript.first_round, openings=openings
         )
@@ -157,13 +150,10 @@ class RoundRunner:
 
 def read_opened_attempt(transport: Transport) -> OpenedAttempt:
     """Collect the evidence of an aborted key generation from a transport; raise `StateError` if there is none."""
-    try:
+    with suppress(TransportUnavailable):
         invitation = Invitation.from_bytes(transport.invitation())
-        name, participants, limit = (
-            attempt_name(invitation),
-            invitation.access_structure.participants,
-            max_message_bytes(invitation),
-        )
+        name, limit = attempt_name(invitation), max_message_bytes(invitation)
+        participants = invitation.access_structure.participants
         posted = transport.senders(name, OPENING_ROUND)
         if posted and transport.senders(name, 1) >= set(participants):
             first = [transport.read(name, 1, j, limit) for j in participants]
@@ -171,6 +161,4 @@ def read_opened_attempt(transport: Transport) -> OpenedAttempt:
                 transport.read(name, OPENING_ROUND, j, limit) if j in posted else b"" for j in participants
             ]
             return OpenedAttempt.make(invitation=invitation, first=first, openings=openings)
-    except TransportUnavailable:
-        pass
     raise StateError("There is no refused attempt to examine.", check="DKG-1")

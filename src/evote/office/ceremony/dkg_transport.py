@@ -59,6 +59,13 @@ def superseded_attempt_error() -> StateError:
     return StateError("The office has begun a new attempt; join that one.", check="DKG-1")
 
 
+_ERROR_BY_STATUS: Final = {
+    409: duplicate_message_error,
+    410: superseded_attempt_error,
+    403: bad_signature_error,
+}
+
+
 class Transport(ABC):
     """Stores and delivers the messages of key generation, by attempt name, round and sender.
 
@@ -183,11 +190,7 @@ class RelayClient(Transport):
                 is_complete = len(data) > limit or not response.length
         except (OSError, ValueError, http.client.HTTPException):  # the relay may come back
             raise TransportUnavailable from None
-        if make_error := {
-            409: duplicate_message_error,
-            410: superseded_attempt_error,
-            403: bad_signature_error,
-        }.get(response.status):
+        if make_error := _ERROR_BY_STATUS.get(response.status):
             raise make_error()
         if response.status != HTTPStatus.OK or not is_complete:
             raise TransportUnavailable

@@ -14,10 +14,7 @@ from dataclasses import dataclass
 from itertools import product
 from typing import TypeVar
 
-from evote.board.ceremony_folder import (
-    DRILL_FILE,
-    ceremony_folder,
-)
+from evote.board.ceremony_folder import DRILL_FILE, ceremony_folder
 from evote.board.operations_journal import SERVICE
 from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, inbox_folder, post
 from evote.clock import Clock, system_clock
@@ -73,6 +70,12 @@ class DrillProgress:
         return tuple(self.contributions[index] for index in sorted(self.contributions))
 
 
+def position_of(keys: KeyRecord, trustee: str) -> PositionIndex:
+    """Return a trustee's group and member numbers; a substitute has those of the trustee they stand in for."""
+    position, _ = keys.trustee(trustee)
+    return position.group, position.member
+
+
 def read_drill_progress(directory: Location, keys: KeyRecord, out: Location | None = None) -> DrillProgress:
     """Read the drill files posted for a verified key, including those in `out` if the copy is read-only.
 
@@ -111,8 +114,7 @@ def _read_posted(
     """Read the trustees' drill files of one name for this key, by share index, in the order of `folders`."""
     found: dict[PositionIndex, list[DrillDocument]] = {}
     for folder, trustee in product(folders, keys.trustees):
-        position, _ = keys.trustee(trustee.id)
-        index = (position.group, position.member)
+        index = position_of(keys, trustee.id)
         path = inbox_folder(folder, trustee.id) / name
         if not is_file(path):
             continue

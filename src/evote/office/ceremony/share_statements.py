@@ -77,13 +77,9 @@ def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: Ke
 
     Only the signatures are checked, since the signers have verified the figures.
     """
-    for act in _minutes_acts(folder):
-        if act.election != election.id:
-            continue
-        signed = set(_signers(folder, election, act))
-        if share.trustee.id in signed or not election.keys.still_needed(signed):
-            return True
-    return False
+    acts = (act for act in _minutes_acts(folder) if act.election == election.id)
+    signers = (set(_signers(folder, election, act)) for act in acts)
+    return any(share.trustee.id in signed or not election.keys.still_needed(signed) for signed in signers)
 
 
 def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> Iterator[str]:

@@ -91,11 +91,9 @@ def trustees_with_valid_shares(
     """
     shares, refused = read_posted_shares(directory, closing)
     wanted = {unit for unit, total in closing.sums.items() if needs_opening(total)}
-    given = {
-        trustee.id: {share.unit for share in shares if share.trustee == trustee.id}
-        for trustee in closing.election.keys.trustees
-    }
-    return tuple(trustee for trustee, units in given.items() if wanted <= units), refused
+    given = {(share.trustee, share.unit) for share in shares}
+    trustees = (trustee.id for trustee in closing.election.keys.trustees)
+    return tuple(trustee for trustee in trustees if all((trustee, unit) in given for unit in wanted)), refused
 
 
 def read_posted_shares(directory: Location, closing: VerifiedClosing) -> PostedShares:

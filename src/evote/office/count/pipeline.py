@@ -4,7 +4,7 @@
 `start_tally` publishes the encrypted sums, the trustees post their decryption shares, and `finish_tally` does the rest.
 Each opens the log's writer once, after the slow verifications, and can be run again after an interruption.
 
-Spec: SUM-3, SHR, RES, SEA, MIN, END
+Spec: SUM-3, SHR, RES, SEA, MIN, END, ACT-8
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from evote.board.operations_journal import SERVICE
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.witness.client import cosign_published
+from evote.box.operations_log import election_detail
 from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
@@ -31,13 +32,13 @@ from evote.office.count.decryption_shares import (
     verify_quorum,
 )
 from evote.office.count.log_stages import CountLog, UnwritableLog, recovered_log
-from evote.office.count.minutes import adopt_minutes
+from evote.office.count.remarks import Remarks
 from evote.office.count.ties import decide_contests
 from evote.phrases import Phrase
 from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
 from evote.protocol.sums import VerifiedClosing
 from evote.record import paths
-from evote.record.acts import End
+from evote.record.acts import End, MinutesAct
 from evote.record.log_entry import Kind
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
 from evote.storage.files import checkpoint_lock, is_folder, write_durably
@@ -47,7 +48,7 @@ from evote.tally.combine import open_sum, open_with_verified_shares
 from evote.verify.audit import verify_closing
 from evote.verify.log_audit import Progress
 from evote.verify.options import VerifyOptions
-from evote.verify.tally_files import committed_files
+from evote.verify.tally_files import committed_files, expected_minutes, verify_minutes_act
 
 
 @dataclass(slots=True)
@@ -234,7 +235,7 @@ def _result_files(results: Mapping[str, Result]) -> dict[str, Document]:
 def _publish_sums(log: CountLog, closing: VerifiedClosing) -> None:
     """Log the start of the count and the encrypted sums; if they are logged, repair the sums' files."""
     if not log.logged(Kind.SUM):
-        log.record_operation("tally-started", f"Election {closing.election.id.hex()[:16]}.")
+        log.record_operation("tally-started", election_detail(closing.election.id))
     log.publish(Kind.SUM, _sum_files(closing))
 
 
@@ -249,7 +250,7 @@ def _end_log(log: CountLog, closing: VerifiedClosing, minutes: Document) -> list
     for statement in statements:
         record.write(paths.destruction_path(statement.trustee), statement)
         log.record_operation("share-destroyed", statement.trustee)
-    log.record_operation("tally-finished", f"Election {closing.election.id.hex()[:16]}.")
+    log.record_operation("tally-finished", election_detail(closing.election.id))
     # `end.json` fixes the digest of checkpoints/close, so no cosignature may be added to it meanwhile.
     with checkpoint_lock(log.folder.private):
         end = End.make(election=closing.election.id, files=committed_files(record))
@@ -285,7 +286,7 @@ def _derive(
     holders = key_holders(election, shares)
     course = MinutesContext(closing.opening, closing.closing, closing.point, holders)
     outcome.seats, drawings = decide_contests(directory, election, tally.counts)
-    documents: dict[str, Document] = {paths.lots_path(name): one for name, one in drawings.items()}
+    documents: dict[str, Document] = {paths.lots_path(name): lots for name, lots in drawings.items()}
     for contest in election.manifest.contests:
         seats = outcome.seats[contest.id]
         documents[paths.seats_path(contest.id)] = seats
@@ -324,3 +325,54 @@ def _count_outside_record(
     for name, document in documents.items():  # `fallback_count_folder` looks for the last one
         write_durably(outcome.folder / name, document.to_bytes())
     return outcome
+
+
+def adopt_minutes(
+    directory: Location,
+    closing: VerifiedClosing,
+    now: float,
+    *,
+    signed: bool = False,
+    remarks: str | None = None,
+) -> MinutesAct:
+    """Return the act adopting the published minutes, once a lawful quorum has signed it.
+
+    Args:
+        signed: Require signatures in TEST mode too.
+        remarks: None keeps those of the pending or withdrawn act.
+
+    Raises:
+        StateError: Signatures are missing (`subject` is "minutes"), or different minutes or remarks were signed.
+
+    Spec: MIN-2, ACT-8
+    """
+    acts, election = ActsFolder(directory), closing.election
+    if acts.record.has(paths.MINUTES):  # interrupted before the end
+        act = acts.record.read(paths.MINUTES, MinutesAct)
+        verify_minutes_act(acts.record, election, closing.closing, act)
+        return act
+    pending = acts.read(MINUTES, MinutesAct) if acts.has(MINUTES) else None
+    remarks = Remarks(directory).proposed() if remarks is None else remarks
+    act = MinutesAct.make(
+        election=election.id,
+        time=max(int(now), closing.closing.time),
+        minutes=expected_minutes(acts.record, election),
+        remarks=remarks,
+        signatures=(),
+    )
+    act = acts.first_not_withdrawn(MINUTES, lambda time: act.replace(time=time), act.time)
+    if election.manifest.mode != "REAL" and not signed and pending is None:
+        return act
+    if pending is None:
+        acts.propose(MINUTES, act)
+    elif pending.replace(time=act.time, signatures=()) != act:
+        if acts.is_signed(MINUTES, election.keys):
+            raise StateError(
+                "Somebody has signed the minutes with different observations or figures. To change them, "
+                "withdraw them first: evote withdraw {directory} minutes",
+                directory=directory,
+                check="ACT-8",
+            )
+        acts.propose(MINUTES, act)
+    acts.require(MINUTES, election.keys)
+    return acts.read(MINUTES, MinutesAct)

@@ -68,11 +68,7 @@ def tie_subjects(directory: Location, election: PublicElection) -> dict[str, Dra
     Spec: SEA-12
     """
     subjects = {name: called_tie(directory, name) for name in election.manifest.questions}
-    return {
-        contest: subject
-        for contest, subject in subjects.items()
-        if subject and subject.election == election.id
-    }
+    return {name: tie for name, tie in subjects.items() if tie and tie.election == election.id}
 
 
 def _undecided_ties_error(directory: Location, ties: Sequence[DrawingTable]) -> StateError:

@@ -284,7 +284,7 @@ class DrawingTable:
         if self._files.at_office:  # the bureau never imports a new announcement
             self._announced(step.attempt)
         known = self._files.announcement(step.attempt)
-        announced = {participant.name: participant.commitment for participant in step.participants}
+        announced = step.commitments
         local_commitments = self._files.commitments(step.attempt)
         if known not in (None, step) or any(
             announced.get(local.name) != local.commitment for local in local_commitments
@@ -297,10 +297,7 @@ class DrawingTable:
 
     def _verify_revelation(self, step: Revelation) -> None:
         """Check a secret against its participant's announced commitment (LOT-3)."""
-        announced = {
-            participant.name: participant.commitment
-            for participant in self._announced(step.attempt).participants
-        }
+        announced = self._announced(step.attempt).commitments
         if step.name not in announced:
             raise StateError("{name} has not committed in this attempt.", name=step.name, check="LOT-6")
         if self.subject.commitment(step.attempt, step.name, step.secret) != announced[step.name]:

@@ -58,6 +58,11 @@ class Announcement(Document):
     attempt: AttemptNumber
     participants: Annotated[tuple[Participant, ...], Field(min_length=2, max_length=MAX_PARTICIPANTS)]
 
+    @property
+    def commitments(self) -> dict[str, bytes]:
+        """Each participant's commitment, by name."""
+        return {participant.name: participant.commitment for participant in self.participants}
+
     def announced_digest(self) -> bytes:
         """Return the digest of the commitments, which is read aloud so that everybody can compare it."""
         return self.subject.commitments_digest(self.attempt, self.participants)
@@ -174,10 +179,7 @@ class DrawingFiles:
 
     def revelations(self, number: int) -> dict[str, DrawingSecret]:
         """Return an attempt's revealed secrets by participant."""
-        return {
-            revelation.name: revelation.secret
-            for revelation in self._read_all(number, "revelation", Revelation)
-        }
+        return {step.name: step.secret for step in self._read_all(number, "revelation", Revelation)}
 
     def salt(self, number: int, name: str) -> SavedSalt | None:
         """Return a participant's saved salt for an attempt, or None."""
@@ -233,11 +235,7 @@ class DrawingFiles:
         paths = paths_in(self._folder / str(number), f"{prefix}-*.json")
         others = {path for path in paths if not re.fullmatch(rf"{prefix}-[0-9a-f]{{16}}\.json", path.name)}
         leave_alone(map(printable, others))
-        found = [
-            document
-            for path in paths
-            if path not in others and (document := _read_if_present(path, kind)) is not None
-        ]
+        found = [read_document(path, kind) for path in paths if path not in others and is_file(path)]
         return sorted(found, key=lambda document: str(getattr(document, "name", "")))
 
 

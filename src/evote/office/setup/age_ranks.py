@@ -33,13 +33,11 @@ class Ages:
         day_first = [line for line in cells if french[line] and not american[line]]
         month_first = [line for line in cells if american[line] and not french[line]]
         if day_first and month_first:
-            faults.add(
-                month_first[0],
-                BadLine(
-                    "this date has the month first, but line {line} has the day first; use one format",
-                    line=day_first[0],
-                ),
+            fault = BadLine(
+                "this date has the month first, but line {line} has the day first; use one format",
+                line=day_first[0],
             )
+            faults.add(month_first[0], fault)
         elif not day_first and _rank_by_age(french) != _rank_by_age(american):
             notice(
                 "Dates were read as {form}. If that is wrong, write them like 1964-05-31 and import them again.",
@@ -51,14 +49,12 @@ class Ages:
         }
         for line, cell in cells.items():
             if cell and not self._ages[line]:
-                faults.add(
-                    line,
-                    BadLine(
-                        "{age!r} is neither an age rank (1 is the oldest) nor a date of birth like "
-                        "1964-05-31 or 31/05/1964",
-                        age=cell,
-                    ),
+                fault = BadLine(
+                    "{age!r} is neither an age rank (1 is the oldest) nor a date of birth like "
+                    "1964-05-31 or 31/05/1964",
+                    age=cell,
                 )
+                faults.add(line, fault)
 
     def given_ranks(self, lines: Iterable[int]) -> dict[int, int]:
         """Return the age ranks written on these lines; lines with a date of birth are left out."""
@@ -70,10 +66,8 @@ class Ages:
         Raises:
             ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
         """
-        ages, matters = (
-            {line: self._ages[line] for line in sorted(lines)},
-            "oldest-candidate" in question.tie_rule,
-        )
+        ages = {line: self._ages[line] for line in sorted(lines)}
+        matters = "oldest-candidate" in question.tie_rule
         first, seen = min(lines), dict[Age, int]()
         if matters and not any(ages.values()):
             self._faults.add(

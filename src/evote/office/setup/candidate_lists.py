@@ -14,7 +14,7 @@ from typing import Final
 from evote.board.draft_file import read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
-from evote.manifest import Draft, Drawing, DrawingSubject, Option, Profession, Question, verify_election
+from evote.manifest import Draft, Drawing, DrawingSubject, Profession, Question, verify_election
 from evote.manifest.contests import AnyContest
 from evote.office.count.ties import tie_subjects
 from evote.office.lots.commit_reveal import DrawingTable
@@ -111,13 +111,11 @@ def bind_profession(
         raise ParameterError("{contest} has no list {list}.", contest=contest_id, list=list_id, check="MAN-1")
     profession = _store_attachment(directory, list_id, file)
 
-    def with_statement(option: Option) -> Option:
-        return option.replace(professions=(profession,)) if option.id == list_id else option
-
-    write_draft(
-        directory,
-        draft.with_question(asked, question.replace(options=tuple(map(with_statement, question.options)))),
+    options = tuple(
+        option.replace(professions=(profession,)) if option.id == list_id else option
+        for option in question.options
     )
+    write_draft(directory, draft.with_question(asked, question.replace(options=options)))
     return profession
 
 

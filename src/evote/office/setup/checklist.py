@@ -18,7 +18,7 @@ from evote.box.stores.locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import hour_in_words
-from evote.manifest import Draft, Manifest, SeatsRule, roll_digest, verify_drawn
+from evote.manifest import Draft, SeatsRule, roll_digest, verify_drawn
 from evote.manifest.anonymity import FEW, ballots_to_cast, describe_small_groups, describe_turnout_risks
 from evote.manifest.candidate_checks import (
     describe_overlong_list,
@@ -41,14 +41,13 @@ from evote.office.setup.validation import (
     verify_separate_database_users,
 )
 from evote.phrases import Joined, Phrase
+from evote.plurals import ballots_in_words
 from evote.protocol.drill import required_quorums, verify_drill
 from evote.protocol.keys import verify_key_record
 from evote.record.keys import Drill, KeyRecord
 from evote.software import software
 from evote.storage.location import Location
 from evote.verify.dkg import describe_circle
-
-_Check = Callable[[], Phrase]
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,9 +75,18 @@ class CheckItem:
         return self.failure is None
 
 
+class CheckList(tuple[CheckItem, ...]):
+    """The results of the checks before sealing, in reading order; true only if every check passed."""
+
+    __slots__ = ()
+
+    def __bool__(self) -> bool:
+        return len(self) > 0 and all(item.right for item in self)
+
+
 def check_set_up(
     directory: Location, places: StoreLocations | None = None, *, clock: Clock = system_clock
-) -> tuple[CheckItem, ...]:
+) -> CheckList:
     """Run every check before sealing without changing anything, and return the results in reading order.
 
     Raises:
@@ -91,9 +99,9 @@ def check_set_up(
     except StateError:
         raise
     except REFUSALS as error:
-        return (CheckItem(Phrase("Manifest"), failure=error),)
+        return CheckList([CheckItem(Phrase("Manifest"), failure=error)])
     with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
-        return tuple(_run_checks(context, draft))
+        return CheckList(_run_checks(context, draft))
 
 
 def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
@@ -114,77 +122,61 @@ def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
             )
 
 
-def _run_check(name: Phrase, check: _Check, doubts: Iterable[Phrase] = ()) -> CheckItem:
-    """Run one check, and return its summary or the error that it raised."""
-    try:
-        return CheckItem(name, check(), doubts=tuple(doubts))
-    except REFUSALS as error:
-        return CheckItem(name, failure=error)
-
-
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
-    ceremony = _KeyChecks(context.directory, draft)
-    yield _run_check(
-        Phrase("Lists and candidates"),
-        lambda: _check_lists(context, draft),
-        candidate_warnings(context.directory, draft),
+    """Run each check, and yield its summary and warnings, or the error that it raised."""
+    checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
+        (Phrase("Lists and candidates"), _check_lists, candidate_warnings(context.directory, draft)),
+        (Phrase("Order of the lists"), _check_order, ()),
+        (Phrase("Electoral roll"), _check_roll, ()),
+        (Phrase("Timetable"), _check_timetable, odd_hours(context.directory)),
+        (Phrase("Key"), _check_key, ()),
+        (Phrase("Drill"), _check_drill, ()),
+        (Phrase("Counting plan"), _describe_counting_plan, ()),
+        (Phrase("Software"), lambda *_: Phrase("digest {digest}", digest=software().digest.hex()[:16]), ()),
+        (Phrase("Box and attendance list"), _check_empty, ()),
+        (Phrase("Register and box separate"), _check_separate_databases, ()),
+    ]
+    for name, check, warnings in checks:
+        try:
+            yield CheckItem(name, check(context, draft), doubts=tuple(warnings))
+        except REFUSALS as error:
+            yield CheckItem(name, failure=error)
+
+
+def _verified_keys(context: BoxContext, draft: Draft) -> KeyRecord:
+    """Read the dealt key record, and verify it against the draft."""
+    keys = read_ceremony(context.directory, KEYS_FILE, KeyRecord)
+    verify_same_trustees(context.directory, keys, draft)
+    verify_key_record(keys, draft)
+    return keys
+
+
+def _check_key(context: BoxContext, draft: Draft) -> Phrase:
+    """Check the election key, and say how it was made and shared."""
+    keys = _verified_keys(context, draft)
+    certified = Phrase("certified; {number} share", "certified; {number} shares", len(keys.trustees))
+    if circle := read_circle(context.directory, keys):
+        certified = Phrase("{certified}; made without a dealer", certified=certified)
+    if waived := waived_rules(draft.policy):
+        rules = Joined("; ", waived)
+        certified = Phrase("{certified}. RULES NOT MET: {rules}", certified=certified, rules=rules)
+    return Joined(". ", [certified, describe_circle(keys, circle)]) if circle else certified
+
+
+def _check_drill(context: BoxContext, draft: Draft) -> Phrase:
+    """Check the drill, and say which quorums and share files it has tested."""
+    keys = _verified_keys(context, draft)
+    verify_drill(keys, read_ceremony(context.directory, DRILL_FILE, Drill), trusting=True)
+    quorums = sum(1 for _ in required_quorums(keys))
+    opens = Phrase("opens with {number} quorum", "opens with {number} quorums", quorums)
+    substitutes = [trustee.name for trustee in keys.trustees if trustee.role == "substitute"]
+    if not substitutes:
+        return opens
+    return Phrase(
+        "{opens}; not with the share files of {names}, to be checked separately: evote ceremony check",
+        opens=opens,
+        names=", ".join(substitutes),
     )
-    yield _run_check(Phrase("Order of the lists"), lambda: _check_order(draft))
-    yield _run_check(
-        Phrase("Electoral roll"), lambda: _describe_roll(build_manifest(context, check_candidates=False))
-    )
-    yield _run_check(
-        Phrase("Timetable"), lambda: _check_timetable(context, draft), odd_hours(context.directory)
-    )
-    yield _run_check(Phrase("Key"), ceremony.key)
-    yield _run_check(Phrase("Drill"), ceremony.drill)
-    yield _run_check(Phrase("Counting plan"), lambda: _describe_counting_plan(context, draft))
-    yield _run_check(
-        Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16])
-    )
-    yield _run_check(Phrase("Box and attendance list"), lambda: _check_empty(context))
-    yield _run_check(Phrase("Register and box separate"), lambda: _check_separate_databases(context))
-
-
-@dataclass(frozen=True, slots=True)
-class _KeyChecks:
-    """The checks of the election key and of the drill; each returns a summary or raises."""
-
-    directory: Location
-    draft: Draft
-
-    def _keys(self) -> KeyRecord:
-        keys = read_ceremony(self.directory, KEYS_FILE, KeyRecord)
-        verify_same_trustees(self.directory, keys, self.draft)
-        verify_key_record(keys, self.draft)
-        return keys
-
-    def key(self) -> Phrase:
-        keys = self._keys()
-        certified = Phrase("certified; {number} share", "certified; {number} shares", len(keys.trustees))
-        if circle := read_circle(self.directory, keys):
-            certified = Phrase("{certified}; made without a dealer", certified=certified)
-        if waived := waived_rules(self.draft.policy):
-            rules = Joined("; ", waived)
-            certified = Phrase("{certified}. RULES NOT MET: {rules}", certified=certified, rules=rules)
-        return Joined(". ", [certified, describe_circle(keys, circle)]) if circle else certified
-
-    def drill(self) -> Phrase:
-        keys = self._keys()
-        verify_drill(keys, read_ceremony(self.directory, DRILL_FILE, Drill), trusting=True)
-        opens = Phrase(
-            "opens with {number} quorum",
-            "opens with {number} quorums",
-            sum(1 for _ in required_quorums(keys)),
-        )
-        substitutes = [trustee.name for trustee in keys.trustees if trustee.role == "substitute"]
-        if not substitutes:
-            return opens
-        return Phrase(
-            "{opens}; not with the share files of {names}, to be checked separately: evote ceremony check",
-            opens=opens,
-            names=", ".join(substitutes),
-        )
 
 
 def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
@@ -206,7 +198,7 @@ def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
     )
 
 
-def _check_order(draft: Draft) -> Phrase:
+def _check_order(_context: BoxContext, draft: Draft) -> Phrase:
     """Check that the lists were ordered by lot where required, and say in how many contests."""
     verify_drawn(draft)
     contests = [
@@ -225,8 +217,9 @@ def _check_order(draft: Draft) -> Phrase:
     )
 
 
-def _describe_roll(manifest: Manifest) -> Phrase:
+def _check_roll(context: BoxContext, _draft: Draft) -> Phrase:
     """Summarise the roll: the largest possible number of ballots, and its digest."""
+    manifest = build_manifest(context, check_candidates=False)
     most = ballots_to_cast(manifest, manifest.roll)
     return Phrase(
         "{number} ballot to cast at most; digest {digest}",
@@ -254,32 +247,26 @@ def _check_timetable(context: BoxContext, draft: Draft) -> Phrase:
 def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
     """Summarise the counting plan: the fewest ballots in a result, and the contests decrypted even with fewer."""
     units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
-    least = Phrase("{number} ballot", "{number} ballots", draft.counting.minimum)
+    least = ballots_in_words(draft.counting.minimum)
     small = [
         contest
         for contest in draft.contests
         if contest.accept_small and contest.has_candidates and draft.counting.minimum > 1
     ]
+    few = _describe_small_units(context, draft)
     if not small:
-        return Phrase(
-            "{units}, results of at least {least}{few}",
-            units=units,
-            least=least,
-            few=_describe_small_units(context, draft),
-        )
+        return Phrase("{units}, results of at least {least}{few}", units=units, least=least, few=few)
     voters = Counter(slot.contest for voter in context.register.voters() for slot in voter.slots)
+    sizes = (
+        Phrase("{contest}, {number} on the roll", contest=contest.title, number=voters[contest.id])
+        for contest in small
+    )
     return Phrase(
         "{units}. A result of fewer than {least} will be opened anyway: {contests}{few}",
         units=units,
-        few=_describe_small_units(context, draft),
+        few=few,
         least=least,
-        contests=Joined(
-            "; ",
-            (
-                Phrase("{contest}, {number} on the roll", contest=contest.title, number=voters[contest.id])
-                for contest in small
-            ),
-        ),
+        contests=Joined("; ", sizes),
     )
 
 
@@ -315,13 +302,13 @@ def _describe_small_units(context: BoxContext, draft: Draft) -> Phrase:
     return Joined("", parts)
 
 
-def _check_empty(context: BoxContext) -> Phrase:
+def _check_empty(context: BoxContext, _draft: Draft) -> Phrase:
     """Check that no ballot is stored and no voter is marked as having voted."""
     verify_no_votes(context)
     return Phrase("empty: 0 ballots, 0 marks")
 
 
-def _check_separate_databases(context: BoxContext) -> Phrase:
+def _check_separate_databases(context: BoxContext, _draft: Draft) -> Phrase:
     """Check that the voter and ballot databases have different database users."""
     verify_separate_database_users(context)
     return Phrase("two databases")

@@ -54,9 +54,8 @@ def already_elected(directory: Location, election: Election) -> list[Phrase]:
 
 def barred(directory: Location, election: Election) -> list[Phrase]:
     """Return an error message for each ineligible first-round winner; a substitute may seek a full seat."""
-    return list(
-        standing_again((winner for winner in _read_winners(directory) if not winner.substitute), election)
-    )
+    members = (winner for winner in _read_winners(directory) if not winner.substitute)
+    return list(standing_again(members, election))
 
 
 def verify_none_barred(directory: Location, election: Election) -> None:

@@ -236,13 +236,10 @@ def _save_draft(
         for name, question in questions.items()
         if (gone := removed_candidates(draft.question(name)[1], question, invented=second_round))
     }
-    who = Joined(
-        "; ",
-        (
-            Phrase("{names} ({contest})", names=", ".join(gone), contest=name)
-            for name, gone in removed.items()
-        ),
+    parts = (
+        Phrase("{names} ({contest})", names=", ".join(gone), contest=name) for name, gone in removed.items()
     )
+    who = Joined("; ", parts)
     if removed and removing and not removing(Phrase("This takes off the ballot: {who}.", who=who)):
         raise ParameterError("Nothing was changed. Still on the ballot: {who}.", who=who, check="MAN-16")
     write_draft(directory, changed)

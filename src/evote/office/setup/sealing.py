@@ -133,9 +133,8 @@ class _VerifiedSetup:
     @property
     def documents(self) -> dict[str, Document]:
         """The documents whose digests go into the seal, by file name."""
-        found = dict[str, Document](
-            zip(paths.SET_UP_FILES, (self.manifest, self.keys, self.drill), strict=True)
-        )
+        documents = (self.manifest, self.keys, self.drill)
+        found = dict[str, Document](zip(paths.SET_UP_FILES, documents, strict=True))
         return found | ({paths.CIRCLE: self.circle} if self.circle else {})
 
     @property
@@ -283,7 +282,9 @@ def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepa
 
 def _write_setup(record: RecordFolder, prepared: _VerifiedSetup) -> None:
     """Write the manifest, keys, drill and attachments to the record; the seal follows separately."""
-    _remove_outdated_attachments(record, prepared.professions)
+    for name in record.names_in("professions") if is_folder(record.path / "professions") else ():
+        if name not in prepared.professions:  # left by an interrupted sealing
+            remove_file(record.path / name)
     for name, data in prepared.professions.items():
         write_durably(record.path / name, data)
     write_durably(record.path / paths.README, paths.README_TEXT)
@@ -291,14 +292,6 @@ def _write_setup(record: RecordFolder, prepared: _VerifiedSetup) -> None:
         record.write(name, document)
     if not prepared.circle:
         remove_file(record.path / paths.CIRCLE)  # of an interrupted sealing with another key
-
-
-def _remove_outdated_attachments(record: RecordFolder, professions: dict[str, bytes]) -> None:
-    """Remove from the record any outdated attachments that an interrupted sealing left."""
-    if is_folder(record.path / "professions"):
-        for name in record.names_in("professions"):
-            if name not in professions:
-                remove_file(record.path / name)
 
 
 def _seal_matches(seal: Seal, prepared: _VerifiedSetup) -> bool:
