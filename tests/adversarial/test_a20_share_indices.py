@@ -9,8 +9,7 @@ import itertools
 import pytest
 
 from evote.crypto.integers import mpz, power, random_bits
-from evote.crypto.shamir import lagrange_at_zero
-from evote.crypto.threshold_roots import combine_shares, root_from_combination
+from evote.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
 from evote.crypto.transcript import hash_to_unit
 from evote.errors import InvalidProof, ParameterError
 from evote.proofs.decryption import (

@@ -7,7 +7,7 @@ import dataclasses
 
 from evote.crypto.integers import mpz, power, random_bits
 from evote.crypto.paillier import decrypt_integer
-from evote.crypto.threshold_roots import combine_shares
+from evote.crypto.shamir import combine_shares
 from evote.crypto.transcript import hash_to_unit
 from evote.errors import InvalidProof
 from evote.proofs import decryption

@@ -13,7 +13,7 @@ import pytest
 
 from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
 from evote.crypto.integers import inverse, mpz, power
-from evote.crypto.primes import safe_prime
+from evote.crypto.primes import safe_prime_pair
 from evote.errors import InvalidProof, ProtocolError
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.share_encryption import verify_key_share
@@ -36,7 +36,7 @@ def blind_primes(*, seen: bool = True) -> tuple[mpz, mpz]:
         seen: The combined shares enter a root as W^y with y 4 Delta^2 = 1 modulo n; whether L divides y or not
             decides if the root can be wrong at all.
     """
-    q = safe_prime(256)
+    q, _ = safe_prime_pair(256)
     while True:
         p = prime_of_order(256, L)
         n = p * q

@@ -11,7 +11,7 @@ import pytest
 from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import inverse, mpz, power, random_bits
-from evote.crypto.threshold_roots import combine_shares, root_from_combination
+from evote.crypto.shamir import combine_shares, root_from_combination
 from evote.crypto.transcript import u32
 from evote.errors import InvalidProof
 from evote.proofs import selection

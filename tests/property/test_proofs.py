@@ -11,8 +11,13 @@ from hypothesis import strategies as st
 
 from evote.crypto.ciphertext_group import delta
 from evote.crypto.integers import mpz, power, product, random_bits
-from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
-from evote.crypto.threshold_roots import combine_shares, root_from_combination
+from evote.crypto.shamir import (
+    combine_shares,
+    evaluate,
+    lagrange_at_zero,
+    random_polynomial,
+    root_from_combination,
+)
 from evote.errors import InvalidProof
 from evote.proofs.decryption import (
     DecryptionStatement,

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.trustee_inbox import post
-from evote.crypto.primes import safe_prime
+from evote.crypto.primes import safe_prime_pair
 from evote.errors import ParameterError, StateError, StorageError
 from evote.record.key_share import ShareCheck
 from evote.verify import VerifyOptions, audit_since
@@ -52,7 +52,7 @@ def test_every_check_id_is_cited_by_a_test() -> None:
 
 def test_small_prime_uncached_audit_and_symlinked_inbox_raise_their_check_ids(tmp_path: Path) -> None:
     with pytest.raises(ParameterError) as caught:
-        safe_prime(63)
+        safe_prime_pair(63)
     assert caught.value.check == "PAR-2"
     with pytest.raises(StateError) as without:
         audit_since(tmp_path, tmp_path, means=VerifyOptions())

@@ -30,9 +30,14 @@ from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.documents.bureau_text import describe_member
 from evote.keys.activation_codes import random_code
+from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.offline_trustee import AbsentTrusteeFile
+from evote.keys.dkg.participant import DkgParticipant
 from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.ceremony.dealing import dealing_lock, read_verified_keys, verify_trustee_code
+from evote.office.ceremony.dkg_runner import await_invitation, read_opened_attempt
+from evote.office.ceremony.dkg_transport import RelayClient, UsbTransport
 from evote.office.ceremony.drill import read_drill_progress
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
@@ -42,7 +47,7 @@ from evote.record import paths
 from evote.record.key_share import KeyShareFile
 from evote.record.quorum import names_at
 from evote.storage.files import make_folder, read_document
-from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
+from evote.wizard import dkg, dkg_steps
 from evote.wizard.prompts import confirm
 
 
@@ -98,7 +103,7 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
         files = office.deal_keys(chosen, shares, again=again)
     for trustee in files:
         say("Wrote {path}.share", path=shares / trustee)
-    show_key_fingerprint(read_keys(directory))
+    dkg_steps.show_key_fingerprint(read_keys(directory))
     say("Each trustee takes their own file; then destroy those in {folder}.", folder=shares)
     say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
 
@@ -150,9 +155,6 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 
     Example: evote ceremony relay election
     """
-    from evote.keys.dkg.invitation import Invitation
-    from evote.wizard import dkg_steps
-
     invitation = Invitation.of(
         read_draft(directory),
         absent=[absentee for place in absent for absentee in dkg_steps.read_absent_keys(place)],
@@ -167,7 +169,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
             dkg_steps.host_by_usb_drive(directory, invitation, actor, medium)
         else:
             dkg_steps.host_by_relay(directory, invitation, actor, listen, port)
-    show_key_fingerprint(read_keys(directory))
+    dkg_steps.show_key_fingerprint(read_keys(directory))
     say(
         "Next: the drill, for which each trustee needs a new copy: evote export {directory} STICK",
         directory=directory,
@@ -190,11 +192,6 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
 
     Example: evote ceremony join copy --as moreau --relay 192.168.1.20:8642 --out /media/usb
     """
-    from evote.keys.dkg.participant import DkgParticipant
-    from evote.office.ceremony.dkg_runner import await_invitation
-    from evote.office.ceremony.dkg_transport import RelayClient, UsbTransport
-    from evote.wizard import dkg, dkg_steps
-
     if bool(address) == bool(medium):
         raise Refusal("Give either --relay or --medium.")
     if not yes and not is_interactive():
@@ -248,8 +245,6 @@ def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> Non
 
     Example: evote ceremony expect copy --as roux --out /media/usb
     """
-    from evote.wizard import dkg_steps
-
     draft = read_draft(directory)
     path = dkg_steps.prepare_absent_keys(directory, draft, who, _new_code_for(draft, who, code_file), home)
     say("Written for {who}: {path}", who=describe_member(draft.policy.find(who)[1]), path=path)
@@ -264,13 +259,10 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 
     Example: evote ceremony fetch copy --expected /media/usb/roux-1a2b3c4d.expected
     """
-    from evote.keys.dkg.offline_trustee import AbsentTrusteeFile
-    from evote.wizard import dkg_steps
-
     member = read_draft(directory).policy.find(read_document(expected, AbsentTrusteeFile).public.trustee)[1]
     path = dkg_steps.fetch_share_file(directory, expected, ask_code(member.name, code_file))
     say("Written for {who}: {path}", who=describe_member(member), path=path)
-    show_key_fingerprint(read_keys(directory))
+    dkg_steps.show_key_fingerprint(read_keys(directory))
 
 
 @ceremony.command(name="open")
@@ -283,10 +275,6 @@ def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...])
 
     Example: evote ceremony open election
     """
-    from evote.office.ceremony.dkg_runner import read_opened_attempt
-    from evote.office.ceremony.dkg_transport import UsbTransport
-    from evote.wizard import dkg_steps
-
     opened = read_opened_attempt(UsbTransport(medium)) if medium else dkg_steps.read_opened(directory)
     for copy in copies:
         opened = opened.merged_with(dkg_steps.read_opened(copy))
@@ -333,8 +321,8 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     with spinner(Phrase("Computing the drill shares")):
         contributed, posted = unlocked.drill()
     say("The share of {who} is valid.", who=describe_member(unlocked.person))
-    show_dkg_participants(directory, keys)
-    show_key_fingerprint(keys)
+    dkg_steps.show_dkg_participants(directory, keys)
+    dkg_steps.show_key_fingerprint(keys)
     if contributed:
         say("Contributed to the drill.")
     if posted:

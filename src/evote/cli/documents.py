@@ -24,8 +24,7 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.record_data import RecordContents
 from evote.documents.render import as_unverified, find_record, read_verified, render, would_replace
 from evote.documents.render import render_documents as all_documents  # noqa: F401 - released here
-from evote.documents.results_export import results_csv, results_json
-from evote.documents.spreadsheet import results_table
+from evote.documents.results_export import results_csv, results_json, results_table
 from evote.languages import DEFAULT_ZONE, Language, zone_by_name
 from evote.storage.files import paths_in, write_durably
 

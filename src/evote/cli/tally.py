@@ -96,10 +96,8 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
     with progress_bar("Verifying the record") as progress:
         closing = Office(directory, actor, workers=workers).start_count(progress=progress)
     _say_closing(closing)
-    if ElectionFolder(directory).record.has(paths.END):
-        say(
-            "The tally is finished. Next: evote verify {record}", record=ElectionFolder(directory).record.path
-        )
+    if (record := ElectionFolder(directory).record).has(paths.END):
+        say("The tally is finished. Next: evote verify {record}", record=record.path)
     elif any(map(needs_opening, closing.sums.values())):
         say("Next: trustees run: evote tally decrypt {directory} --share FILE", directory=directory)
     elif any(marks.voters for marks in closing.closing.marks):
@@ -135,13 +133,14 @@ def decrypt(
     """
     read_share_file(share_file)  # catch a mistyped name before the slow verification
     verify_not_a_record(directory)
-    if ElectionFolder(directory).record.has(paths.END):
+    folder = ElectionFolder(directory)
+    if folder.record.has(paths.END):
         raise StateError(
             "The tally is finished; verify it: evote verify {record}",
-            record=ElectionFolder(directory).record.path,
+            record=folder.record.path,
             check="END-1",
         )
-    mode = ElectionFolder(directory).election().manifest.mode
+    mode = folder.election().manifest.mode
     machine_in_use(directory, mode, common=common)  # fail before the slow verification
     with progress_bar("Verifying the record first") as progress:
         closing = read_verified_closing(directory, workers, progress)
@@ -164,7 +163,7 @@ def decrypt(
     )
     if need:
         say("Still needed: {need}.", need=need)
-    elif ElectionFolder(directory).is_office:
+    elif folder.is_office:
         say("A quorum is reached. Next: evote tally finish {directory}", directory=directory)
     else:  # a copy, on the trustee's own machine
         say("A quorum is reached. Take {folder} back to the bureau.", folder=out or directory)

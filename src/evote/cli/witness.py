@@ -10,7 +10,7 @@ import click
 
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness.client import cosign_record
-from evote.board.witness.server import KEY_FILE, Witness
+from evote.board.witness.server import KEY_FILE, Witness, WitnessApp
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup
@@ -62,7 +62,6 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
         import uvicorn
     except ImportError:
         raise Refusal("A witness on the web needs uvicorn; to install it: pip install uvicorn") from None
-    from evote.board.witness.server import WitnessApp
 
     _verify_is_witness(folder)
     served = Witness(folder, [_log_key(text) for text in logs])

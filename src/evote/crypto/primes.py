@@ -64,16 +64,6 @@ def _search_window(bits: int, stop: Event) -> mpz | None:
     return None
 
 
-def safe_prime(bits: int) -> mpz:
-    """Return a secret random safe prime of exactly `bits` bits (at least 64), with its top two bits set.
-
-    Spec: KEY-1
-    """
-    while (p := _search_window(bits, Event())) is None:
-        pass
-    return p
-
-
 def safe_prime_pair(bits: int, progress: Callable[[], None] | None = None) -> tuple[mpz, mpz]:
     """Return two different secret safe primes. Every free core searches until both are found.
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Synthetic voters: their roll, and casting their ballots, in parallel if there are many."""
+"""Synthetic voters: their roll, a plan that replays the election of June 2024, and casting their ballots."""
 
 from __future__ import annotations
 

@@ -24,9 +24,9 @@ from evote.documents.blocks import (
     fingerprint_table,
     prose,
 )
-from evote.documents.bureau_sections import incident_blocks, observation_blocks, signature_blocks
 from evote.documents.labels import MACHINES, ROLES, display_name
 from evote.documents.list_vote_minutes import list_sections
+from evote.documents.operations_minutes import incident_blocks, observation_blocks, signature_blocks
 from evote.documents.outcome_text import decision_thresholds, describe_verdict
 from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, join_sentences
@@ -155,16 +155,7 @@ def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator
         rows += [(Phrase("Blank votes"), outcome.blank), (Phrase("Valid votes"), Strong(outcome.votes_cast))]
     yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
     if counted.outcome.withheld:
-        few = minutes.voters < reading.election.manifest.counting.minimum
-        seats = any(question.seats for question in counted.contest.questions)
-        yield Paragraph(
-            _why_withheld(few)
-            if seats
-            else Phrase(
-                "Too few ballots were cast, overall or of one weight. Under the counting plan, they were not opened, "
-                "and nothing is decided."
-            )
-        )
+        yield Paragraph(_why_withheld(reading, counted))
     elif isinstance(outcome, SeatsRecord):
         yield _reconciliation(counted, outcome)
 
@@ -189,12 +180,17 @@ def _reconciliation(counted: ContestResult, outcome: SeatsRecord) -> Paragraph:
     )
 
 
-def _why_withheld(few: bool) -> Phrase:
+def _why_withheld(reading: RecordContents, counted: ContestResult) -> Phrase:
     """Say why a contest was not opened: few ballots in all, or few of some weight.
 
     Spec: SUM-2, WGT-6
     """
-    if few:
+    if not any(question.seats for question in counted.contest.questions):
+        return Phrase(
+            "Too few ballots were cast, overall or of one weight. Under the counting plan, they were not opened, "
+            "and nothing is decided."
+        )
+    if counted.minutes.voters < reading.election.manifest.counting.minimum:
         return Phrase(
             "Fewer ballots were cast than the sealed minimum. Under the counting plan, they were not "
             "opened: this contest has no result and its seats remain vacant."

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Localised formatting of numbers, fractions, dates, times and fingerprints.
+"""Localised formatting of numbers, fractions, percentages, dates, times and fingerprints.
 
 Spec: DOC-2, SEA-21
 """

@@ -27,6 +27,7 @@ from evote.documents.blocks import (
     prose,
 )
 from evote.documents.labels import comma_separated
+from evote.documents.list_vote_minutes import lots_blocks
 from evote.documents.outcome_text import (
     decision_thresholds,
     describe_valid_votes,
@@ -37,7 +38,6 @@ from evote.documents.outcome_text import (
 )
 from evote.documents.question_text import describe_winning_rule, join_sentences, option_label
 from evote.documents.record_data import QuestionResult
-from evote.documents.seat_allocation import lots_blocks
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
 from evote.record import paths

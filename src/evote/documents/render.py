@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Producing the minutes and results files from a record."""
+"""Producing the minutes and results files from a record, and rendering documents as self-contained HTML.
+
+Spec: DOC-3
+"""
 
 from __future__ import annotations
 
@@ -19,8 +22,7 @@ from evote.documents.layout_data import LayoutData, compose
 from evote.documents.minutes import minutes_printout
 from evote.documents.pdf import render_pdf, render_png
 from evote.documents.record_data import RecordContents, read_record, verify_so_far
-from evote.documents.results_export import results_csv, results_json
-from evote.documents.spreadsheet import results_table
+from evote.documents.results_export import results_csv, results_json, results_table
 from evote.errors import ParameterError, StateError
 from evote.languages import Language, display_zone
 from evote.phrases import printable

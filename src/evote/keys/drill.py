@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from functools import partial
 
 from evote.crypto.integers import mpz
+from evote.crypto.shamir import combine_shares, root_from_combination
 from evote.crypto.thread_pool import parallel_map
-from evote.crypto.threshold_roots import combine_shares, root_from_combination
 from evote.errors import FaultyTrustee, InvalidProof, ProtocolError
 from evote.protocol.drill import (
     drill_contexts,

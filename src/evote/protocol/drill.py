@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import product
 
 from evote.crypto.integers import is_unit, mpz, power
+from evote.crypto.shamir import combine_shares
 from evote.crypto.thread_pool import parallel_map
-from evote.crypto.threshold_roots import combine_shares
 from evote.crypto.transcript import framed_digest, hash_to_unit
 from evote.errors import InvalidProof, VerificationError
 from evote.params import DRILL_VALUES

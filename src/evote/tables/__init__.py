@@ -8,8 +8,7 @@ from __future__ import annotations
 
 from evote.tables.cells import clean_cell, read_id, verify_not_rounded, whole_number
 from evote.tables.dates import contains_date, parse_birth_date
-from evote.tables.header import FIRST_NAME, Column, Header
-from evote.tables.reading import read_cells, read_rows
+from evote.tables.reading import FIRST_NAME, Column, Header, read_cells, read_rows
 from evote.tables.row_errors import BadLine, Faults, UnknownName
 from evote.tables.writing import write_table
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from evote.crypto.integers import mpz
-from evote.crypto.threshold_roots import Quorum, combine_shares, root_from_combination
+from evote.crypto.shamir import Quorum, combine_shares, root_from_combination
 from evote.errors import InvalidProof, ProtocolError, StateError, verify_type
 from evote.proofs.opening import decode_counts, open_with_root
 from evote.protocol.sums import VerifiedClosing, needs_opening, opening_statement

@@ -6,7 +6,7 @@ Progress is read from the folder alone, so the session resumes after any interru
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -53,8 +53,7 @@ from evote.wizard.prompts import (
 )
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session
 from evote.wizard.sealing import SealingSteps
-from evote.wizard.share_operations import take_part_in_drill
-from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
+from evote.wizard.share_operations import ConcurrentChange, SharePrompt, take_part_in_drill
 from evote.wizard.signing import AT_THIS_MACHINE, trustee_menu, usb_drive_entry
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 
@@ -101,16 +100,14 @@ class CeremonySession:
             raise StateError("Still missing: {what}", what=wait.text)
         if "opening" in done:
             return draft, ()
-        keys, due = current_keys(self.office.folder), agenda.missing("drill")
-        names = names_at(keys, sorted({position_of(keys, who) for who in due})) if keys and due else ""
+        keys = current_keys(self.office.folder)
         return draft, (
             self._review_step(draft, done=self.looked_at or "key" in done),
             self._roll_step(draft, done="roll" in done),
             *((self._list_order_step(draft, done="order" in done),) if _needs_list_order(draft) else ()),
             self._deal_step(draft, keys, done="key" in done),
             *((self._handover_step(draft),) if common_folders(self.office.folder) else ()),
-            self._contribution_step(draft, due, names, done="contributions" in done),
-            self._drill_step(draft, due, names, done="drill" in done),
+            *self._drill_steps(draft, keys, agenda),
             *self.sealing.steps(draft, agenda),
         )
 
@@ -236,34 +233,31 @@ class CeremonySession:
             help=Phrase("Use another stick, or choose a writable folder."),
         )
 
-    def _contribution_step(
-        self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool
-    ) -> GuidedStep:
-        return GuidedStep(
+    def _drill_steps(self, draft: Draft, keys: KeyRecord | None, agenda: Agenda) -> Iterator[GuidedStep]:
+        """Yield the two rounds of the drill, each with the trustees whose turn is still due."""
+        due = agenda.missing("drill")
+        names = names_at(keys, sorted({position_of(keys, who) for who in due})) if keys and due else ""
+        next_turn = partial(self._offer_drill_turn, draft, due)
+        yield GuidedStep(
             title=Phrase("Each share is checked: first round"),
             description=Phrase(
                 "Each trustee opens their share once. It is compared with the key and provides a random number for the "
                 "drill, which tests the key before anybody votes. Any missing or faulty share shows up now."
             ),
             missing=names,
-            done=done,
-            perform=lambda: self._offer_drill_turn(draft, missing),
+            done="contributions" in agenda.done,
+            perform=next_turn,
             help=_HELP_DRILL,
         )
-
-    def _drill_step(
-        self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool
-    ) -> GuidedStep:
-
-        return GuidedStep(
+        yield GuidedStep(
             title=Phrase("Each share is checked: second round, and the drill"),
             description=Phrase(
                 "Each trustee opens their share once more, for the drill: with every quorum that may be "
                 "needed, the key opens numbers that nobody chose. This proves that the box will open."
             ),
             missing=names,
-            done=done,
-            perform=lambda: self._offer_drill_turn(draft, missing) if missing else self._open_drill(draft),
+            done="drill" in agenda.done,
+            perform=next_turn if due else partial(self._open_drill, draft),
             help=_HELP_DRILL,
         )
 

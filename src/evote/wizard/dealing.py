@@ -32,7 +32,7 @@ from evote.wizard.dkg import host_dkg
 from evote.wizard.dkg_steps import DkgInterrupted, show_key_fingerprint
 from evote.wizard.prompts import ask_folder, choose, confirm, tell, tell_in_terminal, waiting
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
-from evote.wizard.share_prompt import SharePrompt
+from evote.wizard.share_operations import SharePrompt
 from evote.wizard.ui import GoBack, current_ui
 
 _NO_KEY: Final = Phrase("There is no key yet: every trustee will choose a code again.")
@@ -191,11 +191,8 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: SharePrompt) -> bo
         for path, file in unclaimed_share_files(directory).items()
     ]
     not_now = Phrase("Not now: continue and remind me later")
-    ways = [
-        *(Phrase("{who} takes their share", who=describe_member(table)) for table, _, _ in left),
-        not_now,
-        LATER,
-    ]
+    takers = [Phrase("{who} takes their share", who=describe_member(member)) for member, _, _ in left]
+    ways = [*takers, not_now, LATER]
     chosen = choose("Who is next?", ways)
     if ways[chosen] is LATER:
         raise QuitSession

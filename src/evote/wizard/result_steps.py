@@ -27,8 +27,7 @@ from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, tell
 from evote.wizard.results_summary import show_results
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep
-from evote.wizard.share_operations import RETENTION_ADVICE, destroy_share, keeps_shares
-from evote.wizard.share_prompt import SharePrompt
+from evote.wizard.share_operations import RETENTION_ADVICE, SharePrompt, destroy_share, keeps_shares
 from evote.wizard.signing import (
     AT_THIS_MACHINE,
     HELP_SHARES,

@@ -30,7 +30,7 @@ from evote.wizard.prompts import (
     wording_for_ui,
 )
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep
-from evote.wizard.share_prompt import SharePrompt
+from evote.wizard.share_operations import SharePrompt
 from evote.wizard.signing import with_signatures
 from evote.wizard.ui import current_ui
 

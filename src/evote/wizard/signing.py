@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
@@ -19,8 +18,7 @@ from evote.record.quorum import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose_entry, tell
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry
-from evote.wizard.share_operations import show_pending_act
-from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
+from evote.wizard.share_operations import ConcurrentChange, SharePrompt, show_pending_act
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
@@ -72,7 +70,7 @@ def collect_signatures(
     """
     proposal = show_pending_act(directory, name, 1, Phrase("This is what the bureau signs:"))
     try:
-        return _SignatureRound(ActsFolder(directory), proposal, share_prompt).collect(changes)
+        return _signature_round(ActsFolder(directory), proposal, share_prompt, changes)
     except ConcurrentChange:
         tell(
             "This act was changed in another window after it was read out. Nobody signs what they have not heard."
@@ -80,29 +78,20 @@ def collect_signatures(
         return False
 
 
-@dataclass(frozen=True, slots=True)
-class _SignatureRound:
-    """Collects trustees' signatures on an act, and stops if it differs from the one that was shown."""
+def _signature_round(
+    folder: ActsFolder[Path], proposal: Proposal, share_prompt: SharePrompt, changes: Sequence[MenuEntry]
+) -> bool:
+    """Collect trustees' signatures on an act; raise `ConcurrentChange` if it differs from the one that was shown."""
+    keys, usb_drive = proposal.election.keys, usb_drive_entry(folder.directory, Phrase("evote tally FOLDER"))
 
-    folder: ActsFolder[Path]
-    proposal: Proposal
-    share_prompt: SharePrompt
+    def verify_unchanged() -> None:
+        objected = proposal.name == MINUTES and Remarks(folder.directory).has_draft()
+        if objected or not folder.is_still_pending(proposal.name, proposal.act):
+            raise ConcurrentChange
 
-    def collect(self, changes: Sequence[MenuEntry]) -> bool:
-        stick = usb_drive_entry(self.folder.directory, Phrase("evote tally FOLDER"))
-        while left := self._still_to_sign():
-            signs = trustee_menu(Phrase("{who} signs, at this machine"), left, self._sign, HELP_SHARES)
-            entries: list[MenuEntry] = [*signs, stick, *changes, QUIT_ENTRY]
-            entry = choose_entry("Who is next?", entries)
-            entry[1]()
-            if entry in changes:
-                return False
-        return True
-
-    def _still_to_sign(self) -> list[TrusteeRecord]:
-        self._verify_unchanged()
-        keys = self.proposal.election.keys
-        collected = self.folder.signatures_received(self.proposal.name, keys)
+    def still_to_sign() -> list[TrusteeRecord]:
+        verify_unchanged()
+        collected = folder.signatures_received(proposal.name, keys)
         if not collected.need:
             return []
         for sentence in collected.refused:
@@ -110,13 +99,14 @@ class _SignatureRound:
         tell("Signatures still needed: {need}.", need=collected.need)
         return [trustee for trustee in keys.trustees if advances_quorum(keys, trustee, collected.act.signers)]
 
-    def _verify_unchanged(self) -> None:
-        objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).has_draft()
-        if objected or not self.folder.is_still_pending(self.proposal.name, self.proposal.act):
-            raise ConcurrentChange
-
-    def _sign(self, trustee: TrusteeRecord) -> None:
-        self.share_prompt.open_share(self.proposal.election.keys, trustee, self._verify_unchanged).sign(
-            self.proposal
-        )
+    def sign(trustee: TrusteeRecord) -> None:
+        share_prompt.open_share(keys, trustee, verify_unchanged).sign(proposal)
         tell("Signed by {who}.", who=describe_member(trustee))
+
+    while left := still_to_sign():
+        signs = trustee_menu(Phrase("{who} signs, at this machine"), left, sign, HELP_SHARES)
+        entry = choose_entry("Who is next?", [*signs, usb_drive, *changes, QUIT_ENTRY])
+        entry[1]()
+        if entry in changes:
+            return False
+    return True

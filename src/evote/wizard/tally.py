@@ -41,7 +41,7 @@ from evote.wizard.prompts import (
 )
 from evote.wizard.result_steps import ResultSteps
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session, run_with_retry
-from evote.wizard.share_prompt import SharePrompt
+from evote.wizard.share_operations import SharePrompt
 from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, OTHER_TRUSTEE, usb_drive_entry, with_signatures
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 

@@ -34,7 +34,7 @@ from evote.crypto.integers import (
 from evote.crypto.modular_multiplication import PlainResidues, SquareResidues
 from evote.crypto.multi_exponentiation import multi_power, plan_product
 from evote.crypto.paillier import decrypt_integer, encrypt_integer
-from evote.crypto.primes import safe_prime, safe_prime_pair, small_primes
+from evote.crypto.primes import safe_prime_pair, small_primes
 from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
 from evote.crypto.transcript import challenge, framed_digest, hash_to_unit
 from evote.errors import EncodingError, ParameterError
@@ -114,7 +114,7 @@ def test_public_key_bases_are_derived_from_modulus() -> None:
 
 @pytest.mark.parametrize("bits", [64, 100, 256])
 def test_safe_prime_returns_safe_prime_of_exact_length(bits: int) -> None:
-    p = safe_prime(bits)
+    p, _ = safe_prime_pair(bits)
     assert p.bit_length() == bits
     assert p >> (bits - 2) == 3
     assert is_prime(p, 40)
@@ -128,7 +128,7 @@ def test_safe_prime_pair_gives_modulus_of_exact_length() -> None:
     assert (p * q).bit_length() == 512
     assert calls
     with pytest.raises(ParameterError):
-        safe_prime(32)
+        safe_prime_pair(32)
 
 
 def test_small_primes_lists_odd_primes_below_two_to_the_twenty() -> None:

@@ -11,8 +11,7 @@ import pytest
 from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.integers import mpz, power, product
 from evote.crypto.password_encryption import TOY_COST
-from evote.crypto.shamir import lagrange_at_zero
-from evote.crypto.threshold_roots import combine_shares, root_from_combination
+from evote.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
 from evote.crypto.transcript import hash_to_unit
 from evote.encoding import encode_base64url
 from evote.errors import (

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote verify`: verifying a record, or with `--explain` printing a rule and the values that it compares."""
+"""`evote verify`: verifying a record here or on a Dask cluster, or printing a rule and the values that it compares.
+
+Spec: REC-9
+"""
 
 from __future__ import annotations
 

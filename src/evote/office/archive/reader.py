@@ -9,8 +9,8 @@ from __future__ import annotations
 import hashlib
 import tarfile
 from collections.abc import Iterator
-from contextlib import contextmanager
-from typing import IO, Final, LiteralString, Protocol
+from contextlib import contextmanager, suppress
+from typing import IO, Final, LiteralString
 
 from evote.crypto.password_encryption import decrypt_with_key, unseal
 from evote.crypto.signed_notes import NoteKey
@@ -32,18 +32,6 @@ _USTAR_TYPES: Final = (b"\0", b"0", b"1", b"2", b"3", b"4", b"5", b"6")
 _MAX_MEMBER_BYTES: Final = 8**11
 
 
-class ArchiveBundle(Protocol):
-    """An election's archive, in a folder or tar file; its contents are untrusted."""
-
-    def names(self) -> set[str]:
-        """Return the paths of all files; raise `VerificationError` for a duplicate or non-regular file (ARC-1)."""
-        ...
-
-    def open(self, name: str) -> IO[bytes]:
-        """Open one of the archive's files for reading, or raise `StorageError`."""
-        ...
-
-
 class _FolderBundle:
     """An `ArchiveBundle` in a folder."""
 
@@ -51,6 +39,7 @@ class _FolderBundle:
         self._path = path
 
     def names(self) -> set[str]:
+        """Return the paths of all files; raise `VerificationError` for one that is not regular (ARC-1)."""
         found = set()
         for entry in walk_files(self._path, leftovers=True):
             name = name_below(self._path, entry.path)
@@ -61,6 +50,7 @@ class _FolderBundle:
         return found
 
     def open(self, name: str) -> IO[bytes]:
+        """Open one of the archive's files for reading, or raise `StorageError`."""
         return open_plain(self._path / name)
 
 
@@ -94,6 +84,10 @@ class _TarBundle:
         if found is None:
             raise WrongFile("{name} is not in the bundle.", name=printable(name), check="ARC-1")
         return found
+
+
+ArchiveBundle = _FolderBundle | _TarBundle
+"""An election's archive, in a folder or tar file; its contents are untrusted."""
 
 
 def _bad_file(sentence: LiteralString, name: str) -> VerificationError:
@@ -218,8 +212,6 @@ def _decrypt_roll_key(roll: SealedRoll, code: str) -> bytes:
     """Return the archived roll's key, trying the code against each keeper's encrypted copy."""
     associated = SealedRoll.associated(roll.election, "key")
     for lock in roll.locks:
-        try:
+        with suppress(StateError):  # another keeper's code
             return unseal(lock.sealed.box, code, associated)
-        except StateError:
-            continue
     raise StateError("This code does not unlock the roll.", check="KEY-9", subject=ROLL_HEADER)

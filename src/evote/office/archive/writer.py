@@ -12,7 +12,7 @@ import os
 import secrets
 import tarfile
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -204,10 +204,8 @@ def _contents_signer(context: BoxContext) -> tuple[str, NoteSigner | None]:
     """Return the key that signs the contents list: the register's, else the log's, else none."""
     origin = context.manifest.origin
     for name, file in (("register", REGISTER_KEY), ("log", LOG_KEY)):
-        try:
+        with suppress(*REFUSALS):  # lost with the server; the list is still usable unsigned
             return name, load_service_key(context.private, file, origin)
-        except REFUSALS:
-            continue  # lost with the server; the list is still usable unsigned
     return "nobody", None
 
 

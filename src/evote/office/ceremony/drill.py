@@ -10,6 +10,7 @@ Spec: DRL-P1 to DRL-P3
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import product
 from typing import TypeVar
@@ -82,10 +83,8 @@ def read_drill_progress(directory: Location, keys: KeyRecord, out: Location | No
     Spec: DRL-P1, DRL-P2
     """
     folders = (directory,) if out is None else (out, directory)
-    contributions = {
-        index: found[-1]
-        for index, found in _read_posted(folders, keys, DRILL_CONTRIBUTION, DrillContribution).items()
-    }
+    contributed = _read_posted(folders, keys, DRILL_CONTRIBUTION, DrillContribution)
+    contributions = {index: found[-1] for index, found in contributed.items()}
     if set(contributions) != set(keys.positions):
         return DrillProgress(keys, contributions, {})
     seed = drill_seed(keys, [contributions[index] for index in sorted(contributions)])
@@ -116,14 +115,11 @@ def _read_posted(
     for folder, trustee in product(folders, keys.trustees):
         index = position_of(keys, trustee.id)
         path = inbox_folder(folder, trustee.id) / name
-        if not is_file(path):
-            continue
-        try:
-            posted = read_document(path, kind)
-        except (EncodingError, WrongFile):
-            continue  # damaged in transit; the trustee posts it again
-        if (posted.keys, (posted.group, posted.member)) == (keys.digest(), index):
-            found.setdefault(index, []).append(posted)
+        if is_file(path):
+            with suppress(EncodingError, WrongFile):  # damaged in transit; the trustee posts it again
+                posted = read_document(path, kind)
+                if (posted.keys, (posted.group, posted.member)) == (keys.digest(), index):
+                    found.setdefault(index, []).append(posted)
     return dict(sorted(found.items()))
 
 

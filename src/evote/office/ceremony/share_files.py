@@ -200,18 +200,14 @@ def _anonymous_path(path: Location) -> Location:
 
 def _files_of_share(path: Location) -> Sequence[Location]:
     """Return the share file, its usage history, and any leftovers of interrupted commands."""
+
+    def belongs(file: Location) -> bool:
+        is_history = file.name.startswith(f"{path.name}.") and file.name.endswith((".served", ".served.lock"))
+        is_leftover = file.name.startswith(f".{path.name}.") and file.name.endswith((_TEMPORARY, _DESTROYED))
+        return file in (path, _anonymous_path(path)) or is_history or is_leftover
+
     beside = paths_in(path.parent, leftovers=True)
-    return [
-        file
-        for file in beside
-        if not is_link(file)
-        and is_file(file)
-        and (
-            file in (path, _anonymous_path(path))
-            or (file.name.startswith(f"{path.name}.") and file.name.endswith((".served", ".served.lock")))
-            or (file.name.startswith(f".{path.name}.") and file.name.endswith((_TEMPORARY, _DESTROYED)))
-        )
-    ]
+    return [file for file in beside if not is_link(file) and is_file(file) and belongs(file)]
 
 
 def staged_statement_path(path: Location) -> Location:

@@ -15,11 +15,10 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Generic
 
-from evote.board.operations_journal import SERVICE
+from evote.board.operations_journal import SERVICE, election_detail
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.witness.client import cosign_published
-from evote.box.operations_log import election_detail
 from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError

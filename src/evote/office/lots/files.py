@@ -9,7 +9,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Annotated, Final, Literal
 
@@ -257,10 +257,8 @@ def called_tie(directory: Location, contest: str) -> DrawingSubject | None:
 def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
     """Parse an untrusted commitment, announcement or revealed secret, or raise `ParameterError` (LOT-6)."""
     for kind in (Commitment, Announcement, Revelation):
-        try:
+        with suppress(EncodingError):
             return kind.from_bytes(data)
-        except EncodingError:
-            continue
     raise ParameterError(
         "This is not a drawing file (commitment, announcement or revealed secret).", check="LOT-6"
     )
