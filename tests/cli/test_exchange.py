@@ -270,7 +270,7 @@ def test_collect_rejects_forged_decryption_share_and_keeps_valid_one(at, tmp_pat
 def test_collect_keeps_latest_key_share_check_statement(at, tmp_path) -> None:
     office, stick = at("sealed"), tmp_path / "stick"
     export_election(office, stick)
-    election, key = file_exchange.PostedFiles.of(office).election, dealt()[1]["moreau"].signing_key
+    election, key = file_exchange.InboxValidator.of(office).election, dealt()[1]["moreau"].signing_key
     for time, brought in ((1000, 1), (900, 0), (2000, 1)):
         bare = ShareCheck.make(election=election.id, trustee="moreau", time=time, signature=b"")
         post(stick, "moreau", "checked.json", sign_statement(bare, key))

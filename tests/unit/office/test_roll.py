@@ -172,5 +172,5 @@ def test_roll_commitments_depend_on_salt_and_content_but_not_line_order() -> Non
 @pytest.mark.parametrize("heading", ["first_name", "Prénom", "PRENOMS"])
 def test_first_name_column_is_recognized_under_common_headings(heading: str) -> None:
     header = Header(1, ["name", heading], [FIRST_NAME])
-    assert (header.places, header.unread) == ({"first_name": 1}, ["name"])
+    assert (header.positions, header.unread) == ({"first_name": 1}, ["name"])
     assert Header(1, ["name"], [FIRST_NAME]).missing == []
