@@ -119,7 +119,7 @@ def test_demo_verifies_final_record_once_without_cache(monkeypatch) -> None:
 
 def test_demo_with_damaged_record_shows_no_winners_or_minutes(monkeypatch) -> None:
     monkeypatch.setattr(
-        demo, "say_results", lambda *_: Path("my vote/record/results/stray.json").write_text("{}")
+        demo, "show_results", lambda *_: Path("my vote/record/results/stray.json").write_text("{}")
     )
     result = run_demo("--voters", "1", "--lists", "3")
     assert result.exit_code == 1
