@@ -13,7 +13,7 @@ from evote.ballot.choice import Choice
 from evote.crypto.fixed_base import PowerOfBase, signed_power
 from evote.crypto.integers import random_bits
 from evote.crypto.merkle import leaf_hash
-from evote.errors import FaultyBoard, ParameterError, VerificationError
+from evote.errors import FaultyBoard, ParameterError, VerificationError, verify_type
 from evote.proofs.selection import SelectionWitness, encrypt_selection, exponent_bits, prove_selection
 from evote.protocol.eligibility import verify_slot
 from evote.record.ballot import Ballot, Slot
@@ -116,6 +116,7 @@ def encrypt_ballot(
 
     Spec: BAL, SEL-P1 to SEL-P4, WGT-4
     """
+    verify_type("election", election, PublicElection)
     if not isinstance(choice, Choice):
         raise ParameterError("Create a choice with Choice.blank() or Choice.list(id).", check="MAN-1")
     # A service that gave one voter a unit or weight of their own could read that vote in the result.

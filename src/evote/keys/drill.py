@@ -22,7 +22,7 @@ from evote.protocol.drill import (
     verify_drill_roots,
     verify_drill_shares,
 )
-from evote.record.key_share import KeyShare, prove_share
+from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
 from evote.record.quorum import names_at
 
@@ -48,8 +48,12 @@ def make_drill_shares(
         share: Opened and checked; secret.
         contributions: One from every position, in order, this trustee's own among them.
 
+    Raises:
+        StateError: The share belongs to another key (KEY-8).
+
     Spec: DRL-3
     """
+    verify_own_share(keys, share)
     seed = drill_seed(keys, contributions)
     contexts, bits = drill_contexts(keys, seed), keys.public_key.n.bit_length()
     values = parallel_map(partial(prove_share, keys, share), contexts, bits)

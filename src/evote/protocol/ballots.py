@@ -50,6 +50,7 @@ def verify_ballot(election: PublicElection, data: bytes) -> Ballot:
     Raises:
         InvalidBallot: It is not; `check` names the rule (ENC, BAL, SEL, PAR-3).
     """
+    verify_type("election", election, PublicElection)
     verify_type("data", data, bytes)
     try:
         verify_ballot_proof(election, ballot := Ballot.from_bytes(data))

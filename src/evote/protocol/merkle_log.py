@@ -70,7 +70,14 @@ def verify_inclusion(checkpoint: Checkpoint, index: int, entry: Entry, proof: Se
 
 
 def verify_consistency(old: Checkpoint, new: Checkpoint, proof: Sequence[bytes]) -> None:
-    """Raise `BoardInconsistency` unless an untrusted proof shows that the new log extends the old one (BRD-3)."""
+    """Raise `BoardInconsistency` unless an untrusted proof shows that the new log extends the old one (BRD-3).
+
+    If `new` is the shorter, it raises `ParameterError`: a stale checkpoint is no evidence against a log (BRD-15).
+    """
     if old.origin != new.origin:
         raise BoardInconsistency("The checkpoint is from another log.", check="BRD-7")
+    if new.size < old.size:
+        raise ParameterError(
+            "A tree of {new} leaves does not extend one of {old}.", new=new.size, old=old.size, check="BRD-3"
+        )
     merkle.verify_consistency(old.size, old.root, new.size, new.root, proof)

@@ -48,6 +48,7 @@ class VerifiedSums:
 
     def __init__(self, election: PublicElection, ballots: Iterable[bytes]) -> None:
         """Verify and add up the ballots; see `add_ballots`."""
+        verify_type("election", election, PublicElection)
         auditor, leaves = BallotAuditor(election), []
         for index, data in enumerate(ballots):
             verify_type("ballots", data, bytes)

@@ -34,18 +34,20 @@ class KeyShare:
         trustee: The trustee who holds the share.
         secret: s in [0, 2^B); secret.
         signing_key: Signs the trustee's acts; secret.
+        key_digest: The fingerprint of the only key record that the share serves; None for a share built by hand.
     """
 
     position: Position
     trustee: TrusteeRecord
     secret: mpz = field(repr=False)
     signing_key: SigningKey = field(repr=False)
+    key_digest: bytes | None = None
 
     @classmethod
     def of(cls, keys: KeyRecord, trustee_id: str, secret: KeyShareSecret) -> Self:
         """Decode a trustee's secret without checking it against the commitments; raises `EncodingError` (PAR-3)."""
         value = decode_number(secret.key_share, (keys.share_bits + 7) // 8)
-        return cls(*keys.trustee(trustee_id), value, SigningKey.from_seed(secret.signing_seed))
+        return cls(*keys.trustee(trustee_id), value, SigningKey.from_seed(secret.signing_seed), keys.digest())
 
 
 def prove_share(
@@ -69,7 +71,9 @@ def prove_share(
 
 def verify_own_share(keys: KeyRecord, share: KeyShare) -> None:
     """Raise StateError unless the share belongs to this key (KEY-8)."""
-    if share.trustee not in keys.trustees:
+    # Anybody can copy a trustee's entry into another key record. A power of the share modulo a number of their
+    # choice, or a proof with a mask of the length of their choice, would reveal the share.
+    if share.trustee not in keys.trustees or share.key_digest not in (None, keys.digest()):
         raise StateError(
             "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id
         )

@@ -165,6 +165,7 @@ def verify_reference(election: PublicElection, reference: Reference) -> SignedRe
 
     Spec: REF-2, REF-3
     """
+    verify_type("reference", reference, Reference)
     keys = {entry.key.id: entry for entry in election.reference_keys}
     contests = election.manifest.contests
     used = keys.get(reference.key_id)
@@ -266,9 +267,14 @@ def sign_receipt(
         ballot: From `verify_ballot`.
         publication_time: One of `election.publication_times`; by default the last.
 
+    Raises:
+        ParameterError: The ballot is of another election, so the promise could never be kept (BAL-2).
+
     Spec: REF-1
     """
     verify_type("ballot", ballot, Ballot)
+    if ballot.election != election.id:
+        raise ParameterError("The ballot belongs to another election.", check="BAL-2")
     leaf = leaf_hash(Entry.of(Kind.BALLOT, ballot.to_bytes()).to_bytes())
     due = election.timetable.grace_ends if publication_time is None else publication_time
     publish_by = due + election.manifest.publication.delay

@@ -186,6 +186,38 @@ def test_share_decrypts_one_set_of_ballots_only() -> None:
     assert caught.value.check == "SHR-5"
 
 
+@pytest.mark.parametrize("changed", ["modulus", "share_bits"])
+def test_share_computes_nothing_for_another_key_record_that_lists_its_trustee(changed) -> None:
+    """A power of the share modulo a chosen number, or a proof with a shorter mask, would reveal the share."""
+    election, share = sealed().election, dealt().shares["chair"]
+    other = election.keys.replace(share_bits=election.keys.share_bits - 8)
+    if changed == "modulus":
+        fresh = keys.deal_keys(DRAFT).record
+        other = fresh.replace(groups=(fresh.groups[0].replace(trustees=election.keys.trustees),))
+    foreign = replace(election, keys=other, seal=election.seal.replace(keys=other.digest()))
+    sums = tally.add_ballots(foreign, [encrypt("x", "council", "a", replace(sealed(), election=foreign))])
+    assert raised(errors.StateError, decrypt, sums, "chair").check == "KEY-8"
+    given = [keys.contribute_to_drill(other, held) for held in dealt().shares.values()]
+    assert raised(errors.StateError, keys.make_drill_shares, other, share, given).check == "KEY-8"
+
+
+def test_receipt_is_not_signed_for_ballot_of_another_election() -> None:
+    election, signer = sealed().election, sealed().service_keys.reference
+    foreign = ballot.verify_ballot(election, ballots()[0]).replace(election=bytes(32))
+    assert raised(errors.ParameterError, ballot.sign_receipt, election, signer, foreign).check == "BAL-2"
+
+
+def test_wrapper_passed_for_its_contents_raises_parameter_error() -> None:
+    election, signer = sealed().election, sealed().service_keys.reference
+    receipt = ballot.sign_receipt(election, signer, ballot.verify_ballot(election, ballots()[0]))
+    raised(errors.ParameterError, ballot.verify_reference, election, receipt)
+    raised(
+        errors.ParameterError, ballot.encrypt_ballot, sealed(), sealed().slot("x", "council"), Choice.blank()
+    )
+    raised(errors.ParameterError, ballot.verify_ballot, sealed(), ballots()[0])
+    raised(errors.ParameterError, tally.add_ballots, sealed(), ballots())
+
+
 def test_decrypt_sums_refuses_bare_sums_and_they_cannot_be_changed() -> None:
     sums = counted()[0]
     raised(errors.ParameterError, decrypt, dict(sums.sums), "chair")
@@ -284,6 +316,11 @@ def test_log_proofs_fail_for_other_entry_history_or_origin() -> None:
         )
     for foreign in (replace(old, root=new.root), replace(new, size=7)):
         assert raised(errors.ParameterError, log.prove_inclusion, 0, foreign).check == "BRD-7"
+
+
+def test_stale_checkpoint_is_no_evidence_against_the_log() -> None:
+    log, _, (_, old, new) = filled_log(2)
+    raised(errors.ParameterError, verify.verify_consistency, new, old, log.prove_consistency(old, new))
 
 
 def test_core_tutorial_prints_what_it_shows(capsys) -> None:
