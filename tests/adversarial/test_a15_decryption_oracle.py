@@ -56,9 +56,9 @@ def test_tally_and_decryption_are_rejected_before_closing(tmp_path, stage) -> No
 
 def test_trustee_decryption_api_has_no_ciphertext_parameter() -> None:
     assert list(inspect.signature(decrypt_sums).parameters) == [
-        "closing",
+        "sums",
         "share",
-        "memory",
+        "usage",
         "now",
         "machine",
     ]
@@ -66,7 +66,7 @@ def test_trustee_decryption_api_has_no_ciphertext_parameter() -> None:
         "directory",
         "closing",
         "share",
-        "memory",
+        "usage_log",
         "now",
         "common",
         "out",

@@ -36,6 +36,9 @@ class ClosingPoint:
 class VerifiedClosing:
     """A record that was verified up to its closing, and the sums that follow from it.
 
+    A key share decrypts whatever `sums` holds. So take it only from `verify_closing` in this process, and never build,
+    change or unpickle one.
+
     Attributes:
         election: The election.
         point: The closing checkpoint.
