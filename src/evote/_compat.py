@@ -7,8 +7,10 @@ from importlib import import_module
 from importlib.machinery import ModuleSpec
 from types import ModuleType
 
-HOMES = {
+HOMES = {  # each old module, and the modules that now hold its names
+    "evote.board.checkpoint": "record.checkpoint",
     "evote.board.files": "storage.files storage.folder storage.location",
+    "evote.board.tiles": "record.log_tiles",
     "evote.box.lists": "office.setup.candidate_lists",
     "evote.box.ports": "box.stores.interfaces",
     "evote.box.setup": (
@@ -17,9 +19,21 @@ HOMES = {
     "evote.cli.console": "cli.terminal.console",
     "evote.cli.electorate": "demo.synthetic_voters",
     "evote.cli.engine": "verify.local_workers",
+    "evote.documents.composition": "documents.layout_data",
+    "evote.documents.lists": "documents.candidate_lists",
     "evote.documents.paper": "documents.pdf",
+    "evote.documents.reading": "documents.record_data",
+    "evote.documents.wording": "documents.formatting",
+    "evote.manifest.template": "manifest.templates",
+    "evote.record.attendance_note": "record.attendance",
+    "evote.record.layout": "record.paths",
+    "evote.sessions": "wizard",
     "evote.verify.software": "software",
 }
+FORMER_NAMES = {  # names in those modules, and what the old modules called them
+    "ContestResult": "ContestReading", "LocaleFormatter": "Wording", "VotingPlan": "Plan",
+    "demonstration_draft": "demonstration", "lists_printout": "lists_paper",
+}  # fmt: skip
 
 
 class MovedModules:
@@ -37,3 +51,4 @@ class MovedModules:
         for home in HOMES[module.__name__].split():
             names = vars(import_module(f"evote.{home}"))
             vars(module).update({name: value for name, value in names.items() if not name.startswith("_")})
+            vars(module).update({old: names[new] for new, old in FORMER_NAMES.items() if new in names})

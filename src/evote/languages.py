@@ -110,6 +110,9 @@ def zone_by_name(name: str) -> ZoneInfo:
         ) from None
 
 
+translate, zone_by_name = translate, zone_by_name  # former names, which released guides and examples use
+
+
 def display_zone() -> ZoneInfo:
     """Return the time zone for the terminal and documents: that of `using_zone`, or `EVOTE_ZONE`, or Paris.
 

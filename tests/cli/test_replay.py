@@ -194,7 +194,7 @@ def test_replay_fails_when_seats_differ_from_proclaimed(
 def test_replay_with_worker_processes_gives_planned_counts(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(synthetic_voters, "_WORTH_WORKERS", 1)
+    monkeypatch.setattr(synthetic_voters, "_MIN_WORK_FOR_WORKERS", 1)
     succeed(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
         "--voters", 60, "--parameters", "toy-512", "--seed", 1, "--workers", 2,
@@ -204,7 +204,7 @@ def test_replay_with_worker_processes_gives_planned_counts(
 
 @pytest.mark.e2e
 def test_demo_cast_error_in_worker_process_reaches_caller(at, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(synthetic_voters, "_WORTH_WORKERS", 1)
+    monkeypatch.setattr(synthetic_voters, "_MIN_WORK_FOR_WORKERS", 1)
     plan = Plan({f"nobody-{number}": {"one": "a"} for number in range(100)})
     with local_engine(2) as engine, pytest.raises(NotEligible, match="not on the roll"):
         synthetic_voters.cast_all(at("opened"), plan, engine, lambda *_: None)

@@ -154,4 +154,4 @@ def test_documented_conformance_suites_pass_sound_adapter_and_fail_faulty_one(tm
     assert f"{register + box} passed" in sound.stdout
     faulty = run_suites(tmp_path / "faulty", ADAPTERS.replace("class YourBox", FAULTY + "\nclass YourBox"))
     assert faulty.returncode == 1
-    assert "test_a_released_voter_is_still_connected" in faulty.stdout
+    assert "test_released_voter_stays_connected" in faulty.stdout

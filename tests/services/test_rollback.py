@@ -142,7 +142,7 @@ def test_rollback_check_uses_consistent_snapshot_during_concurrent_cast(
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
         box.cast(name(0), ballots[0])
         monkeypatch.setattr(SqlBox, "snapshot", slow)
-        assert count_during_casts(box._context) == StoreCounts(marks=1, ballots=1, most=1)
+        assert count_during_casts(box._context) == StoreCounts(marks=1, ballots=1, high_water=1)
         assert box.turnout() == {CONTEST: 2}
 
 

@@ -98,7 +98,7 @@ def test_witness_client_retries_from_log_size_reported_by_witness(witness, key, 
         answer = witness.post(url, content=body)
         return HttpResponse(answer.status_code, answer.headers["content-type"], answer.content)
 
-    def ask(size: int, branch: int = 0) -> asking.Reply:
+    def ask(size: int, branch: int = 0) -> asking.WitnessReply:
         head, entry = FOREST.checkpoint(size, branch), WitnessEntry.make(key=key.to_text(), url=URL)
         return asking.ask_witness(
             entry, head.sign(LOG), head, lambda old: FOREST.submission(old, size, branch).proof, 1

@@ -26,7 +26,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from evote.board.record_folder import RecordFolder
-from evote.office.ceremony import dealing
+from evote.office.ceremony import drill
 from evote.protocol.drill import verify_drill
 from evote.record import paths
 from evote.record.keys import Drill
@@ -438,7 +438,7 @@ def everywhere(work: Path, disk: Disk, first: int, every: int) -> None:
 def main(work: Path, what: str, first: int, count: int, *, mounts: bool) -> None:
     """Do one or the other."""
     once = lru_cache(verify_drill)  # the same drill every time
-    for module in (audit, proposed_acts, dealing):
+    for module in (audit, proposed_acts, drill):
         module.verify_drill = once
     work.mkdir(parents=True, exist_ok=True)
     disk = Disk(work, MIB if mounts else 0)
