@@ -110,7 +110,14 @@ def zone_by_name(name: str) -> ZoneInfo:
         ) from None
 
 
-translate, zone_by_name = translate, zone_by_name  # former names, which released guides and examples use
+def zone_of(name: str) -> ZoneInfo:
+    """The former name of `zone_by_name`."""
+    return zone_by_name(name)
+
+
+def say_in(language: Language, text: Phrase | Exception | str) -> str:
+    """The former name of `translate`."""
+    return translate(language, text)
 
 
 def display_zone() -> ZoneInfo:

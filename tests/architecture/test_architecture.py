@@ -201,7 +201,7 @@ def test_module_paths_used_by_released_examples_still_resolve() -> None:
         cli.documents:all_documents cli.electorate:cast_all cli.engine:local_engine documents.paper:render_pdf
         verify.software:client_folder board.checkpoint:Checkpoint board.tiles:tile_path cli.electorate:Plan
         documents.composition:compose documents.lists:lists_paper documents.reading:ContestReading
-        documents.wording:Wording languages:translate languages:zone_by_name manifest.template:demonstration
+        documents.wording:Wording languages:say_in languages:zone_of manifest.template:demonstration
         record.attendance_note:AttendanceNote record.layout:minutes_path"""
     assert all(callable(resolve_name(f"evote.{name}")) for name in released.split())
 
