@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
-from evote.protocol import drill
+from evote.protocol import drill_verification
 from support import shortcuts
 from support.disk_and_clock import disk  # noqa: F401 - a fixture
 from support.local_web import local_web  # noqa: F401 - a fixture
@@ -49,7 +49,7 @@ def computing_once(pytestconfig: pytest.Config) -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def no_drill_remembered() -> None:
     """Start as a new process would, whatever other tests have verified."""
-    drill._valid.clear()
+    drill_verification._valid.clear()
 
 
 @pytest.fixture(autouse=True)

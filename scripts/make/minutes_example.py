@@ -25,10 +25,10 @@ def main() -> None:
     """Write both."""
     sys.path[:0] = [str(ROOT / "tests")]
     from evote.documents.formatting import LocaleFormatter
-    from evote.documents.layout_data import compose
     from evote.documents.minutes import minutes_printout
     from evote.documents.pdf import render_png
     from evote.documents.render import render_html
+    from evote.documents.template_context import compose
     from evote.languages import DEFAULT_ZONE, zone_by_name
     from support import sample_results
 

@@ -21,7 +21,6 @@ from evote.encoding import Document
 from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
 from evote.manifest import Draft, Drawing, Manifest
 from evote.record import (
-    acts,
     amendments,
     attendance,
     ballot,
@@ -30,6 +29,7 @@ from evote.record import (
     keys,
     minutes,
     signatures,
+    signed_acts,
     tally,
 )
 from evote.record import key_share as share_statements
@@ -38,10 +38,10 @@ FOLDER = Path(__file__).parents[2] / "docs" / "spec" / "schemas"
 DIALECT = "https://json-schema.org/draft/2020-12/schema"
 DOCUMENTS: tuple[type[Document], ...] = (
     # files of a record
-    acts.Seal, Manifest, keys.KeyRecord, keys.CircleRecord, keys.Drill,
-    acts.Opening, amendments.Amendment, ballot.Ballot, acts.Closing,
-    tally.Sum, tally.DecryptionShare, tally.Result, Drawing, tally.SeatsRecord, minutes.Minutes, acts.MinutesAct,
-    tally.QuestionsRecord, minutes.QuestionMinutes, share_statements.ShareDestruction, events.Event, acts.End,
+    signed_acts.Seal, Manifest, keys.KeyRecord, keys.CircleRecord, keys.Drill,
+    signed_acts.Opening, amendments.Amendment, ballot.Ballot, signed_acts.Closing,
+    tally.Sum, tally.DecryptionShare, tally.Result, Drawing, tally.SeatsRecord, minutes.Minutes, signed_acts.MinutesAct,
+    tally.QuestionsRecord, minutes.QuestionMinutes, share_statements.ShareDestruction, events.Event, signed_acts.End,
     # what people hand to each other beside it
     Draft, keys.DrillContribution, keys.DrillShares, signatures.ActSignature, share_statements.ShareCheck,
     key_share.KeyShareFile,

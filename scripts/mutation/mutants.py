@@ -45,7 +45,7 @@ SERVICES = (
 TIERS = ("default", "e2e", "resilience")
 """Those that run on every merge."""
 UNTOUCHED = (
-    "board.ballot_bundles",
+    "board.ballot_bundle_reader",
     "board.operations_journal",
     "board.pending_acts",
     "board.trustee_inbox",
@@ -82,7 +82,7 @@ EXACT = (
     "tests/unit/manifest/test_announcements.py",
 )
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
-FILES = ("verify.event_chain", "verify.file_inventory", "verify.tally_files", "board.ballot_lookup")
+FILES = ("verify.event_chain", "verify.file_inventory", "verify.tally_checks", "board.ballot_lookup")
 """Where whole files are hashed, and not by provers."""
 SECONDS = 20
 """Processor time for a test of a mutant, which may never end; and for all its tests."""

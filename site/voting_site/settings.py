@@ -131,7 +131,7 @@ TEMPLATES = [
                 "voting_site.asset_tags",
                 "voting_site.time_formatting",
                 "voting_site.number_tags",
-                "voting_site.title_tags",
+                "voting_site.language_filters",
             ],
             "libraries": {"desk": "voting_site.desk.view_support"},
             "context_processors": [
@@ -139,14 +139,14 @@ TEMPLATES = [
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
                 "voting_site.page_context.base_context",
-                "voting_site.pages.signing_out.page_context",
+                "voting_site.pages.sign_out_summary.page_context",
             ],
         },
     }
 ]
 FORM_RENDERER = "voting_site.accounts.forms.Renderer"
 if config.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
-    from voting_site.postgresql import database_settings
+    from voting_site.postgresql_settings import database_settings
 
     database = database_settings(config.text("SITE_POSTGRESQL"))
 else:

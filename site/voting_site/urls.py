@@ -5,12 +5,12 @@ from __future__ import annotations
 
 from django.urls import include, path
 
-from voting_site.office import attendance_lookup, bureau, help_desk, officer_sign_in
+from voting_site.office import attendance_lookup, bureau_dashboard, help_desk, officer_sign_in
 from voting_site.pages import (
     attendance,
-    counting_units,
     custom_pages,
     downloads,
+    log_entry_units,
     offline_check_page,
     results,
     software_check,
@@ -33,7 +33,7 @@ urlpatterns = [
     path("professions/<slug:election>/<str:file>", downloads.profession, name="profession"),
     path("proof/", views.proof, name="proof"),
     path("proof/offline.html", offline_check_page.offline, name="offline"),
-    path("proof/units.json", counting_units.units),
+    path("proof/units.json", log_entry_units.units),
     path("r", views.scanned),  # the target of the QR codes on receipts
     path("copied/", views.copied, name="copied"),
     path("advice/", views.advice, name="advice"),
@@ -45,7 +45,7 @@ urlpatterns = [
     path("office/", officer_sign_in.office, name="office"),
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
     path("office/desk/", include("voting_site.desk.server_views")),
-    path("bureau/", bureau.bureau, name="bureau"),
+    path("bureau/", bureau_dashboard.bureau, name="bureau"),
     path("bureau/attendance/", attendance_lookup.attendance, name="looks"),
     path("help-desk/", help_desk.help_desk, name="help-desk"),
     path("help-desk/identifiers/", help_desk.callers, name="callers"),

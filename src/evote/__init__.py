@@ -51,9 +51,9 @@ if TYPE_CHECKING:
     from evote.office.trustee import Trustee
     from evote.phrases import Phrase
     from evote.record.ballot import Ballot, Slot
+    from evote.record.ballot_reference import Receipt, Reference
     from evote.record.election import PublicElection
     from evote.record.keys import KeyRecord
-    from evote.record.reference import Receipt, Reference
     from evote.seats import Allocation, allocate_seats
     from evote.verify import Finding, Report, audit_record, verify_record
 

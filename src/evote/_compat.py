@@ -14,17 +14,19 @@ HOMES = {  # each old module, and the modules that now hold its names
     "evote.box.lists": "office.setup.candidate_lists",
     "evote.box.ports": "box.stores.interfaces",
     "evote.box.setup": (
-        "office.ceremony.dealing board.ceremony_folder board.draft_file office.setup.sealing office.setup.folder"
+        "office.ceremony.dealing board.ceremony_folder board.manifest_draft_file "
+        "office.setup.sealing office.setup.folder"
     ),
     "evote.cli.console": "cli.terminal.console",
     "evote.cli.electorate": "demo.synthetic_voters",
     "evote.cli.engine": "verify.local_workers",
-    "evote.documents.composition": "documents.layout_data",
+    "evote.documents.composition": "documents.template_context",
     "evote.documents.lists": "documents.candidate_lists",
     "evote.documents.paper": "documents.pdf",
-    "evote.documents.reading": "documents.record_data",
+    "evote.documents.reading": "documents.record_reader",
     "evote.documents.wording": "documents.formatting",
     "evote.manifest.template": "manifest.templates",
+    "evote.record.acts": "record.signed_acts",
     "evote.record.attendance_note": "record.attendance",
     "evote.record.layout": "record.paths",
     "evote.sessions": "wizard",

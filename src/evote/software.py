@@ -12,7 +12,7 @@ from importlib import metadata
 from pathlib import Path
 from typing import Final
 
-from evote.crypto.transcript import framed_digest
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.manifest import Software
 from evote.storage.files import is_folder, read_bounded, walk_files
 from evote.storage.location import name_below

@@ -21,8 +21,8 @@ from sqlalchemy.engine.default import DefaultDialect
 from evote.board import Entry, Kind
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
+from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.box.stores.interfaces import SealedBallot
-from evote.box.stores.slot_key import SlotKey
 from evote.crypto.merkle import leaf_hash
 from evote.encoding import encode_base64url
 from evote.record.ballot import Ballot

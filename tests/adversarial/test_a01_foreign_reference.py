@@ -8,7 +8,7 @@ import itertools
 import pytest
 
 from evote.errors import FaultyBoard
-from evote.record.reference import Receipt
+from evote.record.ballot_reference import Receipt
 from support.honest_server import encrypt, enter, open_office
 
 

@@ -12,7 +12,7 @@ import pytest
 
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import FaultyBoard, InvalidBallot
-from evote.record.reference import Receipt, sign_reference
+from evote.record.ballot_reference import Receipt, sign_reference
 from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import small_world

@@ -9,13 +9,13 @@ import pytest
 
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import mpz, power, random_bits
-from evote.proofs import selection
-from evote.proofs.selection import (
+from evote.proofs import ballot_validity
+from evote.proofs.ballot_validity import (
     SelectionWitness,
     prove_selection,
     verify_selection,
 )
-from evote.protocol.ballots import square_digest
+from evote.protocol.ballot_verification import square_digest
 from support.forgery import made_with, opened, prove_another, written
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
@@ -102,7 +102,7 @@ def test_audit_rejects_rerandomised_ballot_copy(world, exponent: int) -> None:
     )
     if max(z.bit_length() for z in moved.responses) <= key.parameters.response_bits:
         statement = election.statement("one", "one-x", 1, shifted)
-        selection._verify_equations((statement, moved))
+        ballot_validity._verify_equations((statement, moved))
         assert audit(world, ballot.to_bytes(), written(election, ballot, shifted, moved)) == [("SEL-3", "1")]
 
 

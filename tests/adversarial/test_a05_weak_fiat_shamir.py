@@ -12,20 +12,13 @@ from collections.abc import Callable, Sequence
 
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey
+from evote.crypto.fiat_shamir_transcript import challenge
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import inverse, mpz, power, random_below, random_bits
-from evote.crypto.transcript import challenge
+from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof
-from evote.proofs import decryption, selection
-from evote.proofs.decryption import (
-    DecryptionContext,
-    DecryptionStatement,
-    Position,
-    drill_context,
-    tally_context,
-)
-from evote.proofs.selection import (
+from evote.proofs import ballot_validity, decryption
+from evote.proofs.ballot_validity import (
     SelectionProof,
     SelectionStatement,
     SelectionWitness,
@@ -33,6 +26,13 @@ from evote.proofs.selection import (
     find_invalid_selections,
     prove_selection,
     verify_selection,
+)
+from evote.proofs.decryption import (
+    DecryptionContext,
+    DecryptionStatement,
+    Position,
+    drill_context,
+    tally_context,
 )
 from support.forgery import deal_by_hand, hash_of_the_commitments_alone, refused
 from support.simulator import dealt
@@ -75,7 +75,7 @@ def test_selection_challenge_depends_on_every_transcript_item() -> None:
 
     def items(commitments=moves, **changes: object) -> Items:
         other = restated(statement, **changes)
-        return items_of(selection, lambda: selection.selection_challenge(other, commitments))
+        return items_of(ballot_validity, lambda: ballot_validity.selection_challenge(other, commitments))
 
     key = statement.key
     shifted = PublicKey(TOY, key.n - 2)  # the same width, another modulus
@@ -163,7 +163,7 @@ def test_ballot_proof_replay_succeeds_only_if_challenge_omits_an_item(dropped: i
     with refused(InvalidProof, "SEL-3"):
         verify_selection(*moved(honest))
     monkeypatch.setattr(
-        selection,
+        ballot_validity,
         "challenge",
         lambda domain, items: challenge(domain, [*items[:dropped], *items[dropped + 1 :]]),
     )
@@ -187,7 +187,7 @@ def test_forged_selection_proof_passes_only_under_weak_fiat_shamir(monkeypatch) 
     forged = SelectionProof(commitments, (e, mpz(0)), (masks[0] + e * nonce, masks[1]))
     assert plaintext not in {statement.message(0), statement.message(1)}
     with monkeypatch.context() as patch:
-        patch.setattr(selection, "challenge", hash_of_the_commitments_alone)
+        patch.setattr(ballot_validity, "challenge", hash_of_the_commitments_alone)
         verify_selection(statement, forged)
     with refused(InvalidProof, "SEL-3"):
         verify_selection(statement, forged)
@@ -232,7 +232,7 @@ def test_forged_decryption_proof_passes_only_if_challenge_omits_the_share(monkey
 
 def test_honest_selection_proof_still_verifies_under_weak_fiat_shamir(monkeypatch) -> None:
     """Under the same weak hash the honest prover still verifies: nothing else was broken for the attack."""
-    monkeypatch.setattr(selection, "challenge", hash_of_the_commitments_alone)
+    monkeypatch.setattr(ballot_validity, "challenge", hash_of_the_commitments_alone)
     key = factored_key()[0]
     statement, proof = prove(key, 2)
     verify_selection(statement, proof)

@@ -9,12 +9,12 @@ import pytest
 
 from evote.errors import InvalidProof, VerificationError
 from evote.keys.drill import contribute_to_drill
-from evote.proofs import selection
+from evote.proofs import ballot_validity
+from evote.proofs.ballot_validity import verify_selection
 from evote.proofs.decryption import verify_decryption
-from evote.proofs.modulus import prove_modulus, verify_modulus
-from evote.proofs.selection import verify_selection
-from evote.protocol.drill import drill_contexts, drill_items, drill_seed, verify_drill
-from evote.protocol.keys import verify_key_record
+from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
+from evote.protocol.drill_verification import drill_contexts, drill_items, drill_seed, verify_drill
+from evote.protocol.key_verification import verify_key_record
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.record.key_share import prove_share
@@ -33,7 +33,7 @@ def test_selection_proof_is_rejected_under_another_modulus() -> None:
             verify_selection(dataclasses.replace(statement, key=other), proof)
     # even with the modulus left out of the hash, the equations are modulo n^2
     with pytest.raises(InvalidProof):
-        selection._verify_equations((dataclasses.replace(statement, key=other), proof))
+        ballot_validity._verify_equations((dataclasses.replace(statement, key=other), proof))
 
 
 def test_modulus_certificate_is_rejected_for_another_modulus() -> None:

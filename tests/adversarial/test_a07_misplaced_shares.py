@@ -6,9 +6,9 @@ from __future__ import annotations
 import pytest
 
 from evote.errors import InvalidProof, VerificationError
-from evote.office.count.share_usage import FileShareUsageLog
+from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.proofs.decryption import tally_context
-from evote.protocol.sums import find_invalid_shares, sum_context
+from evote.protocol.sum_verification import find_invalid_shares, sum_context
 from evote.record.key_share import prove_share
 from evote.record.tally import DecryptionShare
 from evote.tally.decrypt import decrypt_sums

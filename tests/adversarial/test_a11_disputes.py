@@ -15,7 +15,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import canonical_json
 from evote.errors import CouldNotCheck, EncodingError, VerificationError
 from evote.record.ballot import Ballot
-from evote.record.reference import Dispute, sign_reference
+from evote.record.ballot_reference import Dispute, sign_reference
 from evote.verify.claims.dispute import Settlement, settle_dispute
 from support.simulator import OPENS, World, dated, small_world
 

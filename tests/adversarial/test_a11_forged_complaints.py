@@ -15,7 +15,7 @@ from evote.board.ballot_lookup import check_reference_in
 from evote.cli import main
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
-from evote.record.reference import Reference, sign_reference
+from evote.record.ballot_reference import Reference, sign_reference
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import CLOSES, OPENS, dated, small_world
 

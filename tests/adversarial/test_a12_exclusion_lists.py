@@ -11,9 +11,9 @@ import pytest
 
 from evote.board import Kind
 from evote.record import paths
-from evote.record.acts import End
+from evote.record.signed_acts import End
 from evote.verify import audit_record
-from evote.verify.tally_files import committed_files
+from evote.verify.tally_checks import committed_files
 from support.simulator import World, load_json, save_json, small_world
 
 

@@ -14,8 +14,8 @@ from evote.encoding import canonical_json, encode_base64url
 from evote.errors import VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.office.count.share_usage import FileShareUsageLog
-from evote.protocol.sums import find_invalid_shares
+from evote.office.count.share_usage_log import FileShareUsageLog
+from evote.protocol.sum_verification import find_invalid_shares
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Sum

@@ -18,7 +18,7 @@ from evote.board.ballot_lookup import check_reference_in
 from evote.board.record_folder import RecordFolder
 from evote.cli import main
 from evote.encoding import encode_base64url
-from evote.record.reference import Reference
+from evote.record.ballot_reference import Reference
 from support import honest_server as office
 from support.simulator import CLOSES
 from support.web_api import current_plan

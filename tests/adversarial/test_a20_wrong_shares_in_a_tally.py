@@ -14,7 +14,7 @@ from evote.errors import StateError
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.templates import bureau_policy
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.protocol.sums import find_invalid_shares
+from evote.protocol.sum_verification import find_invalid_shares
 from evote.record.tally import DecryptionShare
 from evote.verify import audit_record, verify_closing
 from support.simulator import (

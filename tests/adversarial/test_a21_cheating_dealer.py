@@ -7,13 +7,13 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.integers import inverse, mpz, power
+from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import TOY_COST
 from evote.errors import FaultyTrustee, InvalidProof, ParameterError, VerificationError
 from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
 from evote.manifest.templates import bureau_policy
-from evote.protocol.keys import verify_key_record
+from evote.protocol.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, dealt

@@ -6,13 +6,13 @@ from __future__ import annotations
 import gmpy2
 import pytest
 
-from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.integers import mpz, power
+from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
 from evote.crypto.primes import small_primes
 from evote.errors import InvalidProof, VerificationError
 from evote.params import MOD_TRIAL_BOUND, parameter_set
-from evote.proofs.modulus import prove_modulus, verify_modulus
-from evote.protocol.keys import verify_key_record
+from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
+from evote.protocol.key_verification import verify_key_record
 from evote.record.keys import CertificateRecord
 from support.forgery import blum_prime, deal_by_hand, refused
 from support.simulator import PLAN, dealt

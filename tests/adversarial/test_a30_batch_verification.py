@@ -8,13 +8,21 @@ import random
 
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey
+from evote.crypto.fiat_shamir_transcript import hash_to_unit
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import gcd, mpz, power, random_bits
-from evote.crypto.transcript import hash_to_unit
+from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof
-from evote.proofs import decryption, selection
-from evote.proofs.batch import find_invalid
+from evote.proofs import ballot_validity, decryption
+from evote.proofs.ballot_validity import (
+    SelectionWitness,
+    encrypt_option,
+    find_invalid_selections,
+    prove_selection,
+    verify_selection,
+    verify_selections,
+)
+from evote.proofs.batch_verification import find_invalid
 from evote.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
@@ -23,15 +31,7 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
-from evote.proofs.modulus import prove_modulus, verify_modulus
-from evote.proofs.selection import (
-    SelectionWitness,
-    encrypt_option,
-    find_invalid_selections,
-    prove_selection,
-    verify_selection,
-    verify_selections,
-)
+from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
 from support.forgery import blum_prime, prime_of_order
 from support.simulator import dealt
 from support.toy_keys import OPTIONS, TOY, factored_key, prove, statement_of
@@ -120,9 +120,11 @@ def test_randomised_batch_verification_detects_cancelling_errors() -> None:
             statement,
             dataclasses.replace(proof, responses=(proof.responses[0] + step, *proof.responses[1:])),
         )
-    assert selection._batch_holds(items, lambda _: mpz(0))  # all powers 1: what a careless batch would test
+    assert ballot_validity._batch_holds(
+        items, lambda _: mpz(0)
+    )  # all powers 1: what a careless batch would test
     for _ in range(20):
-        assert not selection._batch_holds(items, random_bits)
+        assert not ballot_validity._batch_holds(items, random_bits)
     assert checks(find_invalid_selections(items)) == {0: "SEL-4", 1: "SEL-4"}
 
 

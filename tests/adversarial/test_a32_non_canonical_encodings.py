@@ -11,10 +11,10 @@ from evote.encoding import Document
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
 from evote.record import paths
-from evote.record.acts import Closing, Opening, Seal
 from evote.record.ballot import Ballot
 from evote.record.keys import Drill, KeyRecord
 from evote.record.minutes import Minutes
+from evote.record.signed_acts import Closing, Opening, Seal
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from support.simulator import World, contest, draft, small_world
 

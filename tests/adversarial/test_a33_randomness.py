@@ -15,7 +15,7 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.ballot import encrypt as encrypt_module
 from evote.crypto import integers
 from evote.crypto.integers import mpz, power, random_below, random_bits
-from evote.proofs.selection import verify_selection
+from evote.proofs.ballot_validity import verify_selection
 from evote.record.ballot import Slot
 from support.forgery import opened
 from support.simulator import World, contest, draft, sealed_manifest

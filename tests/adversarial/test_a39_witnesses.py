@@ -20,7 +20,7 @@ from evote.crypto.signed_notes import split_note
 from evote.errors import CouldNotCheck, InvalidSignature, StateError, VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.office.count.share_usage import FileShareUsageLog
+from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.storage.key_files import load_key

@@ -11,15 +11,15 @@ from functools import lru_cache
 
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
 from evote.crypto.integers import inverse, mpz, power
+from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.primes import safe_prime_pair
 from evote.errors import InvalidProof, ProtocolError
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.share_encryption import verify_key_share
-from evote.protocol import drill as drill_module
-from evote.protocol.drill import verify_drill, verify_drill_shares
-from evote.protocol.keys import verify_key_record
+from evote.protocol import drill_verification as drill_module
+from evote.protocol.drill_verification import verify_drill, verify_drill_shares
+from evote.protocol.key_verification import verify_key_record
 from evote.record.keys import Drill
 from support.forgery import deal_by_hand, prime_of_order, refused
 from support.simulator import PLAN

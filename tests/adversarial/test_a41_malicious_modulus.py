@@ -8,23 +8,23 @@ import hashlib
 import gmpy2
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey
+from evote.crypto.fiat_shamir_transcript import u32
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import inverse, mpz, power, random_bits
+from evote.crypto.paillier_public_key import PublicKey
 from evote.crypto.shamir import combine_shares, root_from_combination
-from evote.crypto.transcript import u32
 from evote.errors import InvalidProof
-from evote.proofs import selection
-from evote.proofs.decryption import compute_decryption_share
-from evote.proofs.opening import OpeningStatement, open_with_root, verify_opening
-from evote.proofs.selection import (
+from evote.proofs import ballot_validity
+from evote.proofs.ballot_validity import (
     SelectionProof,
     SelectionStatement,
     encrypt_option,
     find_invalid_selections,
     verify_selection,
 )
-from evote.protocol.keys import verify_key_record
+from evote.proofs.decryption import compute_decryption_share
+from evote.proofs.sum_opening import OpeningStatement, open_with_root, verify_opening
+from evote.protocol.key_verification import verify_key_record
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN
 from support.toy_keys import BITS, TOY, prove, statement_of
@@ -46,8 +46,8 @@ def challenge_state(statement: SelectionStatement, commitments: list[mpz]):
     """Return SHA-256 of the challenge's input up to its last commitment, so that a try costs one block."""
     seen: list[tuple[str, list[bytes]]] = []
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(selection, "challenge", lambda domain, items: seen.append((domain, list(items))))
-        selection.selection_challenge(statement, commitments)
+        patch.setattr(ballot_validity, "challenge", lambda domain, items: seen.append((domain, list(items))))
+        ballot_validity.selection_challenge(statement, commitments)
     domain, items = seen[0]
     data = u32(len(domain)) + domain.encode() + u32(len(items))
     data += b"".join(u32(len(item)) + item for item in items[:-1]) + u32(len(items[-1]))

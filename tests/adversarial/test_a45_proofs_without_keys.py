@@ -8,11 +8,11 @@ import json
 
 import pytest
 
-from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey, verification_base
+from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
 from evote.encoding import canonical_json
 from evote.errors import EncodingError
+from evote.proofs.ballot_validity import SelectionProof
 from evote.proofs.decryption import DecryptionProof
-from evote.proofs.selection import SelectionProof
 from evote.record.ballot import Ballot, BallotProof
 from evote.record.keys import CertificateRecord, DrillShares, KeyRecord, ProvenShare
 from evote.record.tally import DecryptionShare

@@ -25,7 +25,7 @@ from adversarial.linking_attack import (
     sealed_rows,
     with_the_slot_key,
 )
-from evote.box.stores.slot_key import SlotKey
+from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.manifest import Publication
 from support.concurrent_voting import close, entered, polling_place
 from support.simulator import CLOSES, OPENS

@@ -13,12 +13,12 @@ from evote.manifest import Software
 from evote.office.act_signing import verify_pending_act
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.record import paths
-from evote.record.acts import Closing, MinutesAct
 from evote.record.amendments import Amendment, HoursChange, SoftwareChange, SuspendChange
 from evote.record.events import withdrawal
 from evote.record.keys import Drill
 from evote.record.minutes import Minutes
 from evote.record.signatures import SignedAct
+from evote.record.signed_acts import Closing, MinutesAct
 from evote.verify import audit_record
 from records.honest import sealed
 from support.forgery import refused

@@ -17,8 +17,8 @@ from evote.errors import InvalidSignature, StateError, VerificationError
 from evote.manifest.templates import bureau_policy
 from evote.office.act_signing import sign_act, verify_pending_act
 from evote.record import paths
-from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
+from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.verify import audit_record, verify_proposed_closing
 from evote.verify.signed_acts import verify_closing_form, verify_opening_act, verify_seal
 from records.honest import small_bureau

@@ -19,10 +19,10 @@ from evote.box.context import BoxContext
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
 from evote.office.setup.roll_import import parse_roll
-from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof, read_attendance_list, unit_trees
 from evote.record.election import PublicElection
 from evote.record.roll import voter_salt
+from evote.record.signed_acts import Closing
 from evote.verify import audit_record
 from evote.verify.claims.attendance import (
     read_closing,

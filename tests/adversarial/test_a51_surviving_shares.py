@@ -12,11 +12,14 @@ from cli.conftest import make_stages, run, succeed
 from evote.board.record_folder import RecordFolder
 from evote.board.trustee_inbox import inbox_folder, post
 from evote.errors import StateError
-from evote.office.ceremony.share_statements import sign_destruction_statement, verify_share_not_needed
+from evote.office.ceremony.share_check_and_destruction import (
+    sign_destruction_statement,
+    verify_share_not_needed,
+)
 from evote.record import paths
-from evote.record.acts import MinutesAct
 from evote.record.key_share import ShareDestruction
 from evote.record.signatures import ActSignature
+from evote.record.signed_acts import MinutesAct
 from evote.verify import audit_record
 from support.honest_server import copy
 from support.simulator import dealt

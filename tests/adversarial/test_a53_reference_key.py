@@ -22,7 +22,7 @@ from evote.office.act_signing import sign_act, verify_proposed_amendment
 from evote.record import paths
 from evote.record.amendments import ReferenceKeyChange
 from evote.record.ballot import Slot
-from evote.record.reference import Receipt, current_reference_key, sign_reference, verify_reference
+from evote.record.ballot_reference import Receipt, current_reference_key, sign_reference, verify_reference
 from evote.record.signatures import TrusteeSignature
 from evote.verify import audit_record
 from support.forgery import refused

@@ -31,7 +31,7 @@ from support.site_stages import (
     PASSWORD,
 )
 from support.waiting import DEADLINE, wait_until
-from voting_site.accounts.identifiers import normal_identifier, normal_number
+from voting_site.accounts.identifier_normalisation import normal_identifier, normal_number
 
 ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
 

@@ -31,9 +31,9 @@ from adversarial.linking_attack import (
     sealed_rows,
     with_the_slot_key,
 )
-from evote.box.stores import sealed_ballots
+from evote.box.stores import encrypted_ballot_store
+from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.box.stores.interfaces import SealedBallot
-from evote.box.stores.slot_key import SlotKey
 from support.concurrent_voting import close, entered, polling_place
 from support.postgres import Cluster, Servers, files_under
 from support.simulator import OPENS
@@ -68,7 +68,9 @@ def all_needles(vote: Vote, key: SlotKey, rows: list[SealedBallot]) -> list[byte
 
 
 def test_sqlite_file_snapshots_do_not_link_voters_to_ballots(tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr(sealed_ballots, "_BATCH_SIZE", 4)  # as a slot of many ballots is worked through
+    monkeypatch.setattr(
+        encrypted_ballot_store, "_BATCH_SIZE", 4
+    )  # as a slot of many ballots is worked through
     folder = polling_place(tmp_path / "e", VOTERS, contests=CONTESTS)
     box = folder / "private" / "box.db"
     traces, keys = Traces(), [frozenset()]
@@ -159,7 +161,7 @@ class Databases:
 def test_postgresql_wal_backups_and_standby_do_not_link_voters_to_ballots(
     tmp_path, servers, monkeypatch
 ) -> None:
-    monkeypatch.setattr(sealed_ballots, "_BATCH_SIZE", 4)
+    monkeypatch.setattr(encrypted_ballot_store, "_BATCH_SIZE", 4)
     databases = Databases(servers)
     folder = polling_place(tmp_path / "e", VOTERS, databases.urls, CONTESTS)
     known = databases.backup("before"), databases.archived()

@@ -34,7 +34,7 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash
 from evote.office.archive.purge import delete_due, read_purge
 from evote.record.ballot import Ballot
-from evote.record.reference import Reference
+from evote.record.ballot_reference import Reference
 from support.site_browser import LARGE, Person, VotingSite, chromium, keeping, voting_site, week_long_draft
 from support.voter_client import Device
 from support.waiting import DEADLINE

@@ -12,15 +12,15 @@ from evote.ballot import Choice
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import inverse, mpz, power, random_bits
 from evote.errors import EvoteError, InvalidProof
-from evote.proofs import selection
-from evote.proofs.opening import OpeningStatement, decode_counts
-from evote.proofs.selection import (
+from evote.proofs import ballot_validity
+from evote.proofs.ballot_validity import (
     SelectionProof,
     encrypt_option,
     find_invalid_selections,
     selection_challenge,
     verify_selection,
 )
+from evote.proofs.sum_opening import OpeningStatement, decode_counts
 from evote.record.ballot import Ballot
 from evote.record.tally import QuestionsRecord
 from evote.verify import verify_record
@@ -123,7 +123,7 @@ def test_forged_proof_with_oversized_partial_challenge_fails_range_check(world: 
         one for clause in statement.clauses.clauses for one in (long, *[mpz(0)] * (len(clause) - 1))
     )
     forged = SelectionProof(commitments, challenges, responses)
-    selection._verify_equations((statement, forged))
+    ballot_validity._verify_equations((statement, forged))
     with refused(InvalidProof, "SEL-2"):
         verify_selection(statement, forged)
 

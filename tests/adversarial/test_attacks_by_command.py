@@ -20,14 +20,14 @@ from evote.board import Kind
 from evote.board.ceremony_folder import ceremony_folder
 from evote.board.record_folder import RecordFolder
 from evote.board.trustee_inbox import inbox_folder
+from evote.crypto.fiat_shamir_transcript import challenge
 from evote.crypto.password_encryption import TOY_COST
-from evote.crypto.transcript import challenge
 from evote.encoding import canonical_json, decode_base64url
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import CountingPlan, Unit
-from evote.proofs import decryption, selection
-from evote.protocol.sums import sum_context
+from evote.proofs import ballot_validity, decryption
+from evote.protocol.sum_verification import sum_context
 from evote.record import paths
 from evote.record.key_share import KeyShare, KeyShareFile, prove_share
 from evote.record.tally import DecryptionShare, Result
@@ -139,7 +139,7 @@ def test_a05_tally_commands_reject_ballot_proved_with_weak_fiat_shamir(
 ) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     with monkeypatch.context() as patch:
-        weak(selection, dropped, patch)
+        weak(ballot_validity, dropped, patch)
         ballot = world.encrypt("one-all", "a")
     world.publish([ballot])
     closed(world)

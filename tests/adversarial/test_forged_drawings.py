@@ -17,11 +17,11 @@ from evote.manifest.lots import DrawingSecret
 from evote.office.count.pipeline import finish_tally
 from evote.office.lots.files import called_tie
 from evote.record import paths
-from evote.record.acts import End, MinutesAct
 from evote.record.minutes import Minutes
+from evote.record.signed_acts import End, MinutesAct
 from evote.record.tally import SeatsRecord
 from evote.verify import audit_record
-from evote.verify.tally_files import committed_files
+from evote.verify.tally_checks import committed_files
 from support.simulator import World, contest, draft, draw_lots, sealed_manifest, small_world
 
 

@@ -75,7 +75,7 @@ def test_front_end_uses_only_public_names(folder: str) -> None:
         "from evote.office.office import Office",
         "from evote.office import agenda",
         "from evote.office import *",
-        "import evote.office.agenda",
+        "import evote.office.status_and_next_step",
         "import evote\nevote.office.agenda.read_agenda",
         "import evote.office as office\noffice.agenda",
         "from evote import office\noffice.lazy_exports",

@@ -90,7 +90,11 @@ def test_types_in_public_signatures_are_exported() -> None:
 def test_public_type_check_detects_unexported_types() -> None:
     found = hidden_types([evote.BallotBox], [])
     assert found["evote.box.alerts.Alert"] == "BallotBox.open"
-    assert {"evote.record.acts.Closing", "evote.errors.AlreadyVoted", "evote.box.phase.Phase"} < set(found)
+    assert {
+        "evote.record.signed_acts.Closing",
+        "evote.errors.AlreadyVoted",
+        "evote.box.election_phase.Phase",
+    } < set(found)
 
 
 def test_every_error_class_is_exported() -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote import Ballot
-from evote.proofs.selection import verify_selections
+from evote.proofs.ballot_validity import verify_selections
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text(encoding="utf-8")

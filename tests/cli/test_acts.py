@@ -21,7 +21,7 @@ from evote.manifest import Publication, Timetable
 from evote.office.setup import sealing
 from evote.office.setup.validation import build_manifest
 from evote.record import paths
-from evote.record.acts import Closing, MinutesAct, UnitMarks, turnout_span
+from evote.record.signed_acts import Closing, MinutesAct, UnitMarks, turnout_span
 from support.honest_server import copy, set_up
 from support.kills import SLOW, deaths
 from support.simulator import CLOSES, OPENS, contest, draft, drawn, one_cell_each

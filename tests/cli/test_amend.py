@@ -15,7 +15,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
 from evote.office.setup import folder as setup
 from evote.office.setup.sealing import seal_election
-from evote.record.reference import current_reference_key
+from evote.record.ballot_reference import current_reference_key
 from evote.storage.key_files import load_key
 from support.kills import SLOW, deaths
 

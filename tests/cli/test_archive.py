@@ -19,7 +19,7 @@ from click.testing import CliRunner
 from evote.cli import main
 from evote.crypto.password_encryption import TOY_COST
 from evote.errors import ParameterError, StateError, StorageError, VerificationError
-from evote.office.archive.copy_search import find_ballots
+from evote.office.archive.ballot_copy_search import find_ballots
 from evote.office.archive.purge import (
     delete_due,
     hold_purge,

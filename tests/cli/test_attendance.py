@@ -16,8 +16,8 @@ import pytest
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.box.context import BoxContext
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.crypto.merkle import leaf_hash, root_of
-from evote.crypto.transcript import framed_digest
 from support.honest_server import ROLL, encrypt
 
 from .conftest import contents, run, succeed

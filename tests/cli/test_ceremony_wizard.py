@@ -9,8 +9,8 @@ import pytest
 
 from evote.board import Phase
 from evote.board.ceremony_folder import is_key_dealt, read_keys
-from evote.board.draft_file import read_draft
-from evote.box.phase import log_phase
+from evote.board.manifest_draft_file import read_draft
+from evote.box.election_phase import log_phase
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.templates import bureau_policy
 from evote.office.ceremony.drill import is_drilled

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.manifest import Drawing
 from evote.record import paths

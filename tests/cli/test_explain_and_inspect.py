@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.proofs import selection
+from evote.proofs import ballot_validity
 from support.simulator import LAWFUL, World, small_world
 
 from .conftest import run, succeed
@@ -41,9 +41,9 @@ def test_verify_explain_shows_both_sides_of_each_equation(world, rule, equations
 
 def test_verify_explain_uses_failing_ballot_as_example(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes={"one-all": ["a"]})
-    honest = selection.selection_challenge
+    honest = ballot_validity.selection_challenge
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(selection, "selection_challenge", lambda *moves: honest(*moves) + 1)
+        patch.setattr(ballot_validity, "selection_challenge", lambda *moves: honest(*moves) + 1)
         world.publish([world.encrypt("one-all", "b")])
     values = explained("SEL-3", world.record.path, status=1)
     assert values["ballot"].startswith("entry 3 ")

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.documents.act_text import local_and_utc_time
+from evote.documents.signed_act_text import local_and_utc_time
 from evote.languages import display_zone
 from evote.record.election import PublicElection
 from support.kills import SLOW, deaths

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.manifest import roll_digest
 from evote.storage import folder as folder_storage

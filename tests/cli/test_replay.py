@@ -22,7 +22,7 @@ from evote.manifest import verify_election
 from evote.manifest.june_2024_figures import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024
 from evote.manifest.templates import cspm_2024, replay_2024
 from evote.record import paths
-from evote.record.acts import Closing
+from evote.record.signed_acts import Closing
 from evote.record.tally import Result, SeatsRecord
 from evote.seats import ListTally, allocate_seats
 from evote.verify import audit_record

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.errors import StateError
 from evote.office.lots.corrections import correct_drawing
 from evote.office.setup.candidate_lists import drawing_tables

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.cli import bench
 from evote.cli.terminal.console import format_time

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from openpyxl import Workbook
 
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.cli.attendance import _compare_with_file
 from evote.errors import ParameterError
 from evote.office.setup.folder import import_roll

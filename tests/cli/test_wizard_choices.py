@@ -12,7 +12,7 @@ import pytest
 import time_machine
 
 from evote.board.ceremony_folder import read_keys
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.trustee_inbox import inbox_folder
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.invitation import Invitation

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.ceremony_folder import read_keys
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from support.terminal import BaseTerminal
 from terminal_faults.shell_terminal import Window
 

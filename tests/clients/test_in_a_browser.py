@@ -16,7 +16,7 @@ from starlette.responses import HTMLResponse
 from starlette.staticfiles import StaticFiles
 
 from evote.box import BallotBox
-from evote.record.reference import Dispute
+from evote.record.ballot_reference import Dispute
 from support import honest_server as office
 from support.waiting import DEADLINE
 from support.web_api import current_plan, make_app, serve

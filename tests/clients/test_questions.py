@@ -19,10 +19,10 @@ from evote.crypto.fixed_base import base_table
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import ParameterError
 from evote.manifest import Question, QuestionContest
-from evote.manifest.ballot_plan import Label, plan_ballot
+from evote.manifest.ballot_encoding_plan import Label, plan_ballot
 from evote.manifest.contests import AnyContest
-from evote.proofs.clauses import Form
-from evote.proofs.selection import SelectionStatement, find_invalid_selections
+from evote.proofs.ballot_statement import Form
+from evote.proofs.ballot_validity import SelectionStatement, find_invalid_selections
 from evote.record.ballot import Ballot, Slot
 from support import simulator
 from support.forgery import deal_by_hand

@@ -14,9 +14,9 @@ from evote.errors import WrongFile
 from evote.manifest.templates import small_list_election
 from evote.storage.files import try_lock
 from support.desk_client import NOW, Laptop
-from voting_site.desk import elections, local_test_site, transfer_file
-from voting_site.desk.elections import DeskElection, DeskNotes
-from voting_site.desk.form_errors import FormError
+from voting_site.desk import election_folders, local_test_site, transfer_file
+from voting_site.desk.election_folders import DeskElection, DeskNotes
+from voting_site.desk.form_validation import FormError
 from voting_site.desk.usb_drives import mounted_drives
 
 pytestmark = pytest.mark.usefixtures("english")
@@ -32,7 +32,7 @@ def test_election_title_yields_unused_folder_name_without_rehearsal_suffix(at: L
     for name in ("ete", "ete-2"):
         (at.folder / name).mkdir()
     names = {"Été !": "ete-3", "Club rehearsal": "club", "選挙": "election", "a" * 39 + " bc": "a" * 39}
-    assert {title: elections.free_folder(title).name for title in names} == names
+    assert {title: election_folders.free_folder(title).name for title in names} == names
 
 
 def test_election_url_uses_hash_for_unusual_or_external_folder(at: Laptop) -> None:
@@ -56,7 +56,7 @@ def test_desk_notes_file_is_private_ordered_and_validated_on_read(at: Laptop) ->
 
 
 def test_desk_secrets_differ_by_election_and_purpose(at: Laptop) -> None:
-    one, other = elections.create(DRAFT), elections.create(DRAFT)
+    one, other = election_folders.create(DRAFT), election_folders.create(DRAFT)
     assert len({each.secret(purpose) for each in (one, other) for purpose in ("parcel", "identifiers")}) == 4
     assert one.notes.id != other.notes.id
     assert re.fullmatch(" ".join(5 * ["[A-HJ-NP-Z2-9]{4}"]), transfer_file.password_of(one))
@@ -71,13 +71,13 @@ def test_usb_drives_are_listed_by_name_on_laptop_only(at: Laptop) -> None:
 
 
 def test_election_backup_on_usb_drive_is_not_listed(at: Laptop) -> None:
-    dossier = elections.create(DRAFT)
+    dossier = election_folders.create(DRAFT)
     shutil.copytree(dossier.folder, at.sticks / "BACKUP" / "one")
-    assert elections.list_elections() == [dossier]
+    assert election_folders.list_elections() == [dossier]
 
 
 def test_desk_started_on_election_folder_opens_that_election(at: Laptop) -> None:
-    dossier = elections.create(DRAFT)
+    dossier = election_folders.create(DRAFT)
     with override_settings(DESK=dossier.folder):
         assert at.go().page.h1.text == DRAFT.event
         assert "Delete this draft" not in at.text
@@ -119,7 +119,10 @@ def test_superseded_election_copy_is_deleted_unless_edited_or_holding_key_share(
 
 
 def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) -> None:
-    dossier, staying = elections.create(DRAFT), ("a.share", "a.lock", "a.db-wal", "a.db-journal", ".hidden")
+    dossier, staying = (
+        election_folders.create(DRAFT),
+        ("a.share", "a.lock", "a.db-wal", "a.db-journal", ".hidden"),
+    )
     travelling = {"large": bytes(range(251)) * 9000, "empty": b""}
     for name, data in (travelling | dict.fromkeys(staying, b"x")).items():
         (dossier.folder / name).write_bytes(data)
@@ -128,11 +131,11 @@ def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) 
     data, password = b"".join(transfer_file.pack(dossier)), transfer_file.password_of(dossier)
     transfer_file.discard(dossier.folder)
     with (
-        try_lock(elections.desk_file("arriving.lock")),
+        try_lock(election_folders.desk_file("arriving.lock")),
         pytest.raises(FormError, match="Another election is arriving"),
     ):
         transfer_file.receive(BytesIO(data), password)
-    (stale := elections.desk_file("arriving")).mkdir()
+    (stale := election_folders.desk_file("arriving")).mkdir()
     (stale / "empty").write_text("left by an interrupted arrival")
     arrived = transfer_file.receive(BytesIO(data), password.replace(" ", "-"))
     assert {name: (arrived.folder / name).read_bytes() for name in travelling} == travelling

@@ -14,8 +14,8 @@ from evote.manifest.templates import small_list_election
 from evote.params import MAX_GROUP_SIZE
 from evote.tables import BadLine
 from support.desk_client import NOW
-from voting_site.desk import form_errors, timetable, trustees_page
-from voting_site.desk.form_errors import FormError
+from voting_site.desk import form_validation, timetable_form, trustees_page
+from voting_site.desk.form_validation import FormError
 from voting_site.desk.trustees_page import BureauForm
 
 pytestmark = pytest.mark.usefixtures("english")
@@ -23,34 +23,34 @@ POLICY = small_list_election(NOW).policy
 
 
 def test_text_field_normalises_spaces_and_rejects_long_empty_or_invisible_text() -> None:
-    assert form_errors.parse_text(" Ada\t  Roy ", "name", missing="") == "Ada Roy"
-    assert form_errors.parse_text("x" * 200, "name", missing="") == "x" * 200
+    assert form_validation.parse_text(" Ada\t  Roy ", "name", missing="") == "Ada Roy"
+    assert form_validation.parse_text("x" * 200, "name", missing="") == "x" * 200
     for text, words in (("x" * 201, "longer"), ("a\x07b", "invisible"), (" \t", "Missing")):
         with pytest.raises(FormError, match=words) as refusal:
-            form_errors.parse_text(text, "name", missing="Missing")
+            form_validation.parse_text(text, "name", missing="Missing")
         assert refusal.value.field_id == "name"
 
 
 def test_number_field_accepts_only_integers_from_one_to_limit() -> None:
-    assert [form_errors.parse_number(one, "seats", 1000) for one in ("1", " 7 ", "1000")] == [1, 7, 1000]
+    assert [form_validation.parse_number(one, "seats", 1000) for one in ("1", " 7 ", "1000")] == [1, 7, 1000]
     for text in ("", "0", "-1", "1001", "1.5", "٣", "²", "1" * 5000):
         with pytest.raises(FormError, match=r"^Seats – Enter a number from 1 to 1000\.$"):
-            form_errors.parse_number(text, "seats", 1000, "Seats")
+            form_validation.parse_number(text, "seats", 1000, "Seats")
 
 
 def test_upload_is_accepted_up_to_size_limit() -> None:
     most = 2 << 20
-    assert len(form_errors.read_upload(BytesIO(bytes(most)), most)) == most
+    assert len(form_validation.read_upload(BytesIO(bytes(most)), most)) == most
     with pytest.raises(FormError, match="the limit is 2 MB"):
-        form_errors.read_upload(BytesIO(bytes(most + 1)), most)
+        form_validation.read_upload(BytesIO(bytes(most + 1)), most)
 
 
 def test_sentence_formatter_capitalises_and_adds_missing_full_stop() -> None:
-    assert [form_errors.as_sentence(one) for one in ("no", "no.", "no?")] == ["No.", "No.", "No?"]
+    assert [form_validation.as_sentence(one) for one in ("no", "no.", "no?")] == ["No.", "No.", "No?"]
 
 
 def test_import_error_collector_keeps_first_error_per_line() -> None:
-    faults, first = form_errors.FaultsByLine("{reason}", "", ""), BadLine("first")
+    faults, first = form_validation.FaultsByLine("{reason}", "", ""), BadLine("first")
     for fault in (first, BadLine("second")):
         for line in range(15):
             faults.add(line, fault)
@@ -82,25 +82,25 @@ def test_timetable_form_accepts_times_only_within_limits(
 ) -> None:
     if refusal:
         with pytest.raises(FormError, match=refusal[1]) as wrong:
-            timetable.with_hours(small_list_election(NOW), form)
+            timetable_form.with_hours(small_list_election(NOW), form)
         assert wrong.value.field_id == refusal[0]
     else:
         with using_zone("UTC"):
-            assert timetable.to_fields(timetable.with_hours(small_list_election(NOW), form)) == form
+            assert timetable_form.to_fields(timetable_form.with_hours(small_list_election(NOW), form)) == form
 
 
 def test_timetable_form_keeps_seconds_of_unchanged_time() -> None:
     draft = small_list_election(NOW + 7)
     with using_zone("Asia/Tokyo"):
-        form = timetable.to_fields(draft)
+        form = timetable_form.to_fields(draft)
     assert form == hours("2099-01-01 18:00", "2099-01-02 02:00", "Asia/Tokyo")
-    changed = timetable.with_hours(draft, form | {"closes_hour": "01:00"}).timetable
+    changed = timetable_form.with_hours(draft, form | {"closes_hour": "01:00"}).timetable
     assert (changed.opens, changed.closes) == (NOW + 7, NOW + 7 * 3600)
     assert changed.grace_ends - changed.closes == draft.timetable.grace_ends - draft.timetable.closes
 
 
 def test_time_zones_are_labelled_and_sorted_by_city() -> None:
-    *zones, last = timetable.zones()
+    *zones, last = timetable_form.zones()
     assert (last, dict(zones)["America/New_York"]) == (("UTC", "UTC"), "New York")
     assert list(dict(zones).values()) == sorted(dict(zones).values())
 

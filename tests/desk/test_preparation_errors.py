@@ -126,7 +126,7 @@ def test_review_warns_of_more_seats_than_candidates(at: Laptop) -> None:
 
 
 def test_import_and_review_warn_of_names_without_font(at: Laptop, monkeypatch) -> None:
-    monkeypatch.setattr("evote.documents.fonts._can_print", lambda _: False)
+    monkeypatch.setattr("evote.documents.missing_font_check._can_print", lambda _: False)
     assert "no font for 王芳" in at.begin("board").read("Nom\n王芳\n".encode()).text
     assert "fonts-noto" in at.save({"b0-0-seats": 1}).step("review/").text
 

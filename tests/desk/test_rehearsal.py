@@ -73,9 +73,9 @@ def test_desk_shows_trial_site_messages_and_stops_site_at_hand_over(stage) -> No
 def test_trial_site_prints_sign_in_code_for_desk(stage, tmp_path, capsys) -> None:
     with laptop(stage("open")) as at:
         from voting_site.accounts.account_import import sync_accounts
-        from voting_site.desk import elections, local_test_site, voter_import
+        from voting_site.desk import election_folders, local_test_site, voter_import
 
-        dossier = elections.DeskElection(at.go(general_meeting.PAGE).office.folder)
+        dossier = election_folders.DeskElection(at.go(general_meeting.PAGE).office.folder)
         environment = local_test_site._environment(dossier, "localhost:4322", tmp_path)
         accounts = voter_import.accounts_of(dossier)
     with configured(environment):

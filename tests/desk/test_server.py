@@ -21,7 +21,7 @@ from support.desk_client import NOW, Desk, laptop, server
 from support.desk_data import PDF
 from support.form_client import Tab
 from voting_site.configuration import ONLINE_FILE
-from voting_site.desk import elections, voter_import
+from voting_site.desk import election_folders, voter_import
 from voting_site.desk.election_templates import STAFF
 
 TO_THE_SITE = "Hand over to the voting site"
@@ -213,17 +213,17 @@ def test_putting_new_election_online_closes_previous_voter_accounts(office: Desk
 
 def test_handed_over_election_cannot_be_put_online_or_handed_over_again(office: Desk) -> None:
     office.post("do/hand-over/").post("do/hand-over/").post("do/put-online/")
-    assert (elections.DeskElection(office.office.folder).notes.journey, voters()) == (2, [])
+    assert (election_folders.DeskElection(office.office.folder).notes.journey, voters()) == (2, [])
     assert not (office.folder / ONLINE_FILE).exists()
     assert "Receive it back" in office.begin("board").go().text
     assert office.go("elections/essai/").post("do/hand-over/").page.find(id="password") is None
 
 
 def test_invitation_includes_generated_number_and_page_counts_postal_voters(office: Desk) -> None:
-    table = voter_import.imported_table(dossier := elections.DeskElection(office.office.folder))
+    table = voter_import.imported_table(dossier := election_folders.DeskElection(office.office.folder))
     ada, bo, *_ = table.rows.values()
     rows = {"1": ada, "2": bo | {"email": "", "phone": "0612345678"}}
-    elections.write_json(
+    election_folders.write_json(
         dossier.desk_path(voter_import.IMPORTED_FILE), vars(table) | {"rows": rows, "numbered": True}
     )
     send_all(office.press("Put it online").follow("Send the voter IDs"))

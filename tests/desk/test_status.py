@@ -14,7 +14,7 @@ from evote.box import Phase
 from evote.manifest.templates import small_list_election
 from support.desk_client import NOW
 from voting_site.desk import status, wizard_views
-from voting_site.desk.elections import DeskNotes
+from voting_site.desk.election_folders import DeskNotes
 
 DRAFT = small_list_election(NOW)
 

@@ -11,7 +11,7 @@ from desk import general_meeting
 from evote.manifest.templates import small_list_election
 from support.desk_client import NOW, Laptop, laptop
 from support.rolls import voter_ids
-from voting_site.desk.elections import DeskElection
+from voting_site.desk.election_folders import DeskElection
 
 HAND_OVER = "Hand over to the voting site"
 

@@ -14,7 +14,7 @@ from evote.phrases import Phrase
 from evote.wizard.runner import QuitSession
 from evote.wizard.ui import GoBack
 from support.desk_client import NOW, Laptop
-from voting_site.desk.elections import DeskElection
+from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.wizard_thread import OutputLine, WizardThread
 from voting_site.desk.wizard_ui import WebWizardUI
 

@@ -11,7 +11,7 @@ from evote.office.setup.second_round import create_second_round
 from support.desk_client import NOW, Laptop, laptop
 from support.rolls import voter_ids
 from voting_site.desk import voter_import
-from voting_site.desk.elections import DeskElection
+from voting_site.desk.election_folders import DeskElection
 
 
 def addresses(at: Laptop) -> list[str]:

@@ -11,21 +11,21 @@ from math import prod
 import gmpy2
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey, verification_base
+from evote.crypto.fiat_shamir_transcript import framed_digest, u32
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.integers import mpz
+from evote.crypto.paillier_public_key import PublicKey, verification_base
 from evote.crypto.primes import small_primes
 from evote.crypto.signing import SigningKey
-from evote.crypto.transcript import framed_digest, u32
 from evote.errors import EvoteError, FaultyTrustee, StateError
 from evote.keys.dkg import modulus
 from evote.keys.dkg.blame import BlameVerdict, assign_blame
+from evote.keys.dkg.broadcast_rounds import item_to_number
 from evote.keys.dkg.messages import RoundItems, decode_body
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.protocol import delta_of, subshare_context
-from evote.keys.dkg.rounds import item_to_number
-from evote.proofs.modulus import root_challenges, square_challenges
-from evote.protocol.keys import verify_circle
+from evote.proofs.modulus_certificate import root_challenges, square_challenges
+from evote.protocol.key_verification import verify_circle
 from evote.record.keys import Absence, CircleRecord
 from support.dkg import EARLY, Attempt, absentee, flipped, invited, seeded
 

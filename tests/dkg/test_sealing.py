@@ -20,10 +20,10 @@ from evote.notices import collect_notices
 from evote.office.ceremony.dealing import save_deal
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Proposal
-from evote.protocol.keys import verify_circle
-from evote.record.acts import Seal
+from evote.protocol.key_verification import verify_circle
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import CircleRecord
+from evote.record.signed_acts import Seal
 from evote.verify import audit_record, verify_proposed_seal
 from evote.wizard.trustee import _ask_share_file
 from fault_injection.scenario import command, working_in

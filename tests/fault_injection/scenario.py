@@ -19,7 +19,7 @@ import time_machine
 from click.testing import CliRunner
 
 import evote
-from evote.board.draft_file import read_draft, write_draft
+from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.cli import main
 from evote.errors import REFUSALS
 from evote.keys.dkg.invitation import Invitation

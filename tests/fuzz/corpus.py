@@ -21,8 +21,8 @@ from evote.cli.verify.selftest import unpack
 from evote.encoding import canonical_json
 from evote.office.setup.folder import create_election_folder
 from evote.record.ballot import Ballot
+from evote.record.ballot_reference import Dispute, Receipt
 from evote.record.election import PublicElection
-from evote.record.reference import Dispute, Receipt
 from support import honest_server as office
 from support.web_api import make_app
 from vectors.library_outputs import ELECTIONS, read_election

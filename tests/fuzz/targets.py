@@ -25,7 +25,7 @@ from unittest.mock import patch
 
 from evote.ballot import Choice
 from evote.ballot.qr import reference_url
-from evote.board.ballot_bundles import read_ballots
+from evote.board.ballot_bundle_reader import read_ballots
 from evote.board.ballot_lookup import check_reference_in, find_code_in
 from evote.board.witness.server import Submission, Witness
 from evote.cli.terminal.secret_input import read_codes
@@ -47,15 +47,15 @@ from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.office.archive.reader import audit_bundle, open_bundle
 from evote.office.setup.list_import import import_lists
 from evote.office.setup.roll_import import parse_roll
-from evote.proofs.selection import verify_selection
+from evote.proofs.ballot_validity import verify_selection
 from evote.record.archive import Archive, ArchivedFile
 from evote.record.attendance import read_attendance_list, write_attendance_list
 from evote.record.ballot import Ballot
+from evote.record.ballot_reference import Dispute, Reference, parse_code
 from evote.record.checkpoint import Checkpoint
 from evote.record.key_share import KeyShareFile
 from evote.record.log_entry import Entry
 from evote.record.log_tiles import is_log_path, pack_ballot, pack_entries, parse_tile_path, unpack_entries
-from evote.record.reference import Dispute, Reference, parse_code
 from evote.record.signatures import ActSignature
 from evote.verify import audit_record
 from evote.verify.claims.dispute import settle_dispute
@@ -312,7 +312,7 @@ def ballot_bundles(data: bytes) -> None:
     width = int(width_of_log())
     lines = unpack_entries(record()["tile/entries/000.p/" + width_of_log()], width)
     digests = [Entry.from_bytes(line).ballot_digest for line in lines]
-    with patch("evote.board.ballot_bundles.open_file", lambda *_: io.BytesIO(data)):
+    with patch("evote.board.ballot_bundle_reader.open_file", lambda *_: io.BytesIO(data)):
         assert b"".join(map(pack_ballot, read_ballots("", 0, width, 0, digests))) == data
 
 

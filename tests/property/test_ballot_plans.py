@@ -10,7 +10,7 @@ from itertools import combinations, product
 import pytest
 
 from evote.manifest import Question
-from evote.manifest.ballot_plan import BallotPlan, plan_ballot
+from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.questions import Answer
 from support.questions import contest, question
 

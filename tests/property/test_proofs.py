@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.ciphertext_group import delta
 from evote.crypto.integers import mpz, power, product, random_bits
+from evote.crypto.paillier_public_key import delta
 from evote.crypto.shamir import (
     combine_shares,
     evaluate,
@@ -19,6 +19,7 @@ from evote.crypto.shamir import (
     root_from_combination,
 )
 from evote.errors import InvalidProof
+from evote.proofs.ballot_validity import find_invalid_selections, verify_selection
 from evote.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
@@ -28,8 +29,7 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
-from evote.proofs.opening import OpeningStatement, open_with_root, verify_opening
-from evote.proofs.selection import find_invalid_selections, verify_selection
+from evote.proofs.sum_opening import OpeningStatement, open_with_root, verify_opening
 from support.forgery import changed
 from support.simulator import dealt
 from support.toy_keys import TOY, factored_key, prove, restated

@@ -25,8 +25,8 @@ from evote.manifest import (
     Threshold,
 )
 from evote.manifest import Witness as WitnessEntry
-from evote.office.ceremony.share_statements import sign_destruction_statement
-from evote.protocol.outcome import tie_subject
+from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
+from evote.protocol.outcome_derivation import tie_subject
 from evote.record import paths
 from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.keys import CircleRecord

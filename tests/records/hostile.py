@@ -27,20 +27,20 @@ from evote.crypto.integers import inverse, mpz, random_bits
 from evote.crypto.signed_notes import NoteSigner, split_note
 from evote.encoding import Document
 from evote.manifest import Contest, Drawing, Manifest, drawn_by_hand
-from evote.office.ceremony.share_statements import sign_destruction_statement
-from evote.proofs import selection
-from evote.proofs.selection import SelectionProof, SelectionStatement, SelectionWitness, encrypt_option
-from evote.protocol.drill import drill_seed
-from evote.protocol.outcome import tie_subject
-from evote.protocol.sums import sum_context
+from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
+from evote.proofs import ballot_validity
+from evote.proofs.ballot_validity import SelectionProof, SelectionStatement, SelectionWitness, encrypt_option
+from evote.protocol.drill_verification import drill_seed
+from evote.protocol.outcome_derivation import tie_subject
+from evote.protocol.sum_verification import sum_context
 from evote.record import paths
-from evote.record.acts import Closing, Opening, turnout_span
 from evote.record.amendments import HoursChange
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.record.events import withdrawal
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import Drill, KeyRecord
+from evote.record.signed_acts import Closing, Opening, turnout_span
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.verify.report import Stage
 from records.dkg_keys import made_in_a_circle
@@ -172,7 +172,7 @@ def copy_in_the_negative(world: Election) -> None:
 
 def prove_by_a_weak_hash(world: Election) -> None:
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(selection, "challenge", hash_of_the_commitments_alone)
+        patch.setattr(ballot_validity, "challenge", hash_of_the_commitments_alone)
         ballot = world.encrypt("one-x", "b")
     post(world, ballot)
 
@@ -204,8 +204,10 @@ def prove_with_a_long_challenge(world: Election) -> None:
     short = SelectionProof(commitments, (mpz(0),) * statement.options, masks)
     ballot = Ballot.from_bytes(ballot_of(world.election, "one-x", statement.ciphertext, short))
     modulus = mpz(1) << sizes.challenge_bits
-    long = key.n * (selection.selection_challenge(statement, commitments) * inverse(key.n, modulus) % modulus)
-    selection._verify_equations(
+    long = key.n * (
+        ballot_validity.selection_challenge(statement, commitments) * inverse(key.n, modulus) % modulus
+    )
+    ballot_validity._verify_equations(
         (statement, dataclasses.replace(short, challenges=(long, *short.challenges[1:])))
     )
     first = int(long).to_bytes(sizes.challenge_bytes + sizes.number_bytes, "big")

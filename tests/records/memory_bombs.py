@@ -17,9 +17,9 @@ from pathlib import Path
 from evote.encoding import canonical_json
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from evote.record.acts import Closing, End
 from evote.record.ballot import Ballot
 from evote.record.keys import Drill
+from evote.record.signed_acts import Closing, End
 from evote.record.tally import QuestionsRecord
 from support.second_verifier import SECOND
 from support.simulator import PLAN, sealed_manifest

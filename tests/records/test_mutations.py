@@ -24,13 +24,13 @@ from evote.board.trustee_inbox import DESTROYED, post
 from evote.cli import main
 from evote.encoding import canonical_json
 from evote.manifest import Contest, Partner, Software, drawn_by_hand
-from evote.office.ceremony.share_statements import sign_destruction_statement
-from evote.protocol.outcome import tie_subject
+from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
+from evote.protocol.outcome_derivation import tie_subject
 from evote.record import paths
-from evote.record.acts import End
 from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.signed_acts import End
 from evote.verify import audit_record
-from evote.verify.tally_files import committed_files
+from evote.verify.tally_checks import committed_files
 from support.simulator import (
     CLOSES,
     LAWFUL,

@@ -20,9 +20,9 @@ import pytest
 from evote.encoding import canonical_json
 from evote.errors import EvoteError
 from evote.manifest import Drawing, Manifest, QuestionContest, verify_manifest
-from evote.manifest.ballot_plan import QuestionCount
-from evote.protocol.outcome import derive_outcome, find_ties
-from evote.protocol.sums import ContestCount
+from evote.manifest.ballot_encoding_plan import QuestionCount
+from evote.protocol.outcome_derivation import derive_outcome, find_ties
+from evote.protocol.sum_verification import ContestCount
 from records.outcomes import ELECTION, RULES, UNIONS, random_drawing
 from support.questions import contest, question
 from support.second_verifier import SECOND, Judge, answer, asked, question_counts, seats_file

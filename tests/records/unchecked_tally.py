@@ -11,18 +11,18 @@ from evote.board import Entry, Kind, LogWriter
 from evote.crypto.integers import power
 from evote.encoding import Document
 from evote.manifest import Drawing
-from evote.office.count.share_usage import FileShareUsageLog
-from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
-from evote.protocol.outcome import counting_order, derive_outcome
-from evote.protocol.sums import ClosingPoint, VerifiedClosing, count_contests, expected_sums
+from evote.office.count.share_usage_log import FileShareUsageLog
+from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
+from evote.protocol.outcome_derivation import counting_order, derive_outcome
+from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, count_contests, expected_sums
 from evote.protocol.unit_tally import Tallies, UnitTally, empty_tallies
 from evote.record import paths
-from evote.record.acts import Closing, ContestMinutes, End, MinutesAct, Opening
 from evote.record.ballot import Ballot
+from evote.record.signed_acts import Closing, ContestMinutes, End, MinutesAct, Opening
 from evote.record.tally import DecryptionShare, Result, Sum
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums
-from evote.verify.tally_files import committed_files
+from evote.verify.tally_checks import committed_files
 from support.simulator import CLOSES, LAWFUL, World, signed_by
 
 AnyDocument = TypeVar("AnyDocument", bound=Document)

@@ -10,7 +10,7 @@ import pytest
 from evote.box import BallotBox
 from evote.errors import NotOpen
 from evote.record.amendments import HoursChange, ResumeChange, SuspendChange
-from evote.record.reference import Reference
+from evote.record.ballot_reference import Reference
 from support.concurrent_voting import (
     Caster,
     accepted,

@@ -14,7 +14,7 @@ from sqlalchemy.engine import make_url
 
 from evote.box import BallotBox, rollback_detection
 from evote.box.alerts import AlertKind
-from evote.box.consistency import StoreCounts, count_during_casts
+from evote.box.store_consistency import StoreCounts, count_during_casts
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
 from support.concurrent_voting import CONTEST, encrypted, name, polling_place, verify_kept

@@ -7,8 +7,8 @@ import pytest
 
 from evote.notices import collect_notices
 from evote.tables import BadLine
-from voting_site.accounts.contacts import phone_number
-from voting_site.accounts.identifiers import plain_number
+from voting_site.accounts.contact_validation import phone_number
+from voting_site.accounts.identifier_normalisation import plain_number
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 LINE = {

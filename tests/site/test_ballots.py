@@ -15,7 +15,7 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.errors import StorageError
 from evote.record.ballot import Slot
-from evote.record.reference import Receipt
+from evote.record.ballot_reference import Receipt
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, officer, signed_in, words

@@ -173,11 +173,11 @@ def start(
         stage = site_stages.stage(tmp_path_factory, "many-voters")
         if planted == "sign-out says recorded":
             start_django()
-            from voting_site.pages import signing_out
+            from voting_site.pages import sign_out_summary
 
-            marks = signing_out._ballot_states
+            marks = sign_out_summary._ballot_states
             monkeypatch.setattr(
-                signing_out, "_ballot_states", lambda voter: [(*one[:2], True) for one in marks(voter)]
+                sign_out_summary, "_ballot_states", lambda voter: [(*one[:2], True) for one in marks(voter)]
             )
         process = stack.enter_context(tabs.programs(tmp_path / "static", change))
         return Sites(stage, tmp_path, process, stack.enter_context(ExitStack()))

@@ -12,9 +12,9 @@ from types import SimpleNamespace
 import pytest
 
 from support.waiting import DEADLINE
-from voting_site.accounts import external_services
-from voting_site.accounts.external_services import ExternalService
-from voting_site.postgresql import database_settings
+from voting_site.accounts import provider_circuit_breaker
+from voting_site.accounts.provider_circuit_breaker import ExternalService
+from voting_site.postgresql_settings import database_settings
 
 
 @pytest.fixture
@@ -29,7 +29,7 @@ def answer() -> Iterator[Event]:
 def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
     """The module's clock, which shows `now`."""
     stopped = SimpleNamespace(now=0.0, monotonic=lambda: stopped.now)
-    monkeypatch.setattr(external_services, "time", stopped)
+    monkeypatch.setattr(provider_circuit_breaker, "time", stopped)
     return stopped
 
 

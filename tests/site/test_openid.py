@@ -35,7 +35,7 @@ from support.site_stages import (
 )
 from support.waiting import DEADLINE
 from support.web_api import serve
-from voting_site.accounts import external_services
+from voting_site.accounts import provider_circuit_breaker
 from voting_site.accounts.demo_openid_provider import Provider
 from voting_site.demo import VOTERS
 
@@ -284,7 +284,7 @@ def test_seventh_request_to_slow_openid_provider_fails_fast(
         over.wait(DEADLINE)
         raise requests.ConnectionError
 
-    monkeypatch.setattr(external_services, "HEALTHY_SECONDS", 0)
+    monkeypatch.setattr(provider_circuit_breaker, "HEALTHY_SECONDS", 0)
     *first, seventh = [Stranger(site).visit("/sign-in/") for _ in range(7)]
     with requests_answered_by(hang), ThreadPoolExecutor(6) as hands:
         waiting = [hands.submit(one.press, "Use ") for one in first]

@@ -18,7 +18,7 @@ import pytest
 from playwright.sync_api import Browser, Route, expect
 
 from evote.box import BallotBox
-from evote.record.reference import Reference
+from evote.record.ballot_reference import Reference
 from support.local_site import LocalSite
 from support.site_browser import LARGE, PHONE, Person, keeping
 from support.site_stages import (

@@ -10,11 +10,11 @@ import pytest
 from django.template.loader import render_to_string
 from django.utils import translation
 
-from evote.documents.record_data import QuestionResult
+from evote.documents.record_reader import QuestionResult
 from evote.manifest import Question
 from evote.record.tally import QuestionOutcome
 from support.all_question_kinds import CONTESTS, OWN
-from voting_site.pages.outcomes import DisplayedResult
+from voting_site.pages.result_view_models import DisplayedResult
 from voting_site.question_text import QuestionText
 
 pytestmark = pytest.mark.usefixtures("django_alone")

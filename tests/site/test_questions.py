@@ -16,7 +16,7 @@ from tests.site.test_accessibility import ALWAYS, DEVICES, axe, barriers  # noqa
 
 from evote.board.record_folder import RecordFolder
 from evote.demo.synthetic_voters import Plan, cast_all
-from evote.documents.record_data import read_contest_result
+from evote.documents.record_reader import read_contest_result
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.record.paths import minutes_path
 from evote.verify.local_workers import local_engine

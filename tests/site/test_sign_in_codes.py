@@ -25,7 +25,7 @@ from support.site_stages import (
     OPENS,
 )
 from support.waiting import DEADLINE
-from voting_site.accounts import external_services
+from voting_site.accounts import provider_circuit_breaker
 from voting_site.demo import VOTERS
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
@@ -227,7 +227,7 @@ def test_hanging_sms_provider_is_skipped_and_late_sign_in_code_works(
         django_in_process, "send_text", lambda *message: goes_on.wait(DEADLINE) and late.put(message)
     )
     monkeypatch.setattr("voting_site.accounts.messaging._texts._seconds", 0)
-    monkeypatch.setattr(external_services, "COOLDOWN_SECONDS", 1e9)
+    monkeypatch.setattr(provider_circuit_breaker, "COOLDOWN_SECONDS", 1e9)
     anna, paul = Stranger(site), Stranger(site)
     anna.ask(ANNA["identifier"], ANNA["number"])
     code = code_mailed(site, ANNA)

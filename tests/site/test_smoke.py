@@ -10,7 +10,7 @@ from playwright.sync_api import Browser, expect
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.documents.record_data import read_contest_result
+from evote.documents.record_reader import read_contest_result
 from support import site_tour
 from support.completeness import recording
 from support.local_site import LocalSite

@@ -19,8 +19,8 @@ from evote.board import Kind
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
-from evote.protocol.drill import verify_drill
-from evote.protocol.keys import verify_key_record
+from evote.protocol.drill_verification import verify_drill
+from evote.protocol.key_verification import verify_key_record
 from evote.record.ballot import Slot
 from evote.verify import audit, audit_record
 from support.honest_server import Clock, open_office

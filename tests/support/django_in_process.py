@@ -161,7 +161,7 @@ def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
     from voting_site import ballot_boxes, page_context
     from voting_site.accounts import messaging
-    from voting_site.accounts.external_services import ExternalService
+    from voting_site.accounts.provider_circuit_breaker import ExternalService
     from voting_site.desk import local_test_site, wizard_thread
     from voting_site.office import alerts
     from voting_site.pages import downloads, offline_check_page

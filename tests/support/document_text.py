@@ -8,9 +8,9 @@ from html import unescape
 
 from evote.documents.cerfa import cerfa_csv
 from evote.documents.formatting import LocaleFormatter
-from evote.documents.layout_data import compose
 from evote.documents.minutes import minutes_printout
 from evote.documents.render import render_html
+from evote.documents.template_context import compose
 from evote.languages import zone_by_name
 
 

@@ -23,7 +23,7 @@ from evote.box.stores.interfaces import Attendance, SealedBallot
 from evote.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
 from evote.box.stores.sql_register import _RIGHTS, SqlRegister
 from evote.manifest import Publication, Timetable
-from evote.protocol.ballots import square_digest
+from evote.protocol.ballot_verification import square_digest
 from evote.record.ballot import Ballot
 from support.honest_server import open_office
 from support.simulator import contest, draft

@@ -10,21 +10,20 @@ from contextlib import contextmanager
 import gmpy2
 import pytest
 
-from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
+from evote.crypto.fiat_shamir_transcript import challenge
 from evote.crypto.fixed_base import base_table, signed_power
 from evote.crypto.integers import encode_number, inverse, is_prime, mpz, power, random_below, random_bits
+from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
-from evote.crypto.transcript import challenge
 from evote.errors import EvoteError
 from evote.manifest import KeyPolicy
 from evote.manifest.templates import bureau_policy
 from evote.params import parameter_set
-from evote.proofs import selection
-from evote.proofs.clauses import Clauses
-from evote.proofs.clauses import evaluate as evaluate_form
-from evote.proofs.modulus import prove_modulus
-from evote.proofs.selection import (
+from evote.proofs import ballot_validity
+from evote.proofs.ballot_statement import Clauses
+from evote.proofs.ballot_statement import evaluate as evaluate_form
+from evote.proofs.ballot_validity import (
     SelectionItem,
     SelectionProof,
     SelectionStatement,
@@ -35,6 +34,7 @@ from evote.proofs.selection import (
     prove_selection,
     verify_selection,
 )
+from evote.proofs.modulus_certificate import prove_modulus
 from evote.record.ballot import Ballot, BallotProof, proof_bytes
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
@@ -184,9 +184,11 @@ def made_with(election: PublicElection, option: int, nonce: mpz, unit: str = "on
 
 def prove_another(statement: SelectionStatement, proven: mpz, witness: SelectionWitness) -> SelectionProof:
     """Run the honest prover on another ciphertext, under the challenge of this statement."""
-    honest = selection.selection_challenge
+    honest = ballot_validity.selection_challenge
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(selection, "selection_challenge", lambda _, commitments: honest(statement, commitments))
+        patch.setattr(
+            ballot_validity, "selection_challenge", lambda _, commitments: honest(statement, commitments)
+        )
         other = restated(statement, ciphertext=proven)
         return prove_selection(other, witness, base_table(statement.key), random_bits)
 

@@ -12,13 +12,13 @@ from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board.ceremony_folder import ceremony_folder
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.box import BallotBox
 from evote.box.context import BoxContext
 from evote.box.service_keys import create_service_keys
 from evote.box.stores.connect import open_stores, save_locations
-from evote.box.stores.locations import StoreLocations
-from evote.box.stores.sealed_ballots import SealedBallots
+from evote.box.stores.database_locations import StoreLocations
+from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.manifest import Draft
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.setup import folder as setup

@@ -33,8 +33,8 @@ from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.sealing import seal_election
 from evote.record import paths
-from evote.record.acts import Closing, MinutesAct, Opening, Seal
-from evote.record.reference import current_reference_key
+from evote.record.ballot_reference import current_reference_key
+from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.storage import folder as folder_storage
 from evote.storage.key_files import load_key
 from evote.verify import audit_record

@@ -6,9 +6,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from evote.manifest import Contest, Drawing
-from evote.manifest.ballot_plan import QuestionCount
-from evote.protocol.outcome import derive_outcome, find_ties
-from evote.protocol.sums import ContestCount
+from evote.manifest.ballot_encoding_plan import QuestionCount
+from evote.protocol.outcome_derivation import derive_outcome, find_ties
+from evote.protocol.sum_verification import ContestCount
 from evote.record.election import PublicElection
 from evote.record.tally import SeatsRecord
 

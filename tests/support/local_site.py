@@ -125,7 +125,7 @@ def _examine_here(command: list[str], **_: object) -> subprocess.CompletedProces
 @contextmanager
 def _checks_in_process(election: Path) -> Iterator[None]:
     """Run integrity checks in a thread. Their lock file tells when the last one began, so it follows the stopped clock."""
-    from voting_site.office import bureau, integrity_scheduler
+    from voting_site.office import bureau_dashboard, integrity_scheduler
 
     def touch(file: Path) -> None:
         file.touch()
@@ -135,7 +135,7 @@ def _checks_in_process(election: Path) -> Iterator[None]:
     processes = SimpleNamespace(**vars(subprocess) | {"run": _examine_here})
     with (
         patch.multiple(integrity_scheduler, subprocess=processes, os=SimpleNamespace(utime=touch)),
-        patch.object(bureau, "CHECK_WAIT_SECONDS", DEADLINE),
+        patch.object(bureau_dashboard, "CHECK_WAIT_SECONDS", DEADLINE),
         patch("voting_site.pages.attendance.MAIL_WAIT_SECONDS", DEADLINE),
     ):
         yield

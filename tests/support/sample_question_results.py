@@ -10,7 +10,7 @@ from functools import cache
 from itertools import count
 from typing import NamedTuple
 
-from evote.documents.record_data import ContestResult, RecordContents
+from evote.documents.record_reader import ContestResult, RecordContents
 from evote.manifest import (
     AnswerRule,
     Candidate,
@@ -24,15 +24,15 @@ from evote.manifest import (
     Threshold,
     Unit,
 )
-from evote.manifest.ballot_plan import QuestionCount
+from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.questions import HALF
 from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.protocol.minutes import MinutesContext, derive_minutes
-from evote.protocol.outcome import derive_outcome
-from evote.protocol.sums import ClosingPoint, ContestCount
-from evote.record.acts import ContestTurnout, TurnoutCell, UnitMarks
+from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
+from evote.protocol.outcome_derivation import derive_outcome
+from evote.protocol.sum_verification import ClosingPoint, ContestCount
 from evote.record.election import PublicElection
+from evote.record.signed_acts import ContestTurnout, TurnoutCell, UnitMarks
 from support import sample_results
 
 TWO_THIRDS = Threshold(numerator=2, denominator=3)

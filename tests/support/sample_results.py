@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 
 from evote.crypto.signed_notes import NoteSigner
-from evote.documents.record_data import ContestResult, RecordContents
+from evote.documents.record_reader import ContestResult, RecordContents
 from evote.manifest import (
     Candidate,
     CandidateList,
@@ -26,10 +26,17 @@ from evote.manifest import (
     drawn_by_hand,
 )
 from evote.manifest.templates import bureau_policy
-from evote.protocol.minutes import MinutesContext, derive_minutes
-from evote.protocol.outcome import tie_subject
-from evote.protocol.sums import ClosingPoint
-from evote.record.acts import (
+from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
+from evote.protocol.outcome_derivation import tie_subject
+from evote.protocol.sum_verification import ClosingPoint
+from evote.record.amendments import Amendment, HoursChange, ReferenceKeyChange
+from evote.record.checkpoint import Checkpoint
+from evote.record.election import PublicElection
+from evote.record.events import ChainHead, Event
+from evote.record.key_share import ShareDestruction
+from evote.record.minutes import KeyHolder
+from evote.record.signatures import TrusteeSignature
+from evote.record.signed_acts import (
     HOUR,
     BallotsHead,
     Closing,
@@ -42,13 +49,6 @@ from evote.record.acts import (
     merge_hours,
     turnout_span,
 )
-from evote.record.amendments import Amendment, HoursChange, ReferenceKeyChange
-from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection
-from evote.record.events import ChainHead, Event
-from evote.record.key_share import ShareDestruction
-from evote.record.minutes import KeyHolder
-from evote.record.signatures import TrusteeSignature
 from evote.verify.report import Report
 from support.list_seats import derive_seats, tied_lists
 from support.simulator import dealt, sealed_manifest

@@ -57,24 +57,32 @@ from evote.manifest import (
     UnitCommitment,
     drawn_by_hand,
 )
-from evote.manifest.draft_completion import format_version
+from evote.manifest.implied_rules import format_version
 from evote.manifest.roll_commitment import total_weight
 from evote.manifest.templates import bureau_policy
 from evote.office.act_signing import sign_act, verify_pending_act, verify_proposed_amendment
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.office.count.share_usage import FileShareUsageLog
+from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.proofs.selection import exponent_bits
-from evote.protocol.ballots import BallotAuditor
+from evote.proofs.ballot_validity import exponent_bits
+from evote.protocol.ballot_verification import BallotAuditor
 from evote.record import paths
-from evote.record.acts import Closing, ContestTurnout, Opening, Seal, TurnoutCell, UnitMarks, turnout_span
 from evote.record.amendments import Amendment, Cause, Change, ReferenceKeyChange
 from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
+from evote.record.signed_acts import (
+    Closing,
+    ContestTurnout,
+    Opening,
+    Seal,
+    TurnoutCell,
+    UnitMarks,
+    turnout_span,
+)
 from evote.storage import Location, MemoryStorage, StoragePath, copy_files
 from evote.storage.files import make_folder, read_bounded, remove_file, remove_tree, write_durably
 from evote.storage.key_files import save_key

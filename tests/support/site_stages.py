@@ -23,7 +23,7 @@ from evote.demo.scripted_bureau import hold_tally
 from evote.manifest import Section
 from evote.manifest.templates import demonstration
 from evote.office.setup.candidate_lists import attach_text
-from evote.record.reference import Receipt, Reference
+from evote.record.ballot_reference import Receipt, Reference
 from support import all_question_kinds, edge_case_election, honest_server
 from support.django_in_process import configured, site_environment
 from support.shared import built_once

@@ -11,11 +11,11 @@ import httpx
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.encoding import encode_base64url
 from evote.manifest import Manifest
-from evote.record.acts import Seal
 from evote.record.ballot import Slot
+from evote.record.ballot_reference import Receipt, Reference
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from evote.record.reference import Receipt, Reference
+from evote.record.signed_acts import Seal
 from support.waiting import DEADLINE
 
 

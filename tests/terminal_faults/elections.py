@@ -24,7 +24,7 @@ from evote.board.ceremony_folder import read_keys
 from evote.manifest import Timetable
 from evote.manifest.templates import small_list_election
 from evote.office.setup.folder import create_election_folder
-from evote.record.acts import Closing, MinutesAct, Opening, Seal
+from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from support.real_mode_drafts import renamed
 from terminal_faults.bureau import ADD, HERE, SIGNS, STICK, Bureau
 from terminal_faults.shell_terminal import flat

@@ -8,10 +8,10 @@ from fractions import Fraction
 import pytest
 
 from evote import Choice
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.errors import ParameterError, StateError, TooEarly, VerificationError
 from evote.manifest import Question, QuestionContest
-from evote.manifest.motions import motion_answers
+from evote.manifest.motion_answer_recognition import motion_answers
 from evote.verify.report import Report, raise_first_finding
 
 

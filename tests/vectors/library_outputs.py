@@ -21,15 +21,15 @@ from evote.ballot import Choice, EncryptedBallot, encrypt, encrypt_ballot
 from evote.ballot.qr import reference_url
 from evote.board.log_reader import LogReader
 from evote.board.witness.server import Submission, consistency_refusal
-from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey, verification_base
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
+from evote.crypto.fiat_shamir_transcript import framed_digest, hash_to_unit, u32
 from evote.crypto.fixed_base import chain_power, signed_power
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.integers import encode_number, mpz
 from evote.crypto.merkle import leaf_hash, root_of, verify_consistency, verify_inclusion
+from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
 from evote.crypto.signed_notes import NoteKey, NoteSigner, is_key_name, open_note, sign_note
 from evote.crypto.signing import SigningKey, verify_signature
-from evote.crypto.transcript import framed_digest, hash_to_unit, u32
 from evote.encoding import Document, Part, Text, canonical_json, decode_base64url, encode_base64url
 from evote.errors import VerificationError
 from evote.keys.activation_codes import verify_new_code
@@ -48,13 +48,11 @@ from evote.manifest import (
     verify_drawing,
     verify_manifest,
 )
-from evote.manifest.ballot_plan import BallotPlan, QuestionCount, plan_ballot
+from evote.manifest.ballot_encoding_plan import BallotPlan, QuestionCount, plan_ballot
 from evote.manifest.questions import Answer
 from evote.params import parameter_set
-from evote.proofs.clauses import Clauses, Form
-from evote.proofs.decryption import DecryptionStatement, verify_decryption
-from evote.proofs.modulus import verify_modulus
-from evote.proofs.selection import (
+from evote.proofs.ballot_statement import Clauses, Form
+from evote.proofs.ballot_validity import (
     SelectionProof,
     SelectionStatement,
     SelectionWitness,
@@ -64,13 +62,15 @@ from evote.proofs.selection import (
     prove_selection,
     verify_selection,
 )
-from evote.protocol.ballots import BallotAuditor, square_digest
-from evote.protocol.drill import drill_contexts, drill_seed, verify_drill
-from evote.protocol.eligibility import verify_slot
-from evote.protocol.keys import verify_key_record
-from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
-from evote.protocol.outcome import counting_order, derive_outcome
-from evote.protocol.sums import (
+from evote.proofs.decryption import DecryptionStatement, verify_decryption
+from evote.proofs.modulus_certificate import verify_modulus
+from evote.protocol.ballot_verification import BallotAuditor, square_digest
+from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill
+from evote.protocol.key_verification import verify_key_record
+from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
+from evote.protocol.outcome_derivation import counting_order, derive_outcome
+from evote.protocol.roll_inclusion_check import verify_slot
+from evote.protocol.sum_verification import (
     ClosingPoint,
     ContestCount,
     expected_sums,
@@ -79,10 +79,10 @@ from evote.protocol.sums import (
     sum_context,
     verify_result,
 )
-from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening, Seal, merge_hours, turnout_span
 from evote.record.amendments import Amendment
 from evote.record.attendance import AttendanceProof, attendance_mark, read_attendance_list, roll_entry
 from evote.record.ballot import Ballot, Slot
+from evote.record.ballot_reference import Receipt, Reference, parse_code, short_code, verify_reference
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.events import ChainHead, Event, withdrawal
@@ -97,11 +97,19 @@ from evote.record.key_share import (
 from evote.record.keys import CircleRecord, Drill, KeyRecord, ProvenShare
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
-from evote.record.reference import Receipt, Reference, parse_code, short_code, verify_reference
 from evote.record.roll import voter_salt
+from evote.record.signed_acts import (
+    BallotsHead,
+    Closing,
+    MinutesAct,
+    Opening,
+    Seal,
+    merge_hours,
+    turnout_span,
+)
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.seats import ListTally, allocate_seats, votes_of_unions
-from evote.seats.unions import union_audience
+from evote.seats.union_votes import union_audience
 from evote.tally.combine import open_sum
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
 from evote.verify.dkg import verify_sealed_circle

@@ -38,7 +38,7 @@ def site_of(
 
     The copy is in memory, unless the test is marked `on_disk`.
     """
-    monkeypatch.setattr("evote.web.service._RETRY_SECONDS", 0)
+    monkeypatch.setattr("evote.web.route_dependencies._RETRY_SECONDS", 0)
     monkeypatch.setattr(
         "evote.box.stores.operator_log._logged_at", {}
     )  # what another test has logged is not logged again

@@ -27,7 +27,7 @@ from pathlib import Path
 
 from evote.board.record_folder import RecordFolder
 from evote.office.ceremony import drill
-from evote.protocol.drill import verify_drill
+from evote.protocol.drill_verification import verify_drill
 from evote.record import paths
 from evote.record.keys import Drill
 from evote.verify import audit

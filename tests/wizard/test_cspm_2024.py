@@ -17,7 +17,7 @@ from evote.crypto.fixed_base import base_table
 from evote.manifest.templates import cspm_2024
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.office.count.share_usage import FileShareUsageLog
+from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.office.setup.sealing import seal_election
 from evote.record import paths
 from evote.record.minutes import Minutes

@@ -13,8 +13,8 @@ from django.db import transaction
 from evote.record import MAX_VOTER_ID_LENGTH
 from evote.storage import read_bounded
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, clean_cell, read_id, read_rows
-from voting_site.accounts.contacts import mail_address, phone_number, read_cell
-from voting_site.accounts.identifiers import normal_identifier, number_field
+from voting_site.accounts.contact_validation import mail_address, phone_number, read_cell
+from voting_site.accounts.identifier_normalisation import normal_identifier, number_field
 from voting_site.accounts.models import Account, read_number, sign_out_everywhere
 
 COLUMNS = (

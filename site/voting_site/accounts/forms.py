@@ -13,7 +13,11 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from voting_site.accounts.identifiers import begins_with_department, normal_identifier, number_field
+from voting_site.accounts.identifier_normalisation import (
+    begins_with_department,
+    normal_identifier,
+    number_field,
+)
 from voting_site.accounts.models import known_kinds, read_number
 from voting_site.accounts.sign_in_codes import LONG_DIGITS, SHORT_DIGITS
 from voting_site.time_formatting import in_language

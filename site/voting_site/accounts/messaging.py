@@ -19,10 +19,10 @@ from django.db import connection
 from django.utils.module_loading import import_string
 from django.utils.translation import gettext as _
 
-from voting_site.accounts.external_services import ExternalService
 from voting_site.accounts.models import Account, SignInCode
+from voting_site.accounts.provider_circuit_breaker import ExternalService
 from voting_site.accounts.rate_limits import refund_attempt
-from voting_site.configured_texts import support_contact
+from voting_site.setting_dependent_phrases import support_contact
 
 log = logging.getLogger("voting_site")
 _texts, _mails = ExternalService(at_once=40, seconds=8), ExternalService(at_once=40, seconds=12)

@@ -11,7 +11,7 @@ from django.db import models
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from voting_site.accounts.identifiers import normal_number, number_field, plain_number
+from voting_site.accounts.identifier_normalisation import normal_number, number_field, plain_number
 
 
 class Account(models.Model):

@@ -22,8 +22,8 @@ from django.urls import reverse
 from django.views.decorators.http import require_GET, require_http_methods
 from requests import RequestException
 
-from voting_site.accounts.external_services import ExternalService
 from voting_site.accounts.models import Account
+from voting_site.accounts.provider_circuit_breaker import ExternalService
 from voting_site.accounts.views import (
     LOGOUT_URL_KEY,
     accept_identity,

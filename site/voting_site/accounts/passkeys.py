@@ -28,7 +28,7 @@ from fido2.webauthn import (
 from voting_site.accounts.messaging import send_notice
 from voting_site.accounts.models import Account, Passkey
 from voting_site.accounts.views import accept_identity, sign_out_previous_user
-from voting_site.configured_texts import support_contact
+from voting_site.setting_dependent_phrases import support_contact
 
 MAX_PASSKEYS = 10
 CHALLENGE_SECONDS = 300

@@ -31,8 +31,8 @@ from voting_site.accounts.rate_limits import (
     within_limit,
 )
 from voting_site.accounts.sign_in_codes import new_code, use_code, valid_codes
-from voting_site.configured_texts import support_contact
-from voting_site.pages.signing_out import with_ballot_summary
+from voting_site.pages.sign_out_summary import with_ballot_summary
+from voting_site.setting_dependent_phrases import support_contact
 
 LOGOUT_URL_KEY = "leave"
 """Session key of the URL that signs the browser out of the OpenID provider."""

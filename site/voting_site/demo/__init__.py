@@ -37,7 +37,7 @@ from evote.manifest import QUESTION_TEMPLATES, Draft
 from evote.office import import_roll, seal_election
 from evote.verify import Engine
 from voting_site.configuration import FOLDER
-from voting_site.demo.statements import bind_professions
+from voting_site.demo.candidate_statement_pdfs import bind_professions
 
 PORT = int(os.environ.get("PORT", "8000"))
 PROVIDER_PORT = int(os.environ.get("PROVIDER_PORT", PORT + 1))

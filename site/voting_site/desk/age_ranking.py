@@ -14,7 +14,7 @@ from evote.manifest import Question
 from evote.office import AgeColumn
 from evote.tables import parse_birth_date, whole_number
 from voting_site.desk.ballot_form import OLDEST
-from voting_site.desk.form_errors import FaultsByLine, FormError, translated
+from voting_site.desk.form_validation import FaultsByLine, FormError, translated
 
 
 class CandidateAge(NamedTuple):

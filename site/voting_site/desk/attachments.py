@@ -13,7 +13,7 @@ from evote.board import ElectionFolder
 from evote.manifest import Profession
 from evote.office import MAX_PROFESSION_BYTES
 from evote.storage import is_file, read_bounded, write_durably
-from voting_site.desk.form_errors import FormError
+from voting_site.desk.form_validation import FormError
 
 
 def save_pdf(folder: Path, data: bytes, field_id: str) -> str:

@@ -24,9 +24,9 @@ from evote.manifest import (
     abstention_options,
     is_titled_substitutes,
 )
-from voting_site.desk import thresholds
+from voting_site.desk import majority_quorum_fields
 from voting_site.desk.election_templates import ElectionTemplate
-from voting_site.desk.form_errors import clean_line
+from voting_site.desk.form_validation import clean_line
 from voting_site.desk.tie_rule_text import ties_in_words
 
 Kind = Literal["lists", "names", "answers", "grades"]
@@ -172,8 +172,8 @@ def from_question(question: Question) -> QuestionForm:
     ]
     entries = [_option_form(option, is_list=kind == "lists", ages=ages) for option in options]
     lines = (" + ".join(_candidate_lines(option.candidates, ages=ages)) or option.name for option in options)
-    majority, other_majority = thresholds.to_fields(getattr(rule, "majority", None))
-    quorum, other_quorum = thresholds.to_fields(getattr(rule, "quorum", None))
+    majority, other_majority = majority_quorum_fields.to_fields(getattr(rule, "majority", None))
+    quorum, other_quorum = majority_quorum_fields.to_fields(getattr(rule, "quorum", None))
     is_usual = question.most == min(question.seats, len(question.options) or 1)
     return QuestionForm(
         was=question.id,

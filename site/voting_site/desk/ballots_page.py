@@ -23,16 +23,16 @@ from evote.manifest import (
     verify_election,
 )
 from evote.office import MAX_LISTS_BYTES, MAX_PROFESSION_BYTES
-from voting_site.desk import ballot_form, thresholds, voter_import
+from voting_site.desk import ballot_form, majority_quorum_fields, voter_import
 from voting_site.desk.attachments import is_stored, save_pdf
-from voting_site.desk.ballot_draft import with_ballots
+from voting_site.desk.ballot_form_to_draft import with_ballots
+from voting_site.desk.ballot_option_parsing import SpecialNames, people_of_list
 from voting_site.desk.candidates_table import fill_from_table, sample_names
+from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import TEMPLATES, titles_of
-from voting_site.desk.elections import DeskElection
-from voting_site.desk.form_errors import FormError, collect_errors, read_upload
+from voting_site.desk.form_validation import FormError, collect_errors, read_upload
 from voting_site.desk.optimistic_locking import digest_of, verify_current
-from voting_site.desk.option_parsing import SpecialNames, people_of_list
-from voting_site.desk.setup_steps import setup_step
+from voting_site.desk.setup_step_decorator import setup_step
 from voting_site.desk.status import ElectionStatus
 
 
@@ -114,8 +114,8 @@ def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.Bal
         "of_lists": {contest.id for contest in draft.contests if contest.ballot == "list"},
         "pairs": status.notes.example == "order" or any(len(option.candidates) > 1 for option in alone),
         "lost": {file_name for file_name in files if not is_stored(status.desk_election.folder, file_name)},
-        "fractions": thresholds.COMMON_FRACTIONS,
-        "bases": thresholds.BASES,
+        "fractions": majority_quorum_fields.COMMON_FRACTIONS,
+        "bases": majority_quorum_fields.BASES,
         "second_round": status.desk_election.is_second_round,
     }
 

@@ -14,7 +14,7 @@ from evote.office import LIST_COLUMNS, MAX_LISTS_BYTES
 from evote.phrases import Phrase
 from evote.tables import BadLine, UnknownName, read_rows, whole_number, write_table
 from voting_site.desk.ballot_form import BallotForm, OptionForm, QuestionForm, candidates_in
-from voting_site.desk.form_errors import FormError
+from voting_site.desk.form_validation import FormError
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS, FaultsWithHeadings
 
 

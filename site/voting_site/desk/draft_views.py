@@ -16,8 +16,7 @@ from django.views.decorators.http import require_GET, require_POST
 from evote import Office
 from evote.board import DRAFT_FILE, ElectionFolder
 from evote.documents import describe_quorum, role_name
-from evote.encoding import decode_text_file as decoded
-from evote.encoding import is_visible
+from evote.encoding import decode_text_file, is_visible
 from evote.languages import using_zone
 from evote.manifest import Draft, verify_election
 from evote.office import MAX_PROFESSION_BYTES
@@ -25,17 +24,17 @@ from evote.storage import read_bounded
 from voting_site.desk import (
     candidates_table,
     second_round,
-    timetable,
+    timetable_form,
     trustees_page,
     voter_import,
     voter_table,
 )
 from voting_site.desk.ballots_page import initial_form
+from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
 from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft, titles_of
-from voting_site.desk.elections import STEPS, DeskElection, create, list_elections
-from voting_site.desk.form_errors import FormError, clean_line, collect_errors, parse_text, read_upload
+from voting_site.desk.form_validation import FormError, clean_line, collect_errors, parse_text, read_upload
 from voting_site.desk.optimistic_locking import StaleFormError, revision, verify_current
-from voting_site.desk.setup_steps import TITLES, get_or_post, setup_step, verify_no_session
+from voting_site.desk.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
 from voting_site.desk.status import ElectionStatus
 from voting_site.desk.transfer_file import discard
@@ -70,7 +69,7 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
     zone = "" if settings.DESK_IS_LOCAL else settings.TIME_ZONE
     if "open" in form:
         data = read_upload(request.FILES.get("manifest"), Draft.max_bytes, "manifest")
-        draft = Draft.from_edited_text(decoded(data, DRAFT_FILE, "ENC-5").encode())
+        draft = Draft.from_edited_text(decode_text_file(data, DRAFT_FILE, "ENC-5").encode())
         verify_election(draft)
         return create(draft, to_do=["electors", "review"], zone=zone)
     (title, organiser), kind = collect_errors(partial(_names, form), partial(_chosen_template, form))
@@ -117,14 +116,19 @@ def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResp
 def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
     """Edit the opening and closing times and the time zone. Return whether they were saved."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
-    typed = timetable.to_fields(draft)
+    typed = timetable_form.to_fields(draft)
     if "hours" in status.notes.to_do and status.notes.example:
         typed = {"zone": typed["zone"], "opens_hour": "09:00", "closes_hour": "17:00"}
     grace = (draft.timetable.grace_ends - draft.timetable.closes) // 60
-    count = timetable.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
-    context |= {"typed": request.POST or typed, "zones": timetable.zones(), "grace": grace, "count": count}
+    count = timetable_form.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
+    context |= {
+        "typed": request.POST or typed,
+        "zones": timetable_form.zones(),
+        "grace": grace,
+        "count": count,
+    }
     if request.POST:
-        changed = timetable.with_hours(draft, request.POST)
+        changed = timetable_form.with_hours(draft, request.POST)
         if changed != draft:
             verify_current(request, desk_election, "hours")
         with using_zone(request.POST["zone"]):

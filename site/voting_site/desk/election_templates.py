@@ -15,7 +15,7 @@ from django.conf import settings
 from django.utils.translation import gettext_lazy as _
 
 from evote.manifest import DEFAULT_PARAMETERS, QUESTION_TEMPLATES, Draft, Election, small_list_election
-from voting_site.desk.elections import slug
+from voting_site.desk.election_folders import slug
 from voting_site.time_formatting import language
 
 if TYPE_CHECKING:

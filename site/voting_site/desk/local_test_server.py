@@ -12,7 +12,7 @@ from django.conf import settings
 from django.core.management import call_command
 
 from voting_site.desk import voter_import
-from voting_site.desk.elections import DeskElection
+from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.local_test_site import READY
 
 

@@ -28,7 +28,7 @@ from evote.languages import display_zone
 from evote.storage import make_folder, remove_tree
 from voting_site.configuration import FOLDER, NAMES
 from voting_site.desk import voter_import
-from voting_site.desk.elections import DeskElection, desk_file
+from voting_site.desk.election_folders import DeskElection, desk_file
 
 READY: Final = "ready\n"
 """The line that the subprocess prints once it can serve."""

@@ -11,8 +11,8 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
 from voting_site.desk import voter_import
-from voting_site.desk.elections import DeskElection
-from voting_site.desk.form_errors import FormError
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.form_validation import FormError
 
 _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "rename": lambda desk_election: (

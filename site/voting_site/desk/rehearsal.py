@@ -17,8 +17,8 @@ from evote.manifest import SECOND_ROUND_SUFFIX, Draft, Timetable, is_second_roun
 from evote.storage import make_folder, remove_tree
 from evote.verify import Engine
 from voting_site.desk import voter_import, voter_table
+from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
-from voting_site.desk.elections import DeskElection, desk_file
 from voting_site.desk.transfer_file import discard
 from voting_site.desk.wizard_thread import WizardThread
 

@@ -12,7 +12,7 @@ from evote.documents import read_contest_result
 from evote.errors import EvoteError
 from evote.manifest import SECOND_ROUND_SUFFIX
 from voting_site.desk import voter_import
-from voting_site.desk.elections import DeskElection, free_folder, list_elections
+from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
 
 
 def vacant_seats(desk_election: DeskElection) -> int:

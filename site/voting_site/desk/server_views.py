@@ -31,8 +31,8 @@ from voting_site.accounts.account_import import ImportRefused, sync_accounts
 from voting_site.accounts.messaging import mail_now, with_signature
 from voting_site.configuration import ONLINE_FILE
 from voting_site.desk import transfer_file, voter_import
-from voting_site.desk.elections import DeskElection, desk_file, online, read_json, write_json
-from voting_site.desk.form_errors import FormError
+from voting_site.desk.election_folders import DeskElection, desk_file, online, read_json, write_json
+from voting_site.desk.form_validation import FormError
 from voting_site.desk.status import ElectionStatus
 from voting_site.desk.urls import COMMON_ROUTES
 from voting_site.desk.view_support import View, download, election_view, render_page

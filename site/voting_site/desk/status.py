@@ -18,8 +18,8 @@ from evote.errors import EvoteError
 from evote.languages import describe_error, display_zone, using_zone, zone_in_words
 from evote.manifest import Election, Timetable
 from evote.office import Agenda
-from voting_site.desk.elections import DeskElection, DeskNotes, online
-from voting_site.desk.form_errors import translated
+from voting_site.desk.election_folders import DeskElection, DeskNotes, online
+from voting_site.desk.form_validation import translated
 from voting_site.desk.wizard_thread import running_wizard
 from voting_site.result_files import is_published
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day

@@ -40,8 +40,8 @@ from evote.crypto import (
 )
 from evote.errors import REFUSALS, StateError
 from evote.storage import file_names, is_file, make_folder, move, open_plain, paths_in, remove_tree, try_lock
-from voting_site.desk.elections import DeskElection, claim_unique_name, desk_file, list_elections, slug
-from voting_site.desk.form_errors import FormError
+from voting_site.desk.election_folders import DeskElection, claim_unique_name, desk_file, list_elections, slug
+from voting_site.desk.form_validation import FormError
 
 MAGIC: Final = b"evote-site/parcel/1\n"
 _CHUNK_BYTES: Final = 1 << 20

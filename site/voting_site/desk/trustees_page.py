@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 
 from evote.encoding import name_key
 from evote.manifest import MAX_GROUP_SIZE, Group, KeyPolicy, Member
-from voting_site.desk.elections import claim_unique_name, slug
-from voting_site.desk.form_errors import FormError, clean_line, collect_errors, parse_number, parse_text
+from voting_site.desk.election_folders import claim_unique_name, slug
+from voting_site.desk.form_validation import FormError, clean_line, collect_errors, parse_number, parse_text
 
 ROLES: Final = ("president", "secretary", "delegate", "trustee", "substitute")
 _OFFICERS: Final = ROLES[:2]

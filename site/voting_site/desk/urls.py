@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from voting_site.desk import ballots_page, draft_views, review, view_support, views
+from voting_site.desk import ballots_page, draft_views, review_page, view_support, views
 
 COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("", views.index, "index"),
@@ -18,7 +18,7 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/hours/", draft_views.hours_page, "hours"),
     ("elections/<slug:name>/electors/", draft_views.electors_page, "electors"),
     ("elections/<slug:name>/bureau/", draft_views.bureau_page, "bureau"),
-    ("elections/<slug:name>/review/", review.review_page, "review"),
+    ("elections/<slug:name>/review/", review_page.review_page, "review"),
     ("elections/<slug:name>/preview/", draft_views.preview, "preview"),
     ("elections/<slug:name>/preview/<str:file>", draft_views.statement, "statement"),
     ("elections/<slug:name>/model/<slug:table>.csv", draft_views.spreadsheet_template, "model"),

@@ -22,8 +22,8 @@ from django.views.decorators.http import require_GET
 from evote.errors import EvoteError
 from evote.languages import describe_error, display_zone, using_zone
 from voting_site.desk.display_names import with_names
-from voting_site.desk.elections import DeskElection, find_election
-from voting_site.desk.form_errors import FormError, translated
+from voting_site.desk.election_folders import DeskElection, find_election
+from voting_site.desk.form_validation import FormError, translated
 from voting_site.desk.second_round import complete_if_needed
 from voting_site.desk.status import ElectionStatus
 from voting_site.desk.tie_rule_text import ties_in_words

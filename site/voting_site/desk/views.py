@@ -22,14 +22,14 @@ from evote.errors import EvoteError
 from evote.storage import is_file, open_plain
 from voting_site.configuration import ONLINE_FILE
 from voting_site.desk import local_test_site, second_round, transfer_file, voter_import
+from voting_site.desk.election_folders import DeskElection, list_elections, online, slug
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.elections import DeskElection, list_elections, online, slug
-from voting_site.desk.form_errors import FormError
+from voting_site.desk.form_validation import FormError
 from voting_site.desk.rehearsal import MANUAL_VOTERS
 from voting_site.desk.status import STAGES, ElectionStatus
 from voting_site.desk.view_support import DISPLAYED_ERRORS, as_form_error, election_view, render_page
 from voting_site.desk.wizard_thread import running_wizard
-from voting_site.pages.outcomes import audience_context, contest_context
+from voting_site.pages.result_view_models import audience_context, contest_context
 from voting_site.result_files import is_published, results_folder
 from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from voting_site.time_formatting import in_language, language

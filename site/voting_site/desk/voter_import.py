@@ -17,9 +17,9 @@ from evote.office import id_from_cell
 from evote.record import MAX_VOTER_ID_LENGTH
 from evote.storage import remove_file
 from evote.tables import read_id
-from voting_site.accounts.contacts import mail_address, phone_number
-from voting_site.accounts.identifiers import number_field
-from voting_site.desk.elections import DeskElection, read_json, write_json
+from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.identifier_normalisation import number_field
+from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.voter_table import (
     VoterTable,
     contest_ids,

@@ -17,10 +17,10 @@ from evote.encoding import plain_words
 from evote.manifest import Election
 from evote.office import ROLL_COLUMNS, id_from_cell, read_voter
 from evote.tables import BadLine, Column, clean_cell, read_cells, write_table
-from voting_site.accounts.contacts import mail_address, phone_number
-from voting_site.accounts.identifiers import plain_number
+from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.identifier_normalisation import plain_number
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF, titles_of
-from voting_site.desk.form_errors import FormError, as_sentence
+from voting_site.desk.form_validation import FormError, as_sentence
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
 
 MAX_TABLE_BYTES: Final = 64 << 20

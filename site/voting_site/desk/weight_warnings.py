@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections import Counter
 
 from evote import Office
-from voting_site.desk.elections import DeskElection
+from voting_site.desk.election_folders import DeskElection
 
 
 def weights_of(desk_election: DeskElection) -> dict[str, Counter[int]]:

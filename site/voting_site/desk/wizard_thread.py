@@ -23,7 +23,7 @@ from evote.manifest import Election
 from evote.verify import Progress
 from evote.wizard import QuitSession
 from voting_site.desk.display_names import with_names
-from voting_site.desk.elections import DeskElection
+from voting_site.desk.election_folders import DeskElection
 
 Shape = Literal["text", "list", "digest", "command", "failure", "right", "wrong"]
 Answer = Mapping[str, Any]

@@ -19,8 +19,8 @@ from evote.phrases import Phrase, printable
 from evote.storage import exists, is_file, is_folder, make_folder, remove_tree, write_durably
 from evote.verify import Progress, Report
 from evote.wizard import GoBack, PathPurpose, QuitSession, RemarksDraft, ShareFinder, WizardUI
-from voting_site.desk.elections import desk_file
-from voting_site.desk.form_errors import translated
+from voting_site.desk.election_folders import desk_file
+from voting_site.desk.form_validation import translated
 from voting_site.desk.usb_drives import mounted_drives
 from voting_site.desk.wizard_thread import Answer, WizardThread
 

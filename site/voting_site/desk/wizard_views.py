@@ -19,8 +19,8 @@ from evote.record import KeyShareFile
 from evote.storage import read_bounded
 from evote.wizard import run_ceremony, run_tally, run_trustee_session
 from voting_site.desk import local_test_site, transfer_file, voter_import
-from voting_site.desk.elections import DeskElection
-from voting_site.desk.form_errors import translated
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.form_validation import translated
 from voting_site.desk.rehearsal import count_rehearsal, rehearse
 from voting_site.desk.status import ElectionStatus
 from voting_site.desk.usb_drives import mounted_drives

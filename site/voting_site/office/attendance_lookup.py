@@ -18,7 +18,7 @@ from django.views.decorators.http import require_http_methods
 from evote.box import Phase
 from evote.errors import NotEligible
 from voting_site.accounts.forms import NO_AUTOCOMPLETE
-from voting_site.accounts.identifiers import number_field
+from voting_site.accounts.identifier_normalisation import number_field
 from voting_site.accounts.models import read_number
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_LOOKUPS, within_limit
 from voting_site.ballot_boxes import served_elections

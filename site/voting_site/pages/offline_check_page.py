@@ -22,8 +22,8 @@ from evote.errors import EvoteError
 from evote.record import paths
 from voting_site.asset_digests import FONT, script_names, static_file, style_sheet
 from voting_site.ballot_boxes import ServedElection, served_elections
-from voting_site.pages.counting_units import has_whole_log, units_of
 from voting_site.pages.custom_pages import emblem_file
+from voting_site.pages.log_entry_units import has_whole_log, units_of
 
 _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 

@@ -15,8 +15,8 @@ from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.ballot.qr import verify_site_host
-    from evote.protocol.ballots import verify_ballot
-    from evote.record.reference import SignedReference, sign_receipt, verify_reference
+    from evote.protocol.ballot_verification import verify_ballot
+    from evote.record.ballot_reference import SignedReference, sign_receipt, verify_reference
 
 
 __all__ = [

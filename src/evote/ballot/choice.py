@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final, Self
 
-from evote.encoding.text import plain_words
+from evote.encoding.text_decoding import plain_words
 from evote.errors import ParameterError, verify_type
 from evote.manifest import Contest
 from evote.manifest.contests import AnyContest

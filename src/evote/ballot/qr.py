@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
 from evote.errors import ParameterError, StateError
-from evote.record.reference import Reference
+from evote.record.ballot_reference import Reference
 
 if TYPE_CHECKING:
     from segno import QRCode

@@ -19,8 +19,8 @@ from evote.storage.files import read_bounded, write_durably
 
 if TYPE_CHECKING:
     from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict
-    from evote.board.draft_file import DRAFT_FILE
     from evote.board.log_writer import LogLine, LogWriter
+    from evote.board.manifest_draft_file import DRAFT_FILE
     from evote.board.record_folder import ElectionFolder
     from evote.board.witness.client import CosignResult
     from evote.board.witness.quorum import Cosigned

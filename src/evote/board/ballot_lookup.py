@@ -16,7 +16,7 @@ from dataclasses import asdict, dataclass
 from functools import partial
 from typing import ClassVar, Final, Literal
 
-from evote.board.ballot_bundles import bundle_error
+from evote.board.ballot_bundle_reader import bundle_error
 from evote.board.log_cache import LogCache, indices_of
 from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
@@ -25,6 +25,16 @@ from evote.errors import BoardInconsistency, EncodingError, VerificationError, W
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.ballot import Ballot
+from evote.record.ballot_reference import (
+    Reference,
+    SignedReference,
+    bits_of_code,
+    code_bits,
+    is_incomplete,
+    parse_code,
+    short_code,
+    verify_reference,
+)
 from evote.record.election import PublicElection
 from evote.record.events import Event
 from evote.record.log_entry import Entry, Kind
@@ -41,16 +51,6 @@ from evote.record.log_tiles import (
     tile_widths,
     unpack_entries,
     width_at,
-)
-from evote.record.reference import (
-    Reference,
-    SignedReference,
-    bits_of_code,
-    code_bits,
-    is_incomplete,
-    parse_code,
-    short_code,
-    verify_reference,
 )
 from evote.storage.files import read_bounded
 

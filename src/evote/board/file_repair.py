@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import Final
 
-from evote.board.ballot_bundles import read_ballots
+from evote.board.ballot_bundle_reader import read_ballots
 from evote.board.log_reader import LogReader
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, RecordFolder
@@ -21,7 +21,6 @@ from evote.errors import REFUSALS, StateError, WrongFile
 from evote.notices import notice
 from evote.phrases import printable
 from evote.record import paths
-from evote.record.acts import End, Seal
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import (
     MAX_BALLOT_BUNDLE_BYTES,
@@ -32,6 +31,7 @@ from evote.record.log_tiles import (
     pack_entries,
     unpack_entries,
 )
+from evote.record.signed_acts import End, Seal
 from evote.storage.files import file_info, read_bounded, walk_files, write_durably
 from evote.storage.key_files import load_key
 from evote.storage.location import Location, name_below

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import LiteralString
 
-from evote.board.ballot_bundles import read_ballots
+from evote.board.ballot_bundle_reader import read_ballots
 from evote.crypto.merkle import (
     EMPTY_ROOT,
     NodeSource,
@@ -24,7 +24,6 @@ from evote.crypto.merkle import (
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import BoardInconsistency, EncodingError, ParameterError, WrongFile, concerning
 from evote.phrases import printable
-from evote.record.acts import BallotsHead
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import Entry, Kind, LogPhase, phase_after
 from evote.record.log_tiles import (
@@ -44,6 +43,7 @@ from evote.record.log_tiles import (
     tile_widths,
     unpack_entries,
 )
+from evote.record.signed_acts import BallotsHead
 from evote.storage.files import FolderEntry, exists, is_file, is_folder, is_link, read_bounded, walk_files
 from evote.storage.location import Location, LocationLike, RecordSource, as_location, name_below
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from evote.box.alerts import Alert, AlertKind, IntegrityReport, log_alert
 from evote.box.attendance import VoterStatus
-from evote.box.phase import Phase
+from evote.box.election_phase import Phase
 from evote.box.proof_pool import ProofProcesses
 from evote.box.service import BallotBox
 from evote.box.stores.operator_log import log_for_operator

@@ -14,14 +14,13 @@ from typing import Final, Literal
 from evote.box import locks
 from evote.box.casting import settled_state
 from evote.box.context import BoxContext
-from evote.box.phase import Phase
+from evote.box.election_phase import Phase
 from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
 from evote.box.service_keys import REGISTER_KEY
 from evote.box.stores.interfaces import Attendance, MarkCount
 from evote.errors import NotEligible, ParameterError, StateError, VerificationError
 from evote.manifest import Election
 from evote.record import paths
-from evote.record.acts import Closing, ContestTurnout, merge_hours
 from evote.record.attendance import (
     AttendanceLine,
     AttendanceNote,
@@ -30,6 +29,7 @@ from evote.record.attendance import (
     write_attendance_list,
 )
 from evote.record.roll import Roll
+from evote.record.signed_acts import Closing, ContestTurnout, merge_hours
 from evote.verify.claims.attendance import verify_attendance
 
 VoterStatus = Literal["not voted", "in progress", "voted"]

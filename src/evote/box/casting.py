@@ -14,7 +14,7 @@ from evote.ballot import sign_receipt
 from evote.box import locks
 from evote.box.alerts import AlertKind, make_alert
 from evote.box.context import BoxContext
-from evote.box.phase import Phase
+from evote.box.election_phase import Phase
 from evote.box.proof_pool import verify_proof
 from evote.box.publication import publication_slot
 from evote.box.roll_proofs import slot_with_proof
@@ -32,10 +32,10 @@ from evote.errors import (
     StorageError,
     VerificationError,
 )
-from evote.protocol.ballots import invalid_ballot
+from evote.protocol.ballot_verification import invalid_ballot
 from evote.record.ballot import Ballot, Slot
+from evote.record.ballot_reference import Receipt
 from evote.record.incidents import suspensions
-from evote.record.reference import Receipt
 
 _ATTEMPTS: Final = 3
 _MINUTE: Final = 60

@@ -25,15 +25,15 @@ from evote.board.witness.client import CosignResult, cosign_published, verify_no
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
+from evote.box.election_phase import Phase, log_phase, phase_of
 from evote.box.log_repair import repair_last_bundles, repair_tiles
-from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.proof_pool import with_restarts
 from evote.box.rollback_detection import HighWaterMark, RollbackDetector, rollback_error
 from evote.box.service_keys import REFERENCE_KEY, load_service_key
+from evote.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare
+from evote.box.stores.database_locations import StoreLocations, private_folder
+from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
-from evote.box.stores.locations import StoreLocations, private_folder
-from evote.box.stores.sealed_ballots import SealedBallots
-from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
 from evote.clock import Clock, system_clock
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import (
@@ -48,11 +48,11 @@ from evote.errors import (
 from evote.manifest import Election, Manifest
 from evote.record import paths
 from evote.record.attendance import units_by_section
+from evote.record.ballot_reference import current_reference_key
 from evote.record.election import PublicElection
 from evote.record.events import Operation
 from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import CHECKPOINT
-from evote.record.reference import current_reference_key
 from evote.record.roll import RegisteredVoter, Roll
 from evote.storage.file_lock import require_posix
 from evote.storage.location import Location

@@ -16,18 +16,18 @@ from evote.board.pending_acts import amendment_name
 from evote.box import locks
 from evote.box.alerts import Alert, AlertKind, IntegrityReport, make_alert
 from evote.box.attendance import Marks, marks_by_unit
-from evote.box.consistency import BallotScan, count_during_casts, logged_ballots
 from evote.box.context import BoxContext
+from evote.box.election_phase import Phase
 from evote.box.log_repair import repair_log
-from evote.box.phase import Phase
 from evote.box.publication import last_slot
 from evote.box.service_keys import KEY_FILES
+from evote.box.store_consistency import BallotScan, count_during_casts, logged_ballots
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.phrases import Phrase, utc
 from evote.record import paths
-from evote.record.acts import Closing, Opening
+from evote.record.signed_acts import Closing, Opening
 from evote.software import software
 from evote.storage.files import paths_in
 from evote.storage.permissions import is_exposed, protect

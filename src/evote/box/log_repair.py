@@ -22,7 +22,7 @@ from evote.board.log_reader import LogReader, read_checkpoint
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.box.stores.sealed_ballots import SealedBallots
+from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile

@@ -15,27 +15,27 @@ from evote.board.operations_journal import SERVICE, election_detail
 from evote.board.pending_acts import CLOSE, OPEN
 from evote.box import locks
 from evote.box.attendance import turnout_cells
-from evote.box.consistency import (
+from evote.box.context import BoxContext
+from evote.box.election_phase import log_phase
+from evote.box.log_repair import repair_log
+from evote.box.publication import publish_rest
+from evote.box.roll_proofs import build_unit_trees, cache_missing_trees
+from evote.box.service_keys import REGISTER_KEY
+from evote.box.store_consistency import (
     BallotScan,
     verify_logged_ballots_stored,
     verify_stores,
     verify_unchanged_since_sealing,
 )
-from evote.box.context import BoxContext
-from evote.box.log_repair import repair_log
-from evote.box.phase import log_phase
-from evote.box.publication import publish_rest
-from evote.box.roll_proofs import build_unit_trees, cache_missing_trees
-from evote.box.service_keys import REGISTER_KEY
 from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.languages import hour_in_words
 from evote.manifest.roll_commitment import total_weight
 from evote.plurals import ballots_in_words, marks_in_words
 from evote.record import paths
-from evote.record.acts import Closing, Opening, UnitMarks, turnout_span
 from evote.record.attendance import UnitTrees
 from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
+from evote.record.signed_acts import Closing, Opening, UnitMarks, turnout_span
 from evote.verify.signed_acts import verify_opening_act
 
 

@@ -20,7 +20,7 @@ from evote.box.stores.operator_log import log_for_operator
 from evote.crypto.fixed_base import adaptive_power
 from evote.errors import CouldNotCheck, EncodingError, InvalidProof, ParameterError, VerificationError
 from evote.phrases import Phrase
-from evote.protocol.ballots import verify_ballot_proof
+from evote.protocol.ballot_verification import verify_ballot_proof
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection

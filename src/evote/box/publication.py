@@ -13,10 +13,10 @@ from itertools import islice
 
 from evote.board import Entry, Kind
 from evote.box import locks
-from evote.box.consistency import logged_ballots
 from evote.box.context import BoxContext
-from evote.box.phase import Phase
-from evote.box.stores.sealed_ballots import short_gil_interval
+from evote.box.election_phase import Phase
+from evote.box.store_consistency import logged_ballots
+from evote.box.stores.encrypted_ballot_store import short_gil_interval
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
 from evote.record.checkpoint import Checkpoint

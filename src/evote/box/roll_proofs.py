@@ -17,7 +17,7 @@ from itertools import accumulate
 from typing import BinaryIO, Final, NamedTuple, Self, TypeVar
 
 from evote.box.context import BoxContext
-from evote.box.phase import Phase
+from evote.box.election_phase import Phase
 from evote.crypto.merkle import (
     HASH_BYTES,
     fold_level,
@@ -37,11 +37,11 @@ from evote.errors import (
 )
 from evote.manifest import RollCommitment
 from evote.record import paths
-from evote.record.acts import Closing
 from evote.record.attendance import UnitTrees, roll_entry, unit_trees
 from evote.record.ballot import Slot
 from evote.record.log_tiles import split_hashes
 from evote.record.roll import voter_salt
+from evote.record.signed_acts import Closing
 from evote.storage.files import (
     entries_of,
     hold_lock,

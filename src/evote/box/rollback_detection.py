@@ -16,7 +16,7 @@ from threading import Thread
 from typing import Final, LiteralString, Protocol, runtime_checkable
 
 from evote.box.alerts import Alert, AlertKind
-from evote.box.phase import log_phase
+from evote.box.election_phase import log_phase
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.errors import StateError, WrongFile
 from evote.phrases import Phrase

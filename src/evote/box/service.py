@@ -18,21 +18,21 @@ from evote.board.witness.client import CosignResult
 from evote.box import attendance, casting, locks, open_close, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
 from evote.box.attendance import VoterStatus, turnout_by_contest, turnout_by_hour
-from evote.box.consistency import verify_at_start
 from evote.box.context import BoxContext
+from evote.box.election_phase import Phase
 from evote.box.integrity import check_integrity
-from evote.box.phase import Phase
 from evote.box.roll_proofs import cache_missing_trees
+from evote.box.store_consistency import verify_at_start
+from evote.box.stores.database_locations import StoreLocations
+from evote.box.stores.encrypted_ballot_store import short_gil_interval
 from evote.box.stores.interfaces import BoxStore, RegisterStore
-from evote.box.stores.locations import StoreLocations
-from evote.box.stores.sealed_ballots import short_gil_interval
 from evote.clock import Clock, system_clock
 from evote.errors import EvoteError, StateError, verify_type
-from evote.record.acts import Closing, Opening
 from evote.record.attendance import AttendanceProof
 from evote.record.ballot import Slot
+from evote.record.ballot_reference import Receipt, Reference
 from evote.record.election import PublicElection
-from evote.record.reference import Receipt, Reference
+from evote.record.signed_acts import Closing, Opening
 from evote.storage.location import LocationLike, as_location
 
 if TYPE_CHECKING:

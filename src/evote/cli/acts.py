@@ -26,7 +26,7 @@ from evote.office.count.remarks import Remarks
 from evote.office.office import Office
 from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
-from evote.record.quorum import describe_need, role_name
+from evote.record.quorum_text import describe_need, role_name
 from evote.storage.files import make_folder
 from evote.storage.location import local_path
 from evote.wizard.share_operations import show_pending_act

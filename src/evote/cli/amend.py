@@ -13,7 +13,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import OrderedGroup, actor_option, folder_argument, signed_option
-from evote.documents.act_text import describe_act, local_and_utc_time, name_contests
+from evote.documents.signed_act_text import describe_act, local_and_utc_time, name_contests
 from evote.languages import display_zone, utc_offset_warning
 from evote.notices import notice
 from evote.office.office import Office

@@ -28,7 +28,7 @@ from evote.cli.terminal.prompts import ask_new_code, confirm
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.errors import ParameterError
 from evote.keys.activation_codes import verify_new_code
-from evote.office.archive.copy_search import find_ballots
+from evote.office.archive.ballot_copy_search import find_ballots
 from evote.office.archive.purge import (
     ITEMS,
     delete_due,

@@ -10,7 +10,7 @@ from pathlib import Path
 import click
 
 from evote.board.ceremony_folder import is_dealt_anew, read_keys
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.cli.key_share import check_share, unlock_share
 from evote.cli.terminal.console import say, spinner
@@ -28,7 +28,7 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
-from evote.documents.bureau_text import describe_member
+from evote.documents.bureau_members_text import describe_member
 from evote.keys.activation_codes import random_code
 from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.offline_trustee import AbsentTrusteeFile
@@ -45,7 +45,7 @@ from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.key_share import KeyShareFile
-from evote.record.quorum import names_at
+from evote.record.quorum_text import names_at
 from evote.storage.files import make_folder, read_document
 from evote.wizard import dkg, dkg_steps
 from evote.wizard.prompts import confirm

@@ -24,14 +24,14 @@ from evote.cli.terminal.options import (
     record_option,
     verify_exist,
 )
-from evote.encoding.text import decode_text
+from evote.encoding.text_decoding import decode_text
 from evote.errors import ParameterError
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.ballot import Ballot
+from evote.record.ballot_reference import Dispute, Reference, parse_code
 from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
-from evote.record.reference import Dispute, Reference, parse_code
 from evote.storage.files import read_document, write_durably
 from evote.verify.claims.dispute import SENTENCES, settle_dispute
 from evote.wizard.prompts import ask

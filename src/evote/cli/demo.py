@@ -18,7 +18,7 @@ from typing import Final, LiteralString
 import click
 
 from evote.board.ceremony_folder import read_keys
-from evote.board.draft_file import DRAFT_FILE
+from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.box import BallotBox
 from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
 from evote.cli.terminal.i18n import Unchecked, language_in_use, translated
@@ -29,12 +29,12 @@ from evote.demo.scripted_bureau import plan_answers, plan_voters
 from evote.demo.synthetic_voters import Plan, cast_all, plan_2024
 from evote.documents.outcome_text import describe_verdict
 from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
-from evote.documents.record_data import read_record
+from evote.documents.record_reader import read_record
 from evote.documents.render import render_minutes
 from evote.documents.works_council import describe_double_mandates, describe_passed_over
 from evote.errors import StateError, TallyMismatch
 from evote.manifest import Draft, Manifest, Question
-from evote.manifest.ballot_plan import QuestionCount
+from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.contests import AnyContest
 from evote.manifest.june_2024_figures import COLLEGES, College
 from evote.manifest.templates import (

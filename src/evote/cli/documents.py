@@ -14,17 +14,17 @@ from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import language_chosen, translated
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, workers_option
-from evote.documents.blocks import Printout
+from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.cerfa import cerfa_csv
-from evote.documents.fonts import missing_fonts
 from evote.documents.formatting import LocaleFormatter
-from evote.documents.layout_data import LayoutData, compose
 from evote.documents.minutes import minutes_printout
-from evote.documents.record_data import RecordContents
+from evote.documents.missing_font_check import missing_fonts
+from evote.documents.record_reader import RecordContents
 from evote.documents.render import as_unverified, find_record, read_verified, render, would_replace
 from evote.documents.render import render_documents as all_documents  # noqa: F401 - released here
 from evote.documents.results_export import results_csv, results_json, results_table
+from evote.documents.template_context import LayoutData, compose
 from evote.languages import DEFAULT_ZONE, Language, zone_by_name
 from evote.storage.files import paths_in, write_durably
 

@@ -39,7 +39,7 @@ from evote.office.trustee import Trustee
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord
-from evote.record.quorum import describe_need, role_name
+from evote.record.quorum_text import describe_need, role_name
 from evote.storage.files import is_file
 from evote.wizard.share_operations import destroy_share
 

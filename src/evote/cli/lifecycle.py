@@ -11,7 +11,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.draft_file import odd_hours, read_draft
+from evote.board.manifest_draft_file import odd_hours, read_draft
 from evote.board.pending_acts import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
@@ -25,11 +25,11 @@ from evote.cli.terminal.options import (
     signed_option,
     verify_is_election,
 )
-from evote.documents.act_text import describe_act, describe_hours, describe_minimum, describe_warnings
 from evote.documents.question_text import seats_in_words
+from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum, describe_warnings
 from evote.errors import StateError
 from evote.manifest import roll_digest
-from evote.manifest.anonymity import ballots_to_cast, describe_turnout_risks
+from evote.manifest.anonymity_sets import ballots_to_cast, describe_turnout_risks
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
 from evote.manifest.templates import QUESTION_TEMPLATES, cspm_2024, small_list_election
 from evote.office.office import Office

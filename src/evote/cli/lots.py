@@ -19,7 +19,7 @@ from evote.manifest.lots import announcements_digest, tidy_name
 from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.lots.corrections import correct_drawing
 from evote.office.lots.files import Announcement, Revelation, parse_step
-from evote.office.lots.shared_order import copy_drawn_order
+from evote.office.lots.same_order_across_contests import copy_drawn_order
 from evote.office.setup.candidate_lists import apply_drawing, drawing_tables
 from evote.storage.files import read_bounded
 from evote.wizard.manual_lots import confirm_order

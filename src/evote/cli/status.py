@@ -11,27 +11,27 @@ from typing import Any
 import click
 
 from evote.board.ceremony_folder import is_dealt_anew, is_key_dealt
-from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.log_state import STATE_FILE
 from evote.board.log_writer import open_log
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import BallotBox, Phase, locks
-from evote.box.stores.locations import private_folder
+from evote.box.stores.database_locations import private_folder
 from evote.cli.terminal.console import format_time, say, say_json, verify_not_a_record
 from evote.cli.terminal.options import folder_argument, json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Election
-from evote.office.agenda import Agenda, lacks_log_state
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.office import Office
 from evote.office.setup.folder import count_roll
+from evote.office.status_and_next_step import Agenda, lacks_log_state
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.record.acts import Closing
+from evote.record.signed_acts import Closing
 from evote.storage.files import is_file
 from evote.verify.claims.share_availability import Availability
 from evote.wizard.dealing import remind_of_handover

@@ -39,9 +39,9 @@ from evote.office.count.remarks import Remarks
 from evote.office.office import Office
 from evote.office.trustee import read_verified_closing
 from evote.phrases import Phrase, printable
-from evote.protocol.sums import needs_opening
+from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
-from evote.record.quorum import describe_need, role_name
+from evote.record.quorum_text import describe_need, role_name
 from evote.verify import VerifiedClosing
 from evote.wizard.results_summary import show_results
 

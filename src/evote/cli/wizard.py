@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.box.phase import Phase, log_phase
+from evote.box.election_phase import Phase, log_phase
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.keyboard import keyboard, signal_handler

@@ -15,9 +15,9 @@ from itertools import count
 from typing import Final
 from weakref import WeakValueDictionary
 
-from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import fma, inverse, mpz, power
 from evote.crypto.modular_multiplication import BaseNDigits, SquareResidues
+from evote.crypto.paillier_public_key import PublicKey
 
 PowerOfBase = Callable[[mpz], mpz]
 """Maps an exponent, an integer at least 0, to H^exponent modulo n^2."""

@@ -16,7 +16,7 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X25519PublicKey
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
-from evote.crypto.transcript import framed_digest
+from evote.crypto.fiat_shamir_transcript import framed_digest
 
 TAG_BYTES: Final = 16
 _NONCE: Final = bytes(12)  # a fixed nonce is safe because each derived key encrypts one message

@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from phe.paillier import PaillierPrivateKey, PaillierPublicKey
 
-from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import is_unit, mpz
+from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import ParameterError
 
 

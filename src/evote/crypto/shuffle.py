@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote.crypto.transcript import framed_digest, u32
+from evote.crypto.fiat_shamir_transcript import framed_digest, u32
 
 _RANGE: Final = 1 << 256
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import ClassVar, Final, LiteralString, Self
 
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey, is_public_key, verify_signature
-from evote.encoding.characters import is_one_word
+from evote.encoding.allowed_characters import is_one_word
 from evote.errors import EncodingError, InvalidSignature, ParameterError
 from evote.phrases import Phrase
 

@@ -15,7 +15,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
 from evote.manifest import Draft
-from evote.manifest.ballot_plan import QuestionCount
+from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.contests import AnyContest
 from evote.manifest.june_2024_figures import VOTERS, Turnout, turnout_2024
 from evote.manifest.questions import Answer, Question

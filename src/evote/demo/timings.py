@@ -22,16 +22,22 @@ from importlib.metadata import version
 from pathlib import Path
 
 from evote.ballot import Choice, encrypt_ballot
-from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
 from evote.crypto.fixed_base import FixedBase, PowerOfBase, base_table
 from evote.crypto.integers import is_prime, mpz, power, random_below, random_bits
 from evote.crypto.paillier import encrypt_integer
+from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.signing import SigningKey
 from evote.errors import StateError
 from evote.manifest import Manifest, RollCommitment, Software, Unit, count_weights, verify_manifest
 from evote.manifest.contests import AnyContest
 from evote.manifest.templates import demonstration
 from evote.params import DEFAULT_PARAMETERS, ParameterSet, parameter_set
+from evote.proofs.ballot_validity import (
+    SelectionItem,
+    find_invalid_selections,
+    verify_selection,
+    verify_selections,
+)
 from evote.proofs.decryption import (
     DecryptionItem,
     DecryptionStatement,
@@ -39,12 +45,11 @@ from evote.proofs.decryption import (
     prove_decryption,
     tally_context,
 )
-from evote.proofs.selection import SelectionItem, find_invalid_selections, verify_selection, verify_selections
 from evote.protocol.unit_tally import UnitTally
-from evote.record.acts import Seal
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
+from evote.record.signed_acts import Seal
 
 _OPENS = 1_718_089_200
 _LARGEST_GROUP = 4  # the bureau's size, which sets Delta

@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.documents.bureau_text import describe_quorum
-    from evote.documents.fonts import missing_fonts
+    from evote.documents.bureau_members_text import describe_quorum
     from evote.documents.formatting import rounded_percent
+    from evote.documents.missing_font_check import missing_fonts
     from evote.documents.outcome_text import (
         decision_thresholds,
         describe_candidate_tie,
@@ -36,12 +36,12 @@ if TYPE_CHECKING:
         join_sentences,
         percent_in_words,
     )
-    from evote.documents.record_data import ContestResult, QuestionResult, read_contest_result
+    from evote.documents.record_reader import ContestResult, QuestionResult, read_contest_result
     from evote.documents.render import render_candidate_lists, render_documents
     from evote.documents.seat_chart import MAX_CHART_SEATS, SeatLayout, lay_out_seats
     from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
     from evote.record.events import translate_detail as translate_event_detail
-    from evote.record.quorum import role_name
+    from evote.record.quorum_text import role_name
 
 
 __all__ = [

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from evote.documents.blocks import (
+from evote.documents.building_blocks import (
     Block,
     Caution,
     Cell,

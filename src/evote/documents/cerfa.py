@@ -13,22 +13,22 @@ from collections.abc import Iterable, Iterator
 from fractions import Fraction
 from typing import Final
 
-from evote.documents.blocks import DateTime
+from evote.documents.building_blocks import DateTime
 from evote.documents.formatting import LocaleFormatter, rounded_percent
 from evote.documents.minutes import cautions
 from evote.documents.outcome_text import quorum_needed
 from evote.documents.question_text import describe_second_round
-from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
-from evote.documents.short_lists import describe_short_lists, has_no_candidate_left
+from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
+from evote.documents.too_few_candidates_text import describe_short_lists, has_no_candidate_left
 from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
-from evote.encoding.text import plain_words
+from evote.encoding.text_decoding import plain_words
 from evote.errors import StateError
 from evote.languages import display_zone, translate, zone_in_words
 from evote.manifest import Option, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
-from evote.seats.mandates import passed_over_places
-from evote.seats.unions import union_audience
+from evote.seats.elected_candidates import passed_over_places
+from evote.seats.union_votes import union_audience
 from evote.tables import write_table
 
 _Row = tuple[object, ...]

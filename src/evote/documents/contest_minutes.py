@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote.documents.blocks import (
+from evote.documents.building_blocks import (
     Block,
     Cell,
     Chapter,
@@ -30,7 +30,7 @@ from evote.documents.operations_minutes import incident_blocks, observation_bloc
 from evote.documents.outcome_text import decision_thresholds, describe_verdict
 from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, join_sentences
-from evote.documents.record_data import ContestResult, RecordContents
+from evote.documents.record_reader import ContestResult, RecordContents
 from evote.documents.works_council import describe_double_mandates, describe_passed_over
 from evote.manifest import QuestionContest, SeatsRule
 from evote.phrases import Phrase

@@ -14,7 +14,7 @@ from decimal import Decimal
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from evote.documents.blocks import (
+from evote.documents.building_blocks import (
     Approximation,
     DateTime,
     Fingerprint,

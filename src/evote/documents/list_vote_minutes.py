@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from evote.documents.blocks import (
+from evote.documents.building_blocks import (
     Approximation,
     Bar,
     BarChart,
@@ -33,13 +33,13 @@ from evote.documents.blocks import (
 from evote.documents.labels import DECISIONS, METHOD_NAMES, STRIKE_OUT_RULES, comma_separated, display_name
 from evote.documents.outcome_text import describe_vacancies
 from evote.documents.question_text import describe_joint_list, join_sentences, seats_in_words
-from evote.documents.record_data import QuestionResult
-from evote.documents.short_lists import describe_short_lists, has_no_candidate_left
+from evote.documents.record_reader import QuestionResult
+from evote.documents.too_few_candidates_text import describe_short_lists, has_no_candidate_left
 from evote.manifest import Drawing, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
-from evote.seats.mandates import is_demoted
-from evote.seats.unions import union_parts, votes_of_unions
+from evote.seats.elected_candidates import is_demoted
+from evote.seats.union_votes import union_parts, votes_of_unions
 
 
 def list_sections(result: QuestionResult, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:

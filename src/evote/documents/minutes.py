@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from evote.documents.blocks import (
+from evote.documents.building_blocks import (
     Approximation,
     Block,
     Caution,
@@ -37,7 +37,7 @@ from evote.documents.outcome_text import (
     describe_verdict,
 )
 from evote.documents.question_text import contest_name, describe_seats, describe_second_round, elects_pairs
-from evote.documents.record_data import ContestResult, RecordContents
+from evote.documents.record_reader import ContestResult, RecordContents
 from evote.documents.works_council import (
     audience_title,
     describe_audience_basis,
@@ -46,7 +46,7 @@ from evote.documents.works_council import (
 )
 from evote.manifest import Question
 from evote.phrases import Phrase
-from evote.seats.unions import UnionAudience, union_audience
+from evote.seats.union_votes import UnionAudience, union_audience
 
 
 def minutes_printout(

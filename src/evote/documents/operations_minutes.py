@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote.documents.blocks import (
+from evote.documents.building_blocks import (
     BlankLines,
     Block,
     Cell,
@@ -27,7 +27,7 @@ from evote.documents.blocks import (
     prose,
 )
 from evote.documents.labels import CHANGES, DESTRUCTIONS, OPERATIONS, ROLES, comma_separated, display_name
-from evote.documents.record_data import RecordContents
+from evote.documents.record_reader import RecordContents
 from evote.phrases import Phrase
 from evote.record.events import Event, translate_detail
 from evote.record.incidents import Incident, incidents, incidents_of

@@ -10,8 +10,8 @@ import json
 from importlib.resources import as_file, files
 from typing import Literal
 
-from evote.documents.fonts import missing_packages, printed_texts
-from evote.documents.layout_data import LayoutData
+from evote.documents.missing_font_check import missing_packages, printed_texts
+from evote.documents.template_context import LayoutData
 from evote.errors import StateError
 from evote.languages import translate
 from evote.phrases import Phrase

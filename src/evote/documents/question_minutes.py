@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from itertools import accumulate
 from typing import Final
 
-from evote.documents.blocks import (
+from evote.documents.building_blocks import (
     Approximation,
     Bar,
     BarChart,
@@ -37,7 +37,7 @@ from evote.documents.outcome_text import (
     winning_options,
 )
 from evote.documents.question_text import describe_winning_rule, join_sentences, option_label
-from evote.documents.record_data import QuestionResult
+from evote.documents.record_reader import QuestionResult
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
 from evote.record import paths

@@ -23,7 +23,7 @@ from evote.documents.outcome_text import (
     winning_options,
 )
 from evote.documents.question_text import describe_second_round, join_sentences
-from evote.documents.record_data import ContestResult, QuestionResult, RecordContents
+from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.works_council import (
     audience_title,
     describe_audience_basis,
@@ -34,7 +34,7 @@ from evote.languages import Language, translate
 from evote.manifest import Contest
 from evote.phrases import Joined, Phrase
 from evote.seats.majority import motion_result
-from evote.seats.unions import union_audience
+from evote.seats.union_votes import union_audience
 from evote.tables import write_table
 
 COLUMNS: Final = (

@@ -16,8 +16,8 @@ from evote.manifest import Election
 from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
 from evote.record.tally import AnyOutcome
-from evote.seats.mandates import double_mandates, passed_over_places
-from evote.seats.unions import Audience, UnionAudience, union_audience
+from evote.seats.elected_candidates import double_mandates, passed_over_places
+from evote.seats.union_votes import Audience, UnionAudience, union_audience
 
 
 def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:

@@ -27,8 +27,8 @@ from evote.encoding.fields import (
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.encoding.characters import is_visible
-    from evote.encoding.text import (
+    from evote.encoding.allowed_characters import is_visible
+    from evote.encoding.text_decoding import (
         decode_text,
         decode_text_file,
         name_key,

@@ -11,8 +11,8 @@ from typing import Annotated
 
 from pydantic import AfterValidator, BeforeValidator, Field, PlainSerializer
 
+from evote.encoding.allowed_characters import is_visible
 from evote.encoding.base64url import decode_base64url, encode_base64url
-from evote.encoding.characters import is_visible
 from evote.errors import ParameterError
 
 _MAX_COUNT = (1 << 53) - 1

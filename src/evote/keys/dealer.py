@@ -10,16 +10,16 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
 from evote.crypto.integers import encode_number, inverse, mpz, random_below, random_bits, secret_power
 from evote.crypto.paillier import decrypt_integer
+from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.primes import safe_prime_pair
 from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
 from evote.errors import StateError, verify_type
 from evote.manifest import Election, Group
-from evote.proofs.modulus import prove_modulus
-from evote.protocol.keys import verify_key_record
+from evote.proofs.modulus_certificate import prove_modulus
+from evote.protocol.key_verification import verify_key_record
 from evote.record.key_share import KeyShare, KeyShareSecret
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 

@@ -14,7 +14,7 @@ from evote.crypto.integers import mpz
 from evote.crypto.shamir import combine_shares, root_from_combination
 from evote.crypto.thread_pool import parallel_map
 from evote.errors import FaultyTrustee, InvalidProof, ProtocolError
-from evote.protocol.drill import (
+from evote.protocol.drill_verification import (
     drill_contexts,
     drill_seed,
     drill_share_table,
@@ -24,7 +24,7 @@ from evote.protocol.drill import (
 )
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
-from evote.record.quorum import names_at
+from evote.record.quorum_text import names_at
 
 
 def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:

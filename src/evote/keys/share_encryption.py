@@ -6,8 +6,8 @@ Spec: KEY-5, KEY-9
 
 from __future__ import annotations
 
-from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.integers import encode_number, secret_power
+from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost, seal, unseal
 from evote.errors import EncodingError, FaultyTrustee, ParameterError
 from evote.record.key_share import (

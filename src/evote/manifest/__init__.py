@@ -22,11 +22,17 @@ if TYPE_CHECKING:
         overlong_lists,
         without_candidates,
     )
+    from evote.manifest.candidate_lists import (
+        MAX_UNION_PARTS,
+        Candidate,
+        CandidateList,
+        Option,
+        Partner,
+        Profession,
+    )
     from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
-    from evote.manifest.counting_plan import merge_small_units
-    from evote.manifest.draft_completion import complete_draft
+    from evote.manifest.implied_rules import complete_draft
     from evote.manifest.key_policy import Group, KeyPolicy, Member
-    from evote.manifest.lists import MAX_UNION_PARTS, Candidate, CandidateList, Option, Partner, Profession
     from evote.manifest.lots import (
         Attempt,
         Drawing,
@@ -48,7 +54,7 @@ if TYPE_CHECKING:
         Unit,
         Witness,
     )
-    from evote.manifest.motions import MotionAnswers, abstention_options, motion_answers
+    from evote.manifest.motion_answer_recognition import MotionAnswers, abstention_options, motion_answers
     from evote.manifest.questions import (
         Answer,
         AnswerRule,
@@ -67,6 +73,7 @@ if TYPE_CHECKING:
         count_weights,
         roll_digest,
     )
+    from evote.manifest.small_unit_merging import merge_small_units
     from evote.manifest.substitute_pairs import (
         candidates_in_both,
         is_proportional,

@@ -10,10 +10,10 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from evote.encoding.text import name_key
+from evote.encoding.text_decoding import name_key
 from evote.errors import ParameterError
+from evote.manifest.candidate_lists import Candidate, Option
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
-from evote.manifest.lists import Candidate, Option
 from evote.manifest.model import Election, Mode
 from evote.manifest.questions import Question, SeatsRule
 from evote.manifest.templates import invent_candidates

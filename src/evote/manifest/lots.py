@@ -13,8 +13,8 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import Annotated, Final, Literal
 
+from evote.crypto.fiat_shamir_transcript import framed_digest, u32
 from evote.crypto.shuffle import derived_order
-from evote.crypto.transcript import framed_digest, u32
 from evote.encoding import Bytes, Digest, Document, Field, Identifier, Part, Remark, Text
 from evote.encoding.fields import DottedName
 from evote.errors import VerificationError, proposing

@@ -15,10 +15,10 @@ from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.encoding.document import discriminated_by, tagged
 from evote.errors import ParameterError
-from evote.manifest.ballot_plan import BallotPlan, plan_ballot
+from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
+from evote.manifest.candidate_lists import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
 from evote.manifest.key_policy import KeyPolicy
-from evote.manifest.lists import Option, Positive, Profession
 from evote.manifest.lots import Drawing, Origin
 from evote.manifest.questions import Question
 from evote.manifest.roll_commitment import RollCommitment

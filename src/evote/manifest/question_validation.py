@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from evote.errors import ParameterError
-from evote.manifest.ballot_plan import plan_ballot, too_large
+from evote.manifest.ballot_encoding_plan import plan_ballot, too_large
 from evote.manifest.contests import LONGEST_NAME, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Manifest
 from evote.manifest.questions import AnswerRule, CountsRule, Question, SeatsRule, Threshold

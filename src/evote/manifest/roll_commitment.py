@@ -11,7 +11,7 @@ from collections.abc import Container, Iterable
 from itertools import pairwise
 from typing import Annotated, Self
 
-from evote.crypto.transcript import framed_digest
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.encoding import Count, Digest, Field, Identifier, Part
 
 MAX_WEIGHTS = 100_000

@@ -10,7 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from typing import Final
 
-from evote.encoding.text import name_key, plain_words
+from evote.encoding.text_decoding import name_key, plain_words
 from evote.manifest.contests import AnyContest, refuse_contest
 from evote.manifest.questions import SeatsRule
 

@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import Final, NamedTuple, get_args
 
-from evote.encoding.text import plain_words
+from evote.encoding.text_decoding import plain_words
+from evote.manifest.candidate_lists import Candidate, CandidateList, Option, Partner
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
 from evote.manifest.key_policy import Group, KeyPolicy, Member, ShapeRule
-from evote.manifest.lists import Candidate, CandidateList, Option, Partner
 from evote.manifest.model import Draft, Publication, Timetable
 from evote.manifest.questions import (
     HALF,

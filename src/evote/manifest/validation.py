@@ -13,7 +13,7 @@ from math import lcm
 from typing import Final, LiteralString
 
 from evote.errors import EncodingError, ParameterError
-from evote.manifest.anonymity import verify_anonymity_sets
+from evote.manifest.anonymity_sets import verify_anonymity_sets
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.key_policy import refuse, verify_policy
 from evote.manifest.lots import verify_drawing

@@ -10,7 +10,6 @@ from evote.lazy_imports import lazy_exports
 if TYPE_CHECKING:
     from evote.clock import Clock
     from evote.languages import Language
-    from evote.office.agenda import Agenda, Wait
     from evote.office.count.pipeline import Outcome
     from evote.office.count.remarks import publishable_remarks, tidy_remarks
     from evote.office.file_exchange import Collected, Exported
@@ -29,6 +28,7 @@ if TYPE_CHECKING:
     from evote.office.setup.roll_import import id_from as id_from_cell
     from evote.office.setup.roll_import import read_voter
     from evote.office.setup.sealing import seal_election
+    from evote.office.status_and_next_step import Agenda, Wait
     from evote.office.trustee import Duty, Proposal
 
 

@@ -13,13 +13,13 @@ from evote.board.record_folder import RecordFolder
 from evote.errors import StateError, VerificationError
 from evote.phrases import utc
 from evote.record import paths
-from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import KeyRecord
 from evote.record.log_entry import Kind
 from evote.record.signatures import ActSignature, SignedAct
+from evote.record.signed_acts import Closing, MinutesAct, Opening
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,
@@ -28,7 +28,7 @@ from evote.verify.claims.proposed_acts import (
 )
 from evote.verify.dkg import verify_sealed_circle
 from evote.verify.log_audit import Progress
-from evote.verify.options import VerifyOptions
+from evote.verify.options_and_state import VerifyOptions
 from evote.verify.report import no_progress
 from evote.verify.signed_acts import verify_amendment_in_time
 

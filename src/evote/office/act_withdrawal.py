@@ -17,7 +17,7 @@ from evote.box.context import BoxContext
 from evote.box.open_close import is_pending_closing_valid
 from evote.errors import StateError
 from evote.office.amendments import is_appliable
-from evote.office.ceremony.share_statements import read_destructions
+from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.remarks import Remarks
 from evote.office.setup.sealing import PROPOSED_KEYS
 from evote.record.events import withdrawal

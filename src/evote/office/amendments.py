@@ -20,9 +20,9 @@ from evote.board.operations_journal import Journal, publish_events
 from evote.board.pending_acts import CLOSE, ActsFolder, amendment_name
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
-from evote.box.phase import log_phase
+from evote.box.election_phase import log_phase
 from evote.box.service_keys import REFERENCE_KEY
-from evote.box.stores.locations import private_folder
+from evote.box.stores.database_locations import private_folder
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, StateError, VerificationError, proposing
 from evote.phrases import Phrase
@@ -38,9 +38,9 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
+from evote.record.ballot_reference import current_reference_key
 from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
-from evote.record.reference import current_reference_key
 from evote.storage.files import exists, move, storing
 from evote.storage.key_files import load_key, save_key
 from evote.storage.location import Location

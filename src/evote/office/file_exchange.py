@@ -14,8 +14,8 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from evote.board.ceremony_folder import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
-from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.file_repair import damaged_file_error
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
@@ -29,10 +29,10 @@ from evote.office.ceremony.share_handover import read_share_files
 from evote.office.lots.files import FOLDER as DRAWS
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import printable
-from evote.protocol.keys import verify_key_record
+from evote.protocol.key_verification import verify_key_record
 from evote.record import paths
-from evote.record.acts import Seal
 from evote.record.keys import DrillContribution, KeyRecord
+from evote.record.signed_acts import Seal
 from evote.record.tally import DecryptionShare
 from evote.storage.files import (
     FolderEntry,

@@ -11,13 +11,13 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
-from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.file_repair import repair_acts
 from evote.board.log_state import LOG_KEY
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.box.context import BoxContext
-from evote.box.stores.locations import private_folder
+from evote.box.stores.database_locations import private_folder
 from evote.clock import Clock, system_clock
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.crypto.signed_notes import NoteSigner
@@ -29,7 +29,6 @@ from evote.manifest.lots import Drawing
 from evote.manifest.validation import verify_election
 from evote.office import amendments
 from evote.office.act_withdrawal import withdraw_act
-from evote.office.agenda import Agenda, read_agenda
 from evote.office.ceremony.dealing import dealing_lock, generate_share_files, read_verified_keys, save_deal
 from evote.office.ceremony.drill import complete_drill
 from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
@@ -57,11 +56,11 @@ from evote.office.setup.folder import (
 )
 from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.sealing import seal_election
+from evote.office.status_and_next_step import Agenda, read_agenda
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
-from evote.protocol.sums import VerifiedClosing
+from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import paths
-from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import (
     Amendment,
     Cause,
@@ -74,6 +73,7 @@ from evote.record.amendments import (
 from evote.record.archive import Archive
 from evote.record.election import PublicElection
 from evote.record.roll import RegisteredVoter, Roll
+from evote.record.signed_acts import Closing, Opening, Seal
 from evote.software import software
 from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file
@@ -82,7 +82,7 @@ from evote.storage.location import Location, LocationLike, LocationT_co, as_loca
 from evote.verify.audit import audit_record
 from evote.verify.local_workers import local_engine, options_with_cache, workers_for
 from evote.verify.log_audit import Progress
-from evote.verify.options import VerifyOptions
+from evote.verify.options_and_state import VerifyOptions
 from evote.verify.report import Report, Stage, no_progress
 
 Codes = Mapping[str, str]

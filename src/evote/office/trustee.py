@@ -9,30 +9,30 @@ from pathlib import Path
 from typing import Generic, Literal, Self, cast, overload
 
 from evote.board.ceremony_folder import is_key_dealt, read_keys
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.pending_acts import MINUTES, SEAL, ActsFolder, act_name
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED, post
 from evote.clock import Clock, system_clock
-from evote.documents.act_text import describe_act
+from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError
 from evote.keys.share_encryption import open_key_share
 from evote.languages import Language, translate
 from evote.office.act_signing import sign_act, verify_pending_act
-from evote.office.agenda import has_posted_shares, published_sums
 from evote.office.ceremony.dealing import read_verified_keys
 from evote.office.ceremony.drill import position_of, read_drill_progress, take_part_in_drill
-from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
-from evote.office.ceremony.share_statements import (
+from evote.office.ceremony.share_check_and_destruction import (
     sign_destruction_statement,
     sign_share_check,
     verify_share_not_needed,
 )
+from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks import Remarks
-from evote.office.count.share_usage import FileShareUsageLog
+from evote.office.count.share_usage_log import FileShareUsageLog
+from evote.office.status_and_next_step import has_posted_shares, published_sums
 from evote.phrases import Phrase
-from evote.protocol.sums import VerifiedClosing, needs_opening
+from evote.protocol.sum_verification import VerifiedClosing, needs_opening
 from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, KeyShareFile

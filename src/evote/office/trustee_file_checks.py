@@ -24,8 +24,8 @@ from evote.crypto.signing import verify_signature
 from evote.encoding import Document
 from evote.errors import REFUSALS, StateError, VerificationError
 from evote.office.ceremony.drill import position_of
-from evote.protocol.drill import drill_contexts, drill_seed, verify_drill_shares
-from evote.protocol.sums import find_invalid_shares
+from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill_shares
+from evote.protocol.sum_verification import find_invalid_shares
 from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.key_share import ShareCheck, ShareDestruction, verify_statement

@@ -11,18 +11,8 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.proofs.clauses import Clauses
-    from evote.proofs.decryption import (
-        DecryptionContext,
-        DecryptionProof,
-        DecryptionStatement,
-        compute_decryption_share,
-        find_invalid_decryptions,
-        prove_decryption,
-        tally_context,
-        verify_decryption,
-    )
-    from evote.proofs.selection import (
+    from evote.proofs.ballot_statement import Clauses
+    from evote.proofs.ballot_validity import (
         SelectionProof,
         SelectionStatement,
         SelectionWitness,
@@ -33,6 +23,16 @@ if TYPE_CHECKING:
         selection_challenge,
         verify_selection,
         verify_selections,
+    )
+    from evote.proofs.decryption import (
+        DecryptionContext,
+        DecryptionProof,
+        DecryptionStatement,
+        compute_decryption_share,
+        find_invalid_decryptions,
+        prove_decryption,
+        tally_context,
+        verify_decryption,
     )
 
 __all__ = [

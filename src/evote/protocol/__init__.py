@@ -9,14 +9,14 @@ from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.crypto.signed_notes import NoteKey, NoteSigner
-    from evote.manifest.ballot_plan import QuestionCount
-    from evote.protocol.ballots import verify_ballot
-    from evote.protocol.drill import verify_drill
-    from evote.protocol.keys import verify_key_record
+    from evote.manifest.ballot_encoding_plan import QuestionCount
+    from evote.protocol.ballot_verification import verify_ballot
+    from evote.protocol.drill_verification import verify_drill
+    from evote.protocol.key_verification import verify_key_record
     from evote.protocol.merkle_log import MerkleLog, verify_consistency, verify_inclusion
-    from evote.protocol.outcome import derive_outcomes
+    from evote.protocol.outcome_derivation import derive_outcomes
     from evote.protocol.sealing import ServiceKeys
-    from evote.protocol.sums import ContestCount
+    from evote.protocol.sum_verification import ContestCount
     from evote.protocol.tally import verify_tally
     from evote.record.checkpoint import Checkpoint
     from evote.record.log_entry import Entry, Kind

@@ -11,13 +11,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from evote.crypto.signed_notes import NoteSigner
-from evote.manifest.counting_plan import join_small_rolls
-from evote.manifest.draft_completion import format_version
+from evote.manifest.implied_rules import format_version
 from evote.manifest.model import Draft, Manifest, Software
 from evote.manifest.roll_commitment import RollCommitment
+from evote.manifest.small_unit_merging import join_small_rolls
 from evote.manifest.validation import verify_manifest
-from evote.record.acts import Seal
 from evote.record.roll import Roll
+from evote.record.signed_acts import Seal
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,8 +12,8 @@ from types import MappingProxyType
 
 from evote.crypto.merkle import leaf_hash, root_of
 from evote.errors import TallyMismatch, verify_type
-from evote.protocol.ballots import BallotAuditor, find_duplicates, invalid_ballot
-from evote.protocol.sums import (
+from evote.protocol.ballot_verification import BallotAuditor, find_duplicates, invalid_ballot
+from evote.protocol.sum_verification import (
     ClosingPoint,
     ContestCount,
     count_contests,

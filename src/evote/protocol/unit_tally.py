@@ -15,9 +15,9 @@ from evote.crypto.integers import mpz, power, product
 from evote.errors import TallyMismatch, VerificationError
 from evote.manifest import Manifest, RollCommitment
 from evote.manifest.roll_commitment import total_weight
-from evote.proofs.clauses import Form
-from evote.record.acts import Closing
+from evote.proofs.ballot_statement import Form
 from evote.record.election import PublicElection
+from evote.record.signed_acts import Closing
 
 
 @dataclass(slots=True)

@@ -12,17 +12,6 @@ from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.record import paths
-    from evote.record.acts import (
-        BallotsHead,
-        Closing,
-        ContestMinutes,
-        ContestTurnout,
-        MinutesAct,
-        Opening,
-        Seal,
-        TurnoutCell,
-        UnitMarks,
-    )
     from evote.record.amendments import (
         Amendment,
         Cause,
@@ -64,6 +53,17 @@ if TYPE_CHECKING:
         Ratio,
     )
     from evote.record.signatures import SignedAct, TrusteeSignature
+    from evote.record.signed_acts import (
+        BallotsHead,
+        Closing,
+        ContestMinutes,
+        ContestTurnout,
+        MinutesAct,
+        Opening,
+        Seal,
+        TurnoutCell,
+        UnitMarks,
+    )
     from evote.record.tally import (
         AnyOutcome,
         Claim,

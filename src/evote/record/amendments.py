@@ -19,8 +19,8 @@ from evote.manifest import MAX_GRACE, Manifest, Software, Timetable
 from evote.manifest.model import contest_ids
 from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase
-from evote.record.acts import Seal
 from evote.record.signatures import SignedAct
+from evote.record.signed_acts import Seal
 
 Cause = Literal["lost", "stolen"]
 """Why a reference key is withdrawn; with a stolen one, somebody else may have signed."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Annotated, ClassVar, Final, Literal
 
-from evote.crypto.transcript import framed_digest
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.record.key_share import SealedSecret
 

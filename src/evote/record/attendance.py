@@ -19,9 +19,9 @@ from functools import cached_property
 from operator import itemgetter
 from typing import Annotated, ClassVar, Final, Literal, LiteralString, Self
 
+from evote.crypto.fiat_shamir_transcript import framed_digest, u64
 from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of
 from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
-from evote.crypto.transcript import framed_digest, u64
 from evote.encoding import (
     Count,
     Digest,

@@ -9,12 +9,12 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Annotated, ClassVar, Final, Literal, Self
 
-from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import decode_number, encode_number, mpz
+from evote.crypto.paillier_public_key import PublicKey
 from evote.encoding import Bytes, Digest, Document, Field, Identifier, Part
 from evote.errors import EncodingError
 from evote.params import MAX_CIPHERTEXTS, MAX_FORMS, MAX_OPTIONS
-from evote.proofs.selection import SelectionProof, SelectionStatement
+from evote.proofs.ballot_validity import SelectionProof, SelectionStatement
 
 _MAX_COMMAS: Final = 3 * MAX_FORMS + MAX_CIPHERTEXTS + 6  # between 8 fields, 3 proof fields and their values
 Moves = Annotated[tuple[Bytes, ...], Field(min_length=2, max_length=MAX_FORMS)]

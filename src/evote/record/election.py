@@ -12,17 +12,17 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Self
 
-from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import mpz
+from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import ParameterError, VerificationError, verify_type
 from evote.manifest import Manifest, Software, Timetable
-from evote.manifest.ballot_plan import BallotPlan
-from evote.proofs.selection import SelectionItem, SelectionStatement
-from evote.record.acts import Seal
+from evote.manifest.ballot_encoding_plan import BallotPlan
+from evote.proofs.ballot_validity import SelectionItem, SelectionStatement
 from evote.record.amendments import Amendment, EffectiveTerms, ReferenceKey
 from evote.record.ballot import Ballot
 from evote.record.keys import KeyRecord
 from evote.record.signatures import verify_signed_act
+from evote.record.signed_acts import Seal
 
 
 @dataclass(frozen=True)

@@ -9,10 +9,10 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass, field
 from typing import Annotated, ClassVar, Literal, Self, TypeVar
 
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.crypto.integers import RandomBits, decode_number, mpz, random_bits
 from evote.crypto.password_encryption import SealedBox
 from evote.crypto.signing import SigningKey, verify_signature
-from evote.crypto.transcript import framed_digest
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Text, Time
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.proofs.decryption import (

@@ -10,9 +10,9 @@ from collections.abc import Iterable
 from functools import cached_property
 from typing import Annotated, ClassVar, Literal
 
-from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey, delta
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.crypto.integers import decode_number, encode_number, mpz, power
-from evote.crypto.transcript import framed_digest
+from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, delta
 from evote.encoding import (
     Bytes,
     Digest,

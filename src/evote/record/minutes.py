@@ -13,8 +13,8 @@ from evote.manifest import Contest, Mode, Software
 from evote.manifest.contests import AnyContest
 from evote.manifest.key_policy import Role
 from evote.params import MAX_AMENDMENTS
-from evote.record.acts import MAX_CELLS, TurnoutCell
 from evote.record.amendments import What
+from evote.record.signed_acts import MAX_CELLS, TurnoutCell
 from evote.record.tally import Machine, QuestionsRecord, SeatsRecord
 
 

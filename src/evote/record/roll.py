@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from types import MappingProxyType
 from typing import Self
 
-from evote.crypto.transcript import framed_digest
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.errors import ParameterError
 from evote.manifest import Election, RollCommitment
 from evote.record.attendance import MAX_VOTER_ID_LENGTH, AttendanceLine, unit_trees

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import Annotated, Literal, Self
 
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.crypto.signing import verify_signature
-from evote.crypto.transcript import framed_digest
 from evote.encoding import Digest, Document, Field, Identifier, Part, SignatureBytes
 from evote.errors import ParameterError, VerificationError
 from evote.manifest import Mode
 from evote.record.keys import KeyRecord
-from evote.record.quorum import describe_need
+from evote.record.quorum_text import describe_need
 
 
 class TrusteeSignature(Part):

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal
 
-from evote.crypto.transcript import framed_digest
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Text
 from evote.encoding.fields import DottedName
 from evote.manifest import Contest, Method

@@ -18,9 +18,15 @@ from evote.seats.allocation import (
     Step,
     allocate_seats,
 )
+from evote.seats.elected_candidates import DoubleMandate, double_mandates, elected_places, passed_over_places
 from evote.seats.majority import Majority, MotionResult, majority_of, motion_result
-from evote.seats.mandates import DoubleMandate, double_mandates, elected_places, passed_over_places
-from evote.seats.unions import Audience, UnionAudience, audience_contests, union_audience, votes_of_unions
+from evote.seats.union_votes import (
+    Audience,
+    UnionAudience,
+    audience_contests,
+    union_audience,
+    votes_of_unions,
+)
 
 __all__ = [
     "HIGHEST_AVERAGE", "INCOMPLETE_RULES", "LARGEST_REMAINDER", "METHODS", "TIE_RULES", "Allocation", "Audience",

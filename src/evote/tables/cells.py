@@ -6,8 +6,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from evote.encoding.characters import is_visible
-from evote.encoding.text import strip_invisible_marks
+from evote.encoding.allowed_characters import is_visible
+from evote.encoding.text_decoding import strip_invisible_marks
 from evote.tables.row_errors import BadLine
 
 _AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')

@@ -10,7 +10,7 @@ from datetime import UTC, date, datetime, timedelta
 from typing import Final
 
 from evote.clock import Clock, system_clock
-from evote.encoding.text import plain_words
+from evote.encoding.text_decoding import plain_words
 from evote.tables.cells import whole_number
 
 _MONTHS: Final = (

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Final
 
-from evote.encoding.text import decode_text, encoding_of, plain_words
+from evote.encoding.text_decoding import decode_text, encoding_of, plain_words
 from evote.notices import notice
 from evote.phrases import Phrase, printable
 from evote.tables.cells import clean_cell

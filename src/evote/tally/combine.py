@@ -11,12 +11,12 @@ from collections.abc import Iterable, Sequence
 from evote.crypto.integers import mpz
 from evote.crypto.shamir import Quorum, combine_shares, root_from_combination
 from evote.errors import InvalidProof, ProtocolError, StateError, verify_type
-from evote.proofs.opening import decode_counts, open_with_root
-from evote.protocol.sums import VerifiedClosing, needs_opening, opening_statement
+from evote.proofs.sum_opening import decode_counts, open_with_root
+from evote.protocol.sum_verification import VerifiedClosing, needs_opening, opening_statement
 from evote.protocol.tally import TallyResult, VerifiedSums, verify_shares
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from evote.record.quorum import describe_need
+from evote.record.quorum_text import describe_need
 from evote.record.tally import DecryptionShare, Result, Sum
 
 

@@ -15,7 +15,7 @@ from typing import Protocol
 from evote.crypto.thread_pool import parallel_map
 from evote.errors import ParameterError, StateError, verify_type
 from evote.phrases import utc
-from evote.protocol.sums import VerifiedClosing, needs_opening, sum_context
+from evote.protocol.sum_verification import VerifiedClosing, needs_opening, sum_context
 from evote.protocol.tally import VerifiedSums
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.tally import DecryptionShare, Machine

@@ -20,7 +20,7 @@ from evote.box.stores.interfaces import (
     PutResult,
     SealedBallot,
 )
-from evote.testing.requirements import require, require_equal, run_concurrently
+from evote.testing.assertions import require, require_equal, run_concurrently
 
 _KEY: Final = b"slot-key"
 _STATE: Final = BoxState(_KEY, 11, 10, 2, b"r" * 32)

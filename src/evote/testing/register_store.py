@@ -14,7 +14,7 @@ from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
-from evote.testing.requirements import require, require_equal, require_refusal, run_concurrently
+from evote.testing.assertions import require, require_equal, require_refusal, run_concurrently
 
 _SALT: Final = bytes(range(32))
 _TICKET, _OTHER_TICKET = b"\x01" * 32, b"\x02" * 32

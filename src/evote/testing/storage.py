@@ -16,7 +16,7 @@ from itertools import product
 from typing import Final
 
 from evote.storage.interface import Storage
-from evote.testing.requirements import require, require_equal, run_concurrently
+from evote.testing.assertions import require, require_equal, run_concurrently
 
 _BLOCKED_SECONDS: Final = 0.02  # for how long a waiting thread is watched
 

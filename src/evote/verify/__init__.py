@@ -17,8 +17,8 @@ from evote.protocol import (
     verify_key_record,
     verify_tally,
 )
-from evote.protocol.sums import ClosingPoint, VerifiedClosing
-from evote.record.reference import verify_reference
+from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing
+from evote.record.ballot_reference import verify_reference
 from evote.verify.audit import audit_record, verify_closing, verify_record
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
@@ -28,13 +28,13 @@ from evote.verify.claims.proposed_acts import (
 )
 from evote.verify.incremental import audit_since
 from evote.verify.log_audit import Progress
-from evote.verify.options import VerifyOptions
+from evote.verify.options_and_state import VerifyOptions
 from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine
 from evote.verify.report import Finding, Report, Stage, Step, no_progress
 
 if TYPE_CHECKING:
-    from evote.protocol.ballots import BallotAuditor, BallotFinding
+    from evote.protocol.ballot_verification import BallotAuditor, BallotFinding
     from evote.verify.local_workers import local_engine
 
 

@@ -17,17 +17,17 @@ from evote.board.record_folder import RecordFolder
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, TooEarly, VerificationError, reason_of
 from evote.manifest import verify_manifest
 from evote.notices import collect_notices
-from evote.protocol.drill import verify_drill
-from evote.protocol.keys import verify_key_record
-from evote.protocol.minutes import MinutesContext
-from evote.protocol.sums import ClosingPoint, VerifiedClosing, expected_sums
+from evote.protocol.drill_verification import verify_drill
+from evote.protocol.key_verification import verify_key_record
+from evote.protocol.minutes_derivation import MinutesContext
+from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums
 from evote.protocol.unit_tally import empty_tallies, verify_ballots_fit_roll
 from evote.record import paths
-from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection, election_id
 from evote.record.keys import Drill
 from evote.record.log_entry import Kind
+from evote.record.signed_acts import Closing, MinutesAct, Opening
 from evote.record.tally import Sum
 from evote.storage.location import RecordSource, StoragePath
 from evote.verify.dkg import audit_circle
@@ -40,7 +40,7 @@ from evote.verify.file_inventory import (
     verify_not_being_written,
 )
 from evote.verify.log_audit import LogAudit, Progress
-from evote.verify.options import AuditState, VerifyOptions
+from evote.verify.options_and_state import AuditState, VerifyOptions
 from evote.verify.parallel.cache import Certificate
 from evote.verify.parallel.engine import Engine
 from evote.verify.report import STAGES, Report, Stage, no_progress, raise_first_finding
@@ -55,7 +55,7 @@ from evote.verify.signed_acts import (
     verify_opening_act,
     verify_seal,
 )
-from evote.verify.tally_files import (
+from evote.verify.tally_checks import (
     audit_destructions,
     audit_end,
     audit_outcomes,

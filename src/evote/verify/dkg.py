@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from evote.errors import VerificationError
 from evote.phrases import Phrase
-from evote.protocol.keys import verify_circle
+from evote.protocol.key_verification import verify_circle
 from evote.record import paths
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, KeyRecord
-from evote.verify.options import AuditState
+from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report, Step
 
 

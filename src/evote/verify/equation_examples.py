@@ -11,20 +11,20 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Final
 
-from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.fixed_base import plain_power
 from evote.crypto.integers import mpz, power
 from evote.crypto.merkle import leaf_hash, root_of
+from evote.crypto.paillier_public_key import verification_base
 from evote.errors import REFUSALS
+from evote.proofs.ballot_validity import SelectionProof, SelectionStatement, selection_challenge
 from evote.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
-from evote.proofs.opening import decode_counts
-from evote.proofs.selection import SelectionProof, SelectionStatement, selection_challenge
-from evote.protocol.sums import expected_sums, needs_opening, opening_statement, share_item
+from evote.proofs.sum_opening import decode_counts
+from evote.protocol.sum_verification import expected_sums, needs_opening, opening_statement, share_item
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Result, Sum
 from evote.verify.file_inventory import file_digest
-from evote.verify.options import AuditState
+from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
 
 NamedValue = tuple[str, object]

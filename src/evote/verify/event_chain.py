@@ -17,7 +17,7 @@ from evote.record.amendments import Amendment
 from evote.record.events import withdrawal
 from evote.record.log_entry import Kind
 from evote.record.signatures import SignedAct
-from evote.verify.options import AuditState
+from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
 
 

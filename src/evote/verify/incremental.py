@@ -16,7 +16,7 @@ from evote.record.checkpoint import Checkpoint
 from evote.storage.location import RecordSource, as_location
 from evote.verify.audit import audit_record
 from evote.verify.log_audit import Progress
-from evote.verify.options import VerifyOptions
+from evote.verify.options_and_state import VerifyOptions
 from evote.verify.report import Report, Stage, no_progress
 
 

@@ -15,7 +15,7 @@ from typing import Final, Self
 from evote.board.log_reader import Bundle, LogPrefix, LogReader
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
 from evote.phrases import Phrase
-from evote.protocol.ballots import BallotFinding, find_duplicates
+from evote.protocol.ballot_verification import BallotFinding, find_duplicates
 from evote.protocol.unit_tally import Tallies, empty_tallies
 from evote.record.election import PublicElection
 from evote.record.log_entry import Kind

@@ -11,16 +11,16 @@ from itertools import pairwise
 from typing import Final
 
 from evote.manifest import Manifest
-from evote.manifest.anonymity import FEW, describe_exposed_voters
-from evote.manifest.motions import abstention_options
+from evote.manifest.anonymity_sets import FEW, describe_exposed_voters
+from evote.manifest.motion_answer_recognition import abstention_options
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable, utc
 from evote.record import paths
 from evote.record.incidents import Incident, incidents
 from evote.record.tally import AnyOutcome, Result
-from evote.seats.mandates import double_mandates
+from evote.seats.elected_candidates import double_mandates
 from evote.verify.lot_drawing_summary import describe_drawings
-from evote.verify.options import AuditState
+from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
 
 _INCIDENTS: Final = {

@@ -16,7 +16,7 @@ except ModuleNotFoundError as error:
 from evote.web.app import SILENT, create_app
 from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
 from evote.web.publisher import publishing
-from evote.web.service import Hook, verify_same_voter
+from evote.web.route_dependencies import Hook, verify_same_voter
 
 __all__ = [
     "SILENT",

@@ -23,12 +23,13 @@ from evote.board.record_folder import RecordFolder
 from evote.encoding import Document, encode_base64url
 from evote.errors import WrongFile
 from evote.record import paths
+from evote.record.ballot_reference import Receipt, parse_code
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrow_tile, widen_path
-from evote.record.reference import Receipt, parse_code
 from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web.errors import NotFound
+from evote.web.route_dependencies import Body, CurrentService, Voter
 from evote.web.schemas import (
     CodeAnswer,
     ContestTurnout,
@@ -47,7 +48,6 @@ from evote.web.schemas import (
     json_body,
     text_response,
 )
-from evote.web.service import Body, CurrentService, Voter
 
 voter_router = APIRouter(tags=["voters"])
 ContestId = Annotated[str, Path(pattern=r"^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$", examples=["cspm-2"])]

@@ -33,7 +33,7 @@ from evote.web.errors import (
     handle_error,
 )
 from evote.web.publisher import publishing
-from evote.web.service import Hook, Service
+from evote.web.route_dependencies import Hook, Service
 
 if TYPE_CHECKING:
     from fastapi.telemetry import TelemetryConfig

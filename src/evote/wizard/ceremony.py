@@ -11,18 +11,17 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from evote.board.ceremony_folder import read_keys
-from evote.board.draft_file import DRAFT_FILE, odd_hours
-from evote.documents.act_text import describe_questions, describe_warnings, group_by_lists
-from evote.documents.bureau_text import describe_member, describe_quorum
+from evote.board.manifest_draft_file import DRAFT_FILE, odd_hours
+from evote.documents.bureau_members_text import describe_member, describe_quorum
 from evote.documents.question_text import seats_in_words
+from evote.documents.signed_act_text import describe_questions, describe_warnings, group_by_lists
 from evote.errors import FaultyTrustee, ProtocolError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, QuestionContest
-from evote.manifest.anonymity import ballots_to_cast
+from evote.manifest.anonymity_sets import ballots_to_cast
 from evote.manifest.candidate_checks import verify_candidates
-from evote.manifest.draft_completion import complete_draft
+from evote.manifest.implied_rules import complete_draft
 from evote.manifest.validation import undrawn
-from evote.office.agenda import Agenda
 from evote.office.ceremony.dealing import describe_trustee_change, read_verified_keys
 from evote.office.ceremony.drill import position_of, remove_drill_shares
 from evote.office.ceremony.share_handover import common_folders, unclaimed_share_files
@@ -31,11 +30,12 @@ from evote.office.setup.candidate_lists import drawing_tables
 from evote.office.setup.checklist import candidate_warnings
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.office.setup.folder import roll_commitments
+from evote.office.status_and_next_step import Agenda
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.plurals import ballots_in_words, voters_in_words
 from evote.record.keys import KeyRecord, TrusteeRecord
-from evote.record.quorum import names_at
+from evote.record.quorum_text import names_at
 from evote.wizard.dealing import current_keys, deal_guided, hand_over_guided, remind_of_handover
 from evote.wizard.dkg_steps import show_key_fingerprint
 from evote.wizard.lots import run_drawings

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.ceremony_folder import is_key_dealt, read_keys
-from evote.documents.bureau_text import describe_member
+from evote.documents.bureau_members_text import describe_member
 from evote.errors import EvoteError
 from evote.manifest import Draft, Member
 from evote.office.ceremony.dealing import verify_trustee_code

@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.documents.bureau_text import describe_member
+from evote.documents.bureau_members_text import describe_member
 from evote.errors import StateError
 from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
 from evote.keys.dkg.participant import DkgParticipant

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.ceremony_folder import SENT_FILE, ceremony_folder, is_key_dealt
-from evote.board.draft_file import DRAFT_FILE, read_draft
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost
 from evote.errors import ParameterError, ProtocolError, StateError

@@ -11,7 +11,7 @@ from pathlib import Path
 from evote.manifest import Drawing, Election
 from evote.manifest.lots import announcements_digest, tidy_name
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.lots.shared_order import copy_drawn_order, drawings_to_hold
+from evote.office.lots.same_order_across_contests import copy_drawn_order, drawings_to_hold
 from evote.office.setup.candidate_lists import apply_drawing
 from evote.phrases import Phrase
 from evote.verify.lot_drawing_summary import drawing_title, list_names

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.manifest import Drawing, DrawingSubject, Election
 from evote.manifest.lots import tidy_name

@@ -8,8 +8,8 @@ from contextlib import AbstractContextManager, nullcontext
 from pathlib import Path
 from typing import Final, LiteralString
 
-from evote.encoding.characters import is_visible
-from evote.encoding.text import strip_invisible_marks
+from evote.encoding.allowed_characters import is_visible
+from evote.encoding.text_decoding import strip_invisible_marks
 from evote.errors import EvoteError
 from evote.languages import describe_error
 from evote.phrases import Phrase, printable

@@ -10,10 +10,10 @@ from typing import Final
 
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
-from evote.documents.bureau_text import describe_members
+from evote.documents.bureau_members_text import describe_members
 from evote.errors import StateError
 from evote.languages import translate
-from evote.office.ceremony.share_statements import read_destructions
+from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.pipeline import Outcome
 from evote.office.count.remarks import Remarks
 from evote.office.count.ties import open_ties, tie_subjects

@@ -8,12 +8,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Final, NoReturn
 
-from evote.documents.bureau_text import describe_bureau
+from evote.documents.bureau_members_text import describe_bureau
 from evote.errors import EvoteError
 from evote.manifest.model import Election
 from evote.notices import collect_notices, leave_alone
-from evote.office.agenda import Agenda
 from evote.office.office import Office
+from evote.office.status_and_next_step import Agenda
 from evote.phrases import Phrase
 from evote.wizard.prompts import MenuEntry, choose, show_failure, tell, tell_in_terminal
 from evote.wizard.ui import GoBack, current_ui

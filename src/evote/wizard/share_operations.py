@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from evote.documents.bureau_text import describe_member
+from evote.documents.bureau_members_text import describe_member
 from evote.errors import ParameterError, StateError
 from evote.manifest import Election
 from evote.office.ceremony.share_files import read_share_file

@@ -8,13 +8,13 @@ from functools import partial
 from pathlib import Path
 
 from evote.board.pending_acts import MINUTES, ActsFolder
-from evote.documents.bureau_text import describe_member
+from evote.documents.bureau_members_text import describe_member
 from evote.errors import StateError
 from evote.office.count.remarks import Remarks
 from evote.office.trustee import Proposal
 from evote.phrases import Phrase
 from evote.record.keys import TrusteeRecord
-from evote.record.quorum import advances_quorum
+from evote.record.quorum_text import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose_entry, tell
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry

@@ -11,10 +11,10 @@ from functools import partial
 from pathlib import Path
 
 from evote.board.ceremony_folder import SENT_FILE, ceremony_folder, is_key_dealt, read_keys
-from evote.board.draft_file import read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.documents.bureau_text import describe_member
+from evote.documents.bureau_members_text import describe_member
 from evote.errors import StateError
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
@@ -28,7 +28,7 @@ from evote.office.trustee import (
     read_verified_closing,
 )
 from evote.phrases import Phrase, printable
-from evote.protocol.sums import VerifiedClosing
+from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import paths
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord, TrusteeRecord

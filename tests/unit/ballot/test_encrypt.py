@@ -11,7 +11,7 @@ from evote.crypto.fixed_base import plain_power
 from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError
 from evote.record.ballot import Ballot, Slot
-from evote.record.reference import Receipt, short_code, sign_reference
+from evote.record.ballot_reference import Receipt, short_code, sign_reference
 from support.simulator import CLOSES, OPENS, World, audit_ballots, contest, draft, sealed_manifest
 
 SLOT = Slot("one", "x", "one-x", 2)

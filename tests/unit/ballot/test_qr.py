@@ -14,7 +14,7 @@ from PIL import Image
 
 from evote.ballot.qr import draw_qr, qr_png, qr_svg, reference_url, verify_qr_options, verify_site_host
 from evote.errors import ParameterError, StateError
-from evote.record.reference import Reference
+from evote.record.ballot_reference import Reference
 
 REFERENCE = Reference(b"keyi", b"election", 1, bytes(range(32)), 1_718_180_400, bytes(range(100, 164)))
 HOST = "vote.example.org"

@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 from evote.board.pending_acts import CLOSE, MINUTES, ActsFolder
-from evote.record.acts import (
+from evote.record.signed_acts import (
     BallotsHead,
     Closing,
     ContestMinutes,

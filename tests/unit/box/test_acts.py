@@ -22,7 +22,7 @@ from evote.errors import EvoteError, NotOpen, StateError, StorageError
 from evote.office.setup import folder
 from evote.office.setup.sealing import seal_election
 from evote.record import paths
-from evote.record.acts import Closing, Opening
+from evote.record.signed_acts import Closing, Opening
 from evote.verify import audit_record
 from evote.verify.signed_acts import verify_opening_act
 from support.forgery import refused

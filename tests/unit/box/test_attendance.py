@@ -16,8 +16,8 @@ from evote.box.context import BoxContext
 from evote.errors import EvoteError, NotEligible, ParameterError, StateError, VerificationError
 from evote.office.setup import folder
 from evote.office.setup.roll_import import parse_roll
-from evote.record.acts import Closing
 from evote.record.attendance import read_attendance_list
+from evote.record.signed_acts import Closing
 from evote.verify.claims.attendance import (
     read_closing,
     verify_attendance,

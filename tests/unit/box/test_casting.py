@@ -15,7 +15,7 @@ from evote.board.operations_journal import Journal
 from evote.box import BallotBox, Phase, casting
 from evote.box.casting import floor_to_minute
 from evote.box.rollback_detection import HighWaterMark
-from evote.box.stores.sealed_ballots import SealedBallots
+from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.errors import (
     AlreadyVoted,
     CouldNotCheck,
@@ -28,7 +28,7 @@ from evote.errors import (
     StorageError,
     WrongFile,
 )
-from evote.protocol.ballots import square_digest
+from evote.protocol.ballot_verification import square_digest
 from evote.record.ballot import Ballot
 from support.forgery import refused
 from support.honest_server import put

@@ -19,12 +19,12 @@ from evote.box import BallotBox
 from evote.box.alerts import Alert, AlertKind
 from evote.box.context import BoxContext
 from evote.box.integrity import _check_machine, check_integrity
+from evote.box.stores.ballot_sealing_key import mark_spare
 from evote.box.stores.interfaces import PublishedBallot
-from evote.box.stores.slot_key import mark_spare
 from evote.cli import main
 from evote.errors import CouldNotCheck, InvalidBallot, StateError
 from evote.manifest import Witness as Named
-from evote.protocol.ballots import square_digest
+from evote.protocol.ballot_verification import square_digest
 from support.honest_server import copy, enter, open_office, two_contests
 from support.honest_server import encrypt as encrypt_vote
 from support.local_web import LocalWeb

@@ -14,7 +14,7 @@ from evote.errors import StateError
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.office.count.share_usage import FileShareUsageLog
+from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.record.amendments import ResumeChange, SuspendChange
 from evote.verify import verify_closing
 from support.simulator import LAWFUL, dealt

@@ -15,8 +15,8 @@ import pytest
 from evote.box import BallotBox, locks
 from evote.box.casting import floor_to_minute
 from evote.box.stores import sql_register
-from evote.box.stores.sealed_ballots import SealedBallots
-from evote.box.stores.slot_key import SlotKey
+from evote.box.stores.ballot_sealing_key import SlotKey
+from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
 from support.small_election import FIRST, World, encrypt

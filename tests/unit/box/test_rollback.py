@@ -97,7 +97,7 @@ def test_vote_does_not_open_if_software_differs_from_seal(world_of, sealed, monk
     world = world_of(sealed)
     box = world.enter()
     monkeypatch.setattr(
-        "evote.box.consistency.software", lambda: box.public.manifest.software.replace(release="other")
+        "evote.box.store_consistency.software", lambda: box.public.manifest.software.replace(release="other")
     )
     with pytest.raises(StateError) as caught:
         box.open_vote()

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from evote.box.stores.ballot_sealing_key import SlotKeyFiles
 from evote.box.stores.connect import connect, sqlite_url
+from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.interfaces import BoxState, SealedBallot
-from evote.box.stores.sealed_ballots import SealedBallots
-from evote.box.stores.slot_key import SlotKeyFiles
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
 from evote.record.checkpoint import Checkpoint

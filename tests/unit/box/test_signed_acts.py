@@ -18,8 +18,8 @@ from evote.office.act_withdrawal import withdraw_act
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.setup.sealing import seal_election
 from evote.record import paths
-from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import HoursChange, SoftwareChange, SuspendChange
+from evote.record.signed_acts import Closing, Opening, Seal
 from evote.verify import audit_record, verify_closing
 from support.forgery import refused
 from support.simulator import LAWFUL

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from evote.box.stores.ballot_sealing_key import SPARE_MARK, SlotKey, SlotKeyFiles, mark_spare
 from evote.box.stores.interfaces import SealedHead
-from evote.box.stores.slot_key import SPARE_MARK, SlotKey, SlotKeyFiles, mark_spare
 from evote.errors import StateError, StorageError
 
 KEY = SlotKey(bytes(range(32)))

@@ -24,10 +24,10 @@ from evote.box.stores.connect import (
     save_locations,
     sqlite_url,
 )
-from evote.box.stores.locations import StoreLocations
+from evote.box.stores.database_locations import StoreLocations
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
-from evote.box.stores.sqlite_file import create_private_file
+from evote.box.stores.sqlite_replacement_check import create_private_file
 from evote.errors import ParameterError, StorageError
 from evote.office.setup import folder
 from evote.testing import BoxStoreSuite, RegisterStoreSuite

@@ -14,7 +14,7 @@ from phe.paillier import EncryptedNumber, PaillierPublicKey
 
 import evote
 from evote.crypto import fixed_base
-from evote.crypto.ciphertext_group import delta, verification_base
+from evote.crypto.fiat_shamir_transcript import challenge, framed_digest, hash_to_unit
 from evote.crypto.fixed_base import FixedBase, SquareChain, base_table, chain_power, plain_power
 from evote.crypto.integers import (
     decode_number,
@@ -34,9 +34,9 @@ from evote.crypto.integers import (
 from evote.crypto.modular_multiplication import PlainResidues, SquareResidues
 from evote.crypto.multi_exponentiation import multi_power, plan_product
 from evote.crypto.paillier import decrypt_integer, encrypt_integer
+from evote.crypto.paillier_public_key import delta, verification_base
 from evote.crypto.primes import safe_prime_pair, small_primes
 from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
-from evote.crypto.transcript import challenge, framed_digest, hash_to_unit
 from evote.errors import EncodingError, ParameterError
 from evote.params import parameter_set
 from support.toy_keys import TOY, factored_key

@@ -17,11 +17,11 @@ from PIL import Image
 
 from evote.documents.contest_minutes import contest_chapter
 from evote.documents.formatting import LocaleFormatter
-from evote.documents.layout_data import compose
 from evote.documents.minutes import minutes_printout
 from evote.documents.pdf import render_pdf, render_png
-from evote.documents.record_data import RecordContents
+from evote.documents.record_reader import RecordContents
 from evote.documents.render import css_text, render_html
+from evote.documents.template_context import compose
 from evote.errors import StateError
 from evote.languages import zone_by_name
 from evote.verify.report import Finding

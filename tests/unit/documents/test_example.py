@@ -9,9 +9,9 @@ from pathlib import Path
 from PIL import Image
 
 from evote.documents.formatting import LocaleFormatter
-from evote.documents.layout_data import compose
 from evote.documents.minutes import minutes_printout
 from evote.documents.render import render_html
+from evote.documents.template_context import compose
 from evote.languages import DEFAULT_ZONE, zone_by_name
 from support import sample_results
 

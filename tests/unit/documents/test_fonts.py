@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 import typst
 
-from evote.documents.fonts import missing_fonts, missing_packages, printed_texts
+from evote.documents.missing_font_check import missing_fonts, missing_packages, printed_texts
 from evote.manifest import Contest
 
 

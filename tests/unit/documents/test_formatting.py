@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.documents.blocks import Approximation, DateTime, Fingerprint, Fraction, Ratio, TimeRange
+from evote.documents.building_blocks import Approximation, DateTime, Fingerprint, Fraction, Ratio, TimeRange
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.labels import CHANGES, DECISIONS, DESTRUCTIONS, MACHINES, METHOD_NAMES, OPERATIONS, ROLES
 from evote.errors import ParameterError

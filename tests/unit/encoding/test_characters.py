@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.encoding.characters import HIDDEN, SPACES
+from evote.encoding.allowed_characters import HIDDEN, SPACES
 from evote.manifest.key_policy import Member, _person
 from support.second_verifier import SECOND
 

@@ -15,9 +15,9 @@ from evote.encoding import Document, canonical_json, streaming
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
 from evote.manifest.templates import small_list_election
-from evote.record.acts import Closing, End
 from evote.record.amendments import Amendment
 from evote.record.minutes import Minutes
+from evote.record.signed_acts import Closing, End
 from records.memory_bombs import FILES
 from support.second_verifier import SECOND
 

@@ -8,11 +8,11 @@ import itertools
 
 import pytest
 
-from evote.crypto.ciphertext_group import verification_base
+from evote.crypto.fiat_shamir_transcript import hash_to_unit
 from evote.crypto.integers import mpz, power, product
+from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
-from evote.crypto.transcript import hash_to_unit
 from evote.encoding import encode_base64url
 from evote.errors import (
     EvoteError,
@@ -24,8 +24,8 @@ from evote.errors import (
 from evote.keys.drill import finish_drill, make_drill_shares
 from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
 from evote.proofs.decryption import compute_decryption_share
-from evote.protocol.drill import verify_drill
-from evote.protocol.keys import verify_key_record
+from evote.protocol.drill_verification import verify_drill
+from evote.protocol.key_verification import verify_key_record
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import Drill, KeyRecord
 from support.simulator import PLAN, dealt

@@ -22,7 +22,7 @@ from click.testing import CliRunner
 from evote.cli import main
 from evote.cli.terminal.console import format_time
 from evote.cli.terminal.i18n import command_language
-from evote.documents.blocks import DateTime
+from evote.documents.building_blocks import DateTime
 from evote.documents.formatting import LocaleFormatter
 from evote.languages import display_zone
 from support.waiting import DEADLINE

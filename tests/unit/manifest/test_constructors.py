@@ -9,8 +9,8 @@ import pytest
 
 from evote import Choice, Draft, KeyPolicy, ParameterError
 from evote.manifest import Question, QuestionContest, Timetable, verify_election
-from evote.manifest.draft_completion import complete_draft
-from evote.manifest.motions import motion_answers
+from evote.manifest.implied_rules import complete_draft
+from evote.manifest.motion_answer_recognition import motion_answers
 
 
 def draft_of(*questions: Question) -> Draft:

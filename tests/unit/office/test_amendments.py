@@ -14,8 +14,8 @@ from evote.manifest import Software
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.amendments import apply_amendment, propose_change, propose_reference_key
 from evote.record import paths
-from evote.record.acts import Closing
 from evote.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.signed_acts import Closing
 from evote.storage import copy_files
 from evote.storage.files import exists, remove_tree
 from evote.verify import audit_record
@@ -319,7 +319,7 @@ def test_software_amendment_clears_software_changed_alert(world, monkeypatch) ->
 def test_vote_opens_with_changed_software_only_after_amendment(world_of, sealed, monkeypatch) -> None:
     world = world_of(sealed)
     other = Software.make(name="evote", release="next", digest=b"t" * 32)
-    monkeypatch.setattr("evote.box.consistency.software", lambda: other)
+    monkeypatch.setattr("evote.box.store_consistency.software", lambda: other)
     with refused(StateError, "ACT-2"):
         world.enter().open_vote()
     amend(world, SoftwareChange.make(software=other))

@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 
 from evote.board.ceremony_folder import read_keys
-from evote.board.draft_file import read_draft, write_draft
+from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.errors import StateError, VerificationError
 from evote.manifest import Contest
 from evote.office.setup import folder as setup
 from evote.office.setup.checklist import check_set_up
 from evote.office.setup.folder import create_from_rehearsal
 from evote.office.setup.sealing import seal_election
-from evote.protocol.keys import verify_key_record
+from evote.protocol.key_verification import verify_key_record
 from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import exists, write_durably
 from support.honest_server import copy_into_memory, set_up

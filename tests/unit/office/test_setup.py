@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.ceremony_folder import ceremony_folder
-from evote.board.draft_file import read_draft, write_draft
+from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.box import Phase
 from evote.box.service_keys import create_service_keys, load_service_keys
 from evote.box.stores.interfaces import PublishedBallot

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote import Office, StateError
-from evote.box import consistency
+from evote.box import store_consistency
 from evote.software import software
 from support.small_election import World
 
@@ -29,7 +29,7 @@ def test_amendment_in_signed_rehearsal_requires_bureau_signatures(world: World) 
 def test_opening_with_changed_software_suggests_amend_command(
     sealed: Path, world_of: Callable[[Path], World], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(consistency, "software", lambda: software().replace(digest=bytes(32)))
+    monkeypatch.setattr(store_consistency, "software", lambda: software().replace(digest=bytes(32)))
     with pytest.raises(StateError, match="evote amend software") as caught:
         world_of(sealed).enter().open_vote()
     assert caught.value.check == "ACT-2"

@@ -10,12 +10,12 @@ from functools import lru_cache
 import gmpy2
 import pytest
 
-from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.integers import is_prime, jacobi, mpz
+from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
 from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES
-from evote.proofs import modulus
-from evote.proofs.modulus import prove_modulus, verify_modulus
+from evote.proofs import modulus_certificate
+from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
 from support.toy_keys import TOY, factored_key
 
 SOURCE = random.Random(22)  # moduli of tests are no secrets
@@ -93,14 +93,14 @@ def best_certificate(key: PublicKey, *primes: mpz) -> ModulusCertificate:
     for one in primes:
         order *= one - 1
     roots = []
-    for y in modulus.root_challenges(key):
+    for y in modulus_certificate.root_challenges(key):
         common = gmpy2.gcd(key.n, order)
         exponent = (
             gmpy2.invert(key.n // common, order // common) if common > 1 else gmpy2.invert(key.n, order)
         )
         roots.append(gmpy2.powmod(y, exponent, key.n))
     squares = []
-    for y in modulus.square_challenges(key):
+    for y in modulus_certificate.square_challenges(key):
         found = None
         for value in (y, key.n - y):
             residues = []
@@ -192,7 +192,7 @@ def test_a23_modulus_with_square_factor_is_rejected() -> None:
     order = p * (p - 1) * (q - 1)
     assert gmpy2.gcd(key.n, order) == p
     exponent = gmpy2.invert(key.n // p, order // p)
-    roots = tuple(gmpy2.powmod(y, exponent, key.n) for y in modulus.root_challenges(key))
+    roots = tuple(gmpy2.powmod(y, exponent, key.n) for y in modulus_certificate.root_challenges(key))
     refused(key, ModulusCertificate(roots, (mpz(1),) * MOD_SQUARES), "MOD-7")
 
 
@@ -212,7 +212,7 @@ def test_a24_incomplete_or_altered_modulus_certificate_is_rejected(field: str) -
 
 def test_a24_modulus_certificate_challenges_are_distinct() -> None:
     key = factored_key()[0]
-    derived = [*modulus.root_challenges(key), *modulus.square_challenges(key)]
+    derived = [*modulus_certificate.root_challenges(key), *modulus_certificate.square_challenges(key)]
     assert len(set(derived)) == MOD_ROOTS + MOD_SQUARES == 136
-    assert all(jacobi(y, key.n) == 1 for y in modulus.square_challenges(key))
-    assert set(derived).isdisjoint(modulus.root_challenges(factored_key(1)[0]))
+    assert all(jacobi(y, key.n) == 1 for y in modulus_certificate.square_challenges(key))
+    assert set(derived).isdisjoint(modulus_certificate.root_challenges(factored_key(1)[0]))

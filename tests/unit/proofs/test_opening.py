@@ -11,13 +11,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import plain_power
 from evote.crypto.integers import is_prime, mpz, power, random_below, random_bits
 from evote.crypto.paillier import decrypt_integer
+from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof
-from evote.proofs.opening import OpeningStatement, decode_counts, open_with_root, verify_opening
-from evote.proofs.selection import SelectionProof, encrypt_option, selection_challenge, verify_selection
+from evote.proofs.ballot_validity import SelectionProof, encrypt_option, selection_challenge, verify_selection
+from evote.proofs.sum_opening import OpeningStatement, decode_counts, open_with_root, verify_opening
 from support.toy_keys import BITS, OPTIONS, TOY, factored_key, statement_of
 
 

@@ -10,12 +10,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from evote.crypto.fiat_shamir_transcript import challenge
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import mpz, power, random_bits
-from evote.crypto.transcript import challenge
 from evote.errors import InvalidProof, ParameterError
-from evote.proofs import selection
-from evote.proofs.selection import (
+from evote.proofs import ballot_validity
+from evote.proofs.ballot_validity import (
     SelectionProof,
     SelectionWitness,
     encrypt_option,
@@ -151,7 +151,7 @@ def test_a05_selection_challenge_binds_option_count_and_ciphertext() -> None:
 def test_a05_selection_challenge_hashes_every_transcript_item(monkeypatch) -> None:
     """A verifier that hashes one item less refuses honest proofs: each item is really hashed."""
     statement, proof = prove(factored_key()[0], 0)
-    honest = selection.challenge
+    honest = ballot_validity.challenge
     seen: list[int] = []
 
     def counting(domain, items):
@@ -159,12 +159,12 @@ def test_a05_selection_challenge_hashes_every_transcript_item(monkeypatch) -> No
         seen.append(len(items))
         return honest(domain, items)
 
-    monkeypatch.setattr(selection, "challenge", counting)
+    monkeypatch.setattr(ballot_validity, "challenge", counting)
     verify_selection(statement, proof)
     assert seen == [8 + OPTIONS]
     for dropped in range(8 + OPTIONS):
         monkeypatch.setattr(
-            selection,
+            ballot_validity,
             "challenge",
             lambda domain, items, dropped=dropped: honest(
                 domain, [item for place, item in enumerate(items) if place != dropped]
@@ -192,7 +192,7 @@ def test_a05_weak_fiat_shamir_forgery_is_rejected(monkeypatch) -> None:
     statement = statement_of(key, encrypt_option(key, plaintext, mpz(5), powers), options=2)
     forged = SelectionProof(commitments, (mpz(0), e), (masks[0], masks[1] + 5 * e))
     with monkeypatch.context() as patch:
-        patch.setattr(selection, "selection_challenge", weak_challenge)
+        patch.setattr(ballot_validity, "selection_challenge", weak_challenge)
         verify_selection(statement, forged)
     refused(statement, forged, "SEL-3")
 
@@ -237,12 +237,12 @@ def test_a44_selection_proof_forged_with_oversized_challenge_is_rejected() -> No
     statement = statement_of(key, encrypt_option(key, mpz(3), nonce, powers))
     masks = [random_bits(TOY.response_bits) for _ in range(OPTIONS)]
     commitments = tuple(powers(mask) for mask in masks)
-    total = selection.selection_challenge(statement, commitments)
+    total = ballot_validity.selection_challenge(statement, commitments)
     inverse = power(key.n, mpz(-1), mpz(1) << 256)
     challenges = (key.n * (total * inverse % (mpz(1) << 256)), *[mpz(0)] * (OPTIONS - 1))
     responses = (masks[0] + challenges[0] * nonce, *masks[1:])
     forged = SelectionProof(commitments, challenges, responses)
-    selection._verify_equations((statement, forged))
+    ballot_validity._verify_equations((statement, forged))
     assert sum(challenges) % (mpz(1) << 256) == total
     refused(statement, forged, "SEL-2")
 
@@ -334,9 +334,9 @@ def test_a30_equations_off_by_minus_one_are_accepted_alone_and_in_every_batch(
         return key.square - commitments[0], *commitments[1:]
 
     with monkeypatch.context() as prover:
-        honest = selection.selection_challenge
+        honest = ballot_validity.selection_challenge
         prover.setattr(
-            selection, "selection_challenge", lambda statement, a: honest(statement, negate_first(a))
+            ballot_validity, "selection_challenge", lambda statement, a: honest(statement, negate_first(a))
         )
         made = [prove(key, option % OPTIONS) for option in range(negated)]
     items = [
@@ -348,5 +348,5 @@ def test_a30_equations_off_by_minus_one_are_accepted_alone_and_in_every_batch(
         assert power(key.base, z, key.square) == key.square - right
         verify_selection(statement, proof)
     for exponent in (mpz(2), mpz(3)):  # the factors -1 cancel under even exponents, or in pairs
-        assert selection._batch_holds(items, lambda _, exponent=exponent: exponent)
+        assert ballot_validity._batch_holds(items, lambda _, exponent=exponent: exponent)
     assert find_invalid_selections(items) == {}

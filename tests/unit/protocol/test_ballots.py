@@ -7,7 +7,7 @@ import json
 import pytest
 
 from evote.encoding import canonical_json
-from evote.protocol import ballots
+from evote.protocol import ballot_verification as ballots
 from evote.record.ballot import Ballot
 from evote.verify.log_audit import DuplicateFinder
 from support.simulator import World, audit_ballots, contest, draft, in_memory, sealed_manifest

@@ -7,7 +7,7 @@ import pytest
 
 from evote.errors import EncodingError, InvalidProof, TallyMismatch, VerificationError
 from evote.manifest import Drawing, verify_drawing
-from evote.protocol.sums import share_item, verify_counters, verify_result
+from evote.protocol.sum_verification import share_item, verify_counters, verify_result
 from evote.record import paths
 from evote.record.tally import DecryptionShare, QuestionsRecord, Result
 from evote.verify import verify_closing

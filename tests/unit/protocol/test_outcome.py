@@ -10,7 +10,7 @@ import pytest
 
 from evote.errors import StateError, TallyMismatch, VerificationError
 from evote.manifest import Contest, Drawing, Partner, drawn_by_hand
-from evote.protocol.outcome import tie_subject
+from evote.protocol.outcome_derivation import tie_subject
 from evote.record.tally import SeatsRecord
 from support.forgery import refused
 from support.list_seats import derive_seats, tied_lists

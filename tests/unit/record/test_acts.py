@@ -5,9 +5,11 @@ from __future__ import annotations
 
 import pytest
 
-from evote.crypto.transcript import framed_digest
+from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.errors import EncodingError
-from evote.record.acts import (
+from evote.record.keys import ProvenShare
+from evote.record.signatures import ActSignature, TrusteeSignature
+from evote.record.signed_acts import (
     HOUR,
     MAX_CELLS,
     BallotsHead,
@@ -22,8 +24,6 @@ from evote.record.acts import (
     TurnoutCell,
     UnitMarks,
 )
-from evote.record.keys import ProvenShare
-from evote.record.signatures import ActSignature, TrusteeSignature
 from evote.record.tally import DecryptionShare, Result, Sum
 from support.forgery import refused
 

@@ -10,7 +10,7 @@ import pytest
 from evote.encoding import canonical_json
 from evote.errors import EncodingError, VerificationError
 from evote.params import MAX_OPTIONS
-from evote.proofs.selection import verify_selection
+from evote.proofs.ballot_validity import verify_selection
 from evote.record.ballot import Ballot, BallotProof, proof_bytes
 from evote.record.election import PublicElection
 from support.forgery import opened, refused, written

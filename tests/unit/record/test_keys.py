@@ -7,11 +7,11 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.ciphertext_group import delta, verification_base
 from evote.crypto.integers import mpz, power
+from evote.crypto.paillier_public_key import delta, verification_base
 from evote.errors import EncodingError, ParameterError
 from evote.proofs.decryption import verify_decryption
-from evote.protocol.drill import drill_contexts, drill_items, drill_seed, required_quorums
+from evote.protocol.drill_verification import drill_contexts, drill_items, drill_seed, required_quorums
 from evote.record.key_share import KeyShare, KeyShareSecret, prove_share
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord, ProvenShare
 from support.forgery import refused

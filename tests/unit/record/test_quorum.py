@@ -6,7 +6,7 @@ from __future__ import annotations
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.templates import bureau_policy
 from evote.record.keys import KeyRecord
-from evote.record.quorum import describe_need, describe_replacements
+from evote.record.quorum_text import describe_need, describe_replacements
 from support.simulator import dealt
 
 

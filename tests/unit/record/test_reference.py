@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from evote.errors import EncodingError, InvalidSignature, ParameterError, VerificationError
-from evote.record.reference import (
+from evote.record.ballot_reference import (
     Reference,
     is_incomplete,
     parse_code,

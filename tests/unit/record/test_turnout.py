@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.record.acts import HOUR, MAX_CELLS, merge_hours, turnout_span
+from evote.record.signed_acts import HOUR, MAX_CELLS, merge_hours, turnout_span
 
 NINE = 1_718_089_200
 

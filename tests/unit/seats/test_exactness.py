@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 import evote.seats
-from evote.protocol import outcome
+from evote.protocol import outcome_derivation
 from evote.seats import METHODS, ListTally, allocate_seats, votes_of_unions
 
-SOURCES = [*sorted(Path(evote.seats.__file__).parent.glob("*.py")), Path(outcome.__file__)]
+SOURCES = [*sorted(Path(evote.seats.__file__).parent.glob("*.py")), Path(outcome_derivation.__file__)]
 
 
 @pytest.mark.parametrize("path", SOURCES, ids=lambda path: path.name)

@@ -13,13 +13,13 @@ import pytest
 from evote.documents.formatting import rounded_percent
 from evote.errors import ParameterError
 from evote.manifest import MostVotesRule, Option, Partner, Threshold
-from evote.manifest.ballot_plan import QuestionCount
+from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.questions import HALF, NOTHING
-from evote.protocol.outcome import counting_order, derive_outcome
-from evote.protocol.sums import ContestCount
+from evote.protocol.outcome_derivation import counting_order, derive_outcome
+from evote.protocol.sum_verification import ContestCount
+from evote.seats.elected_candidates import double_mandates, elected_places, passed_over_places
 from evote.seats.majority import majority_of, motion_result
-from evote.seats.mandates import double_mandates, elected_places, passed_over_places
-from evote.seats.unions import union_audience
+from evote.seats.union_votes import union_audience
 from evote.verify.report_notes import outdated_rule_notes
 from support.forgery import refused
 from support.questions import contest, named, question

@@ -14,10 +14,10 @@ from types import SimpleNamespace
 import pytest
 
 from evote.manifest import SeatsRule
-from evote.manifest.ballot_plan import QuestionCount
+from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.questions import HALF
-from evote.protocol.outcome import derive_outcome
-from evote.protocol.sums import ContestCount
+from evote.protocol.outcome_derivation import derive_outcome
+from evote.protocol.sum_verification import ContestCount
 from support.questions import contest, question
 
 ELECTION = SimpleNamespace(id=bytes(32), manifest=SimpleNamespace(origin="example.org/council", version=2))

@@ -6,8 +6,8 @@ import itertools
 import pytest
 
 from evote.errors import ParameterError, ProtocolError, StateError
-from evote.office.count.share_usage import FileShareUsageLog
-from evote.protocol.sums import verify_result
+from evote.office.count.share_usage_log import FileShareUsageLog
+from evote.protocol.sum_verification import verify_result
 from evote.record.tally import DecryptionShare
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import StateError
-from evote.office.count.share_usage import FileShareUsageLog
-from evote.protocol.sums import find_invalid_shares
+from evote.office.count.share_usage_log import FileShareUsageLog
+from evote.protocol.sum_verification import find_invalid_shares
 from evote.record.amendments import Amendment, HoursChange
 from evote.record.election import PublicElection
 from evote.tally.decrypt import decrypt_sums

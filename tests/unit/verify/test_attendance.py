@@ -14,9 +14,9 @@ from hypothesis import strategies as st
 from evote.crypto.merkle import root_of
 from evote.errors import VerificationError
 from evote.manifest import count_weights
-from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.record.roll import voter_salt
+from evote.record.signed_acts import Closing
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list, verify_roll
 from support.sealed_roll import SALT, crowd, held, line, marked, seal
 from support.simulator import OPENS

@@ -9,8 +9,8 @@ from evote.board import Kind
 from evote.errors import CouldNotCheck, VerificationError
 from evote.protocol.unit_tally import UnitTally
 from evote.record import paths
-from evote.record.acts import Closing, Opening
 from evote.record.amendments import HoursChange
+from evote.record.signed_acts import Closing, Opening
 from evote.storage.files import (
     write_durably,
 )

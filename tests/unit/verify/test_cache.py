@@ -20,8 +20,8 @@ from evote.board import Kind
 from evote.encoding import canonical_json
 from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError
 from evote.record import paths
-from evote.record.acts import Closing
 from evote.record.keys import Drill
+from evote.record.signed_acts import Closing
 from evote.verify import (
     Engine,
     VerificationCache,

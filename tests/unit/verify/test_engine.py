@@ -20,7 +20,7 @@ import pytest
 from evote.board import Kind
 from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.errors import InvalidProof
-from evote.proofs.selection import verify_selection
+from evote.proofs.ballot_validity import verify_selection
 from evote.record.ballot import Ballot
 from evote.verify import Engine, VerifyOptions, audit_record
 from evote.verify.parallel.engine import BundlePart, LogPart, PartQueue, read_election, verify_part

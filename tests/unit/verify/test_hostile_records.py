@@ -8,7 +8,7 @@ import pytest
 from evote.board import Checkpoint, Kind
 from evote.errors import VerificationError
 from evote.record import paths
-from evote.record.acts import Closing
+from evote.record.signed_acts import Closing
 from evote.storage.files import (
     remove_file,
 )

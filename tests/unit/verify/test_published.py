@@ -10,12 +10,12 @@ import pytest
 from evote.board.ballot_lookup import find_code_in
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, VerificationError
-from evote.office.ceremony.share_statements import sign_destruction_statement
+from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
 from evote.record import paths
-from evote.record.acts import Closing, End, MinutesAct
+from evote.record.ballot_reference import short_code
 from evote.record.key_share import sign_statement, verify_statement
-from evote.record.reference import short_code
 from evote.record.signatures import ActSignature, TrusteeSignature, verify_signed_act
+from evote.record.signed_acts import Closing, End, MinutesAct
 from evote.record.tally import Sum
 from evote.storage.files import (
     move,
@@ -24,7 +24,7 @@ from evote.storage.files import (
 )
 from evote.verify import audit_record
 from evote.verify.report import Report, Step
-from evote.verify.tally_files import audit_destructions, audit_end, audit_shares, verify_minutes_act
+from evote.verify.tally_checks import audit_destructions, audit_end, audit_shares, verify_minutes_act
 from records.honest import witnessed
 from support.simulator import CLOSES, LAWFUL, World, in_memory, read_bytes, small_world
 

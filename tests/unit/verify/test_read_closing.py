@@ -9,7 +9,7 @@ import pytest
 
 from evote.errors import EvoteError
 from evote.record import paths
-from evote.record.acts import Closing
+from evote.record.signed_acts import Closing
 from evote.storage.files import (
     remove_file,
 )

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from evote.record.acts import HOUR, ContestTurnout, TurnoutCell
+from evote.record.signed_acts import HOUR, ContestTurnout, TurnoutCell
 from evote.verify import audit_record
 from support.simulator import CLOSES, OPENS, World, contest, draft, in_memory, sealed_manifest
 

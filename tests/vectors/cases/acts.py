@@ -8,7 +8,6 @@ from dataclasses import asdict
 from typing import Any
 
 from evote.crypto.signed_notes import NoteSigner
-from evote.record.acts import ContestMinutes, MinutesAct
 from evote.record.amendments import (
     Amendment,
     HoursChange,
@@ -20,6 +19,7 @@ from evote.record.amendments import (
 from evote.record.attendance import unit_trees, write_attendance_list
 from evote.record.ballot import Slot
 from evote.record.events import Event
+from evote.record.signed_acts import ContestMinutes, MinutesAct
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, ROLL_SALT, TOY
 from vectors.cases.file import VectorFile
 from vectors.cases.seeded_random import SOURCE

@@ -20,7 +20,6 @@ from evote.crypto.signing import SigningKey
 from evote.keys.dealer import Deal, deal_keys
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import Draft, Manifest, RollCommitment, Software
-from evote.record.acts import Closing, ContestTurnout, Opening, Seal, UnitMarks, merge_hours, turnout_span
 from evote.record.attendance import AttendanceLine, unit_trees
 from evote.record.ballot import Slot
 from evote.record.election import PublicElection
@@ -28,6 +27,15 @@ from evote.record.key_share import KeyShare
 from evote.record.keys import Drill
 from evote.record.roll import voter_salt
 from evote.record.signatures import SignedAct, TrusteeSignature
+from evote.record.signed_acts import (
+    Closing,
+    ContestTurnout,
+    Opening,
+    Seal,
+    UnitMarks,
+    merge_hours,
+    turnout_span,
+)
 from vectors.cases.seeded_random import SOURCE, Recorder
 
 OPENS: Final = 1_718_089_200

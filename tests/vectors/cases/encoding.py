@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
-from evote.encoding.characters import HIDDEN, SPACES
+from evote.encoding.allowed_characters import HIDDEN, SPACES
 from vectors.cases.elections import STAGES
 from vectors.cases.file import VectorFile
 from vectors.library_outputs import text_of

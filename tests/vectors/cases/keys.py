@@ -6,14 +6,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from evote.crypto.ciphertext_group import ModulusCertificate, PublicKey
 from evote.crypto.integers import is_prime, mpz
+from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
 from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.signed_notes import NoteKey
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import drawn_by_hand
 from evote.params import parameter_set
-from evote.proofs.modulus import prove_modulus
+from evote.proofs.modulus_certificate import prove_modulus
 from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from vectors.cases import format_version_3
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, STAGES, TOY

@@ -10,7 +10,7 @@ from typing import Any
 
 from evote.crypto.fixed_base import chain_power
 from evote.crypto.integers import mpz
-from evote.proofs import selection
+from evote.proofs import ballot_validity
 from evote.record.ballot import proof_bytes
 from evote.record.tally import DecryptionShare
 from vectors.cases.elections import QUORUM, STAGES, TOY, Stage, Vote
@@ -110,15 +110,15 @@ def _proved_again(vote: Vote, sign: int) -> Any:
     copied = election.statement(
         ballot.contest, ballot.unit, ballot.weight, sign * positive.ciphertext % key.square
     )
-    honest = selection.selection_challenge  # the honest prover, under the challenge of the copy
-    selection.selection_challenge = lambda _, moves: honest(copied, moves)
-    witness = selection.SelectionWitness(
+    honest = ballot_validity.selection_challenge  # the honest prover, under the challenge of the copy
+    ballot_validity.selection_challenge = lambda _, moves: honest(copied, moves)
+    witness = ballot_validity.SelectionWitness(
         (election.manifest.contest(ballot.contest).option(vote.choice),), (nonce,)
     )
-    proof = selection.prove_selection(
+    proof = ballot_validity.prove_selection(
         positive, witness, chain_power(key), lambda bits: mpz(SOURCE.randbits(bits))
     )
-    selection.selection_challenge = honest
+    ballot_validity.selection_challenge = honest
     return plain(
         ballot.replace(ciphertext=key.ciphertext_bytes(copied.ciphertext), proof=proof_bytes(key, proof))
     )

@@ -37,7 +37,7 @@ TEMPLATES = [
                 "voting_site.asset_tags",
                 "voting_site.time_formatting",
                 "voting_site.number_tags",
-                "voting_site.title_tags",
+                "voting_site.language_filters",
             ],
             "libraries": {"desk": "voting_site.desk.view_support"},
         },

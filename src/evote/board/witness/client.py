@@ -23,7 +23,7 @@ from evote.board.witness.server import ADD_CHECKPOINT, SIZE_TYPE, Submission, ke
 from evote.board.witness.server import Witness as LocalWitness
 from evote.crypto.cosignatures import select_cosignatures
 from evote.crypto.signed_notes import MAX_NOTE_BYTES
-from evote.encoding.text import decode_text_file
+from evote.encoding.text_decoding import decode_text_file
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EvoteError, StateError
 from evote.manifest import Witness
 from evote.phrases import Joined, Phrase, printable

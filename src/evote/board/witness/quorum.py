@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from evote.board.record_folder import RecordFolder
 from evote.crypto.cosignatures import add_cosignatures, read_cosignatures, select_cosignatures
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, split_note
-from evote.encoding.text import decode_text
+from evote.encoding.text_decoding import decode_text
 from evote.errors import EncodingError, InvalidSignature, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase

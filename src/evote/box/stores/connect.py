@@ -20,8 +20,8 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from evote.box.stores import postgresql
 from evote.box.stores.database import Database
+from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
 from evote.box.stores.interfaces import BoxStore, RegisterStore
-from evote.box.stores.locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import CouldNotCheck, ParameterError

@@ -35,7 +35,7 @@ from sqlalchemy.engine import Row
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 
-from evote.box.stores import postgresql, sqlite_file
+from evote.box.stores import postgresql, sqlite_replacement_check
 from evote.errors import CouldNotCheck, StorageError, WrongFile, storage_error
 from evote.phrases import printable
 from evote.storage.files import hold_lock, is_file, make_folder
@@ -91,8 +91,8 @@ class Database:
         if self._is_postgresql:
             postgresql.configure_failover(engine)
         elif self._path is not None:
-            sqlite_file.reconnect_on_replacement(engine, self._path)
-            self._fingerprint = sqlite_file.FileFingerprint(self._path, self._lock)
+            sqlite_replacement_check.reconnect_on_replacement(engine, self._path)
+            self._fingerprint = sqlite_replacement_check.FileFingerprint(self._path, self._lock)
         event.listen(engine, "connect", self._configure)
         try:
             with self._converting_errors():
@@ -107,7 +107,7 @@ class Database:
             connection.isolation_level = None  # `transaction` issues BEGIN itself
         try:
             cursor = connection.cursor()
-            for setting in postgresql.SESSION if self._is_postgresql else sqlite_file.SESSION:
+            for setting in postgresql.SESSION if self._is_postgresql else sqlite_replacement_check.SESSION:
                 cursor.execute(setting)
             cursor.close()
             if self._is_postgresql:
@@ -147,7 +147,7 @@ class Database:
             )
         try:
             make_folder(path.parent, mode=0o700)
-            sqlite_file.create_private_file(path)
+            sqlite_replacement_check.create_private_file(path)
         except OSError as error:
             raise self._system_error(error) from None
 

@@ -11,7 +11,7 @@ import click
 
 from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.keyboard import keyboard
-from evote.encoding.text import decode_text_file
+from evote.encoding.text_decoding import decode_text_file
 from evote.errors import ParameterError
 from evote.phrases import Phrase, printable
 from evote.storage.files import read_bounded

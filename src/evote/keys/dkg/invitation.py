@@ -22,7 +22,7 @@ from evote.manifest import Election, KeyPolicy, Mode
 from evote.manifest.key_policy import verify_policy
 from evote.params import ParameterSet, parameter_set
 from evote.phrases import Phrase
-from evote.protocol.keys import are_names_distinct
+from evote.protocol.key_verification import are_names_distinct
 from evote.record.keys import Absence
 
 MIN_PARTICIPANTS, MAX_PARTICIPANTS = 3, 9

@@ -12,8 +12,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from evote.crypto.ciphertext_group import PublicKey
+from evote.crypto.fiat_shamir_transcript import challenge
 from evote.crypto.integers import inverse, is_unit, mpz, power, product, secret_power
+from evote.crypto.paillier_public_key import PublicKey
 from evote.crypto.replicated_sharing import (
     PUBLIC,
     AdditiveShares,
@@ -21,12 +22,18 @@ from evote.crypto.replicated_sharing import (
     ReplicatedShares,
     without_small_factors,
 )
-from evote.crypto.transcript import challenge
 from evote.errors import ProtocolError
+from evote.keys.dkg.broadcast_rounds import (
+    ItemBound,
+    Steps,
+    broadcast,
+    encode_numbers,
+    item_to_number,
+    sum_at,
+)
 from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import MAX_SEARCH_FACTOR, Items, RoundItems, round_limit_error
-from evote.keys.dkg.rounds import ItemBound, Steps, broadcast, encode_numbers, item_to_number, sum_at
-from evote.proofs.modulus import square_challenges
+from evote.proofs.modulus_certificate import square_challenges
 
 _MU_EXTRA_BITS: Final = 256  # bits by which mu exceeds n: the length of the challenge t
 _PSI_OFFSET_BITS: Final = 160  # psi_0 = 2^160 n keeps D above the constants that are subtracted from it

@@ -18,7 +18,7 @@ from evote.errors import InvalidSignature, ProtocolError, StateError
 from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING_ROUND, RoundItems, Transcript, encode_body, sign_message
 from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, DkgOutput, participant_steps
-from evote.protocol.keys import verify_circle, verify_key_record
+from evote.protocol.key_verification import verify_circle, verify_key_record
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import CircleRecord, KeyRecord
 

@@ -14,15 +14,15 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
 
-from evote.board.draft_file import DRAFT_FILE
+from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
 from evote.record import paths
-from evote.record.acts import Closing, Seal
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
+from evote.record.signed_acts import Closing, Seal
 from evote.storage.files import (
     entries_of,
     is_file,

@@ -18,22 +18,21 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.ceremony_folder import CEREMONY_FILES
-from evote.board.draft_file import DRAFT_FILE
 from evote.board.log_state import LOG_KEY
+from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED
 from evote.box.attendance import export_attendance
 from evote.box.context import BoxContext
-from evote.box.phase import Phase
+from evote.box.election_phase import Phase
 from evote.box.service_keys import REGISTER_KEY, load_service_key
-from evote.box.stores.locations import StoreLocations
+from evote.box.stores.database_locations import StoreLocations
 from evote.crypto.password_encryption import SealingCost, encrypt_with_key, seal
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
 from evote.record import paths
-from evote.record.acts import Closing
 from evote.record.archive import (
     ARCHIVE_README,
     CONTENTS,
@@ -45,6 +44,7 @@ from evote.record.archive import (
     SealedRoll,
 )
 from evote.record.key_share import SealedSecret
+from evote.record.signed_acts import Closing
 from evote.storage.files import (
     exists,
     is_file,

@@ -28,10 +28,16 @@ from evote.errors import (
 )
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.office.ceremony.dealing import read_circle, record_key_operation
-from evote.protocol.drill import drill_contexts, drill_seed, remember_valid, verify_drill, verify_drill_shares
+from evote.protocol.drill_verification import (
+    drill_contexts,
+    drill_seed,
+    remember_valid,
+    verify_drill,
+    verify_drill_shares,
+)
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
-from evote.record.quorum import names_at
+from evote.record.quorum_text import names_at
 from evote.storage.files import (
     is_file,
     read_document,

@@ -23,22 +23,22 @@ from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
 from evote.notices import notice
-from evote.office.ceremony.share_statements import read_destructions
+from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.decryption_shares import (
     PostedShares,
     logged_shares,
     read_posted_shares,
     verify_quorum,
 )
-from evote.office.count.log_stages import CountLog, UnwritableLog, recovered_log
+from evote.office.count.log_appends import CountLog, UnwritableLog, recovered_log
 from evote.office.count.remarks import Remarks
 from evote.office.count.ties import decide_contests
 from evote.phrases import Phrase
-from evote.protocol.minutes import MinutesContext, derive_minutes, key_holders
-from evote.protocol.sums import VerifiedClosing
+from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
+from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import paths
-from evote.record.acts import End, MinutesAct
 from evote.record.log_entry import Kind
+from evote.record.signed_acts import End, MinutesAct
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
 from evote.storage.files import checkpoint_lock, is_folder, write_durably
 from evote.storage.location import Location, LocationT_co
@@ -46,8 +46,8 @@ from evote.storage.permissions import protect
 from evote.tally.combine import open_sum, open_with_verified_shares
 from evote.verify.audit import verify_closing
 from evote.verify.log_audit import Progress
-from evote.verify.options import VerifyOptions
-from evote.verify.tally_files import committed_files, expected_minutes, verify_minutes_act
+from evote.verify.options_and_state import VerifyOptions
+from evote.verify.tally_checks import committed_files, expected_minutes, verify_minutes_act
 
 
 @dataclass(slots=True)

@@ -12,12 +12,12 @@ from typing import Final
 
 from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.encoding.characters import is_visible
-from evote.encoding.text import decode_text_file, strip_invisible_marks
+from evote.encoding.allowed_characters import is_visible
+from evote.encoding.text_decoding import decode_text_file, strip_invisible_marks
 from evote.errors import EncodingError, StateError
 from evote.phrases import printable
 from evote.record import paths
-from evote.record.acts import MinutesAct
+from evote.record.signed_acts import MinutesAct
 from evote.storage.files import (
     holds,
     is_file,

@@ -13,8 +13,8 @@ from evote.manifest import Drawing, DrawingSubject
 from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.lots.files import call_for_tie, called_tie
 from evote.phrases import Joined, Phrase
-from evote.protocol.outcome import counting_order, derive_outcome, find_ties
-from evote.protocol.sums import ContestCount
+from evote.protocol.outcome_derivation import counting_order, derive_outcome, find_ties
+from evote.protocol.sum_verification import ContestCount
 from evote.record.election import PublicElection
 from evote.record.tally import AnyOutcome
 from evote.storage.location import Location

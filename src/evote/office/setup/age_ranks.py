@@ -11,7 +11,7 @@ from datetime import date
 from itertools import count
 
 from evote.clock import Clock, system_clock
-from evote.encoding.text import name_key
+from evote.encoding.text_decoding import name_key
 from evote.manifest import Option, Question
 from evote.notices import notice
 from evote.phrases import Phrase

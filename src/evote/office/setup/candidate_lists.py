@@ -11,7 +11,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from evote.board.draft_file import read_draft, write_draft
+from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
 from evote.manifest import Draft, Drawing, DrawingSubject, Profession, Question, verify_election

@@ -11,15 +11,15 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
 from evote.board.ceremony_folder import DRILL_FILE, KEYS_FILE
-from evote.board.draft_file import odd_hours, read_draft
+from evote.board.manifest_draft_file import odd_hours, read_draft
 from evote.box import locks
 from evote.box.context import BoxContext
-from evote.box.stores.locations import StoreLocations
+from evote.box.stores.database_locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, SeatsRule, roll_digest, verify_drawn
-from evote.manifest.anonymity import FEW, ballots_to_cast, describe_small_groups, describe_turnout_risks
+from evote.manifest.anonymity_sets import FEW, ballots_to_cast, describe_small_groups, describe_turnout_risks
 from evote.manifest.candidate_checks import (
     describe_overlong_list,
     is_second_round,
@@ -27,7 +27,7 @@ from evote.manifest.candidate_checks import (
     overlong_lists,
     verify_candidates,
 )
-from evote.manifest.draft_completion import complete_draft
+from evote.manifest.implied_rules import complete_draft
 from evote.manifest.key_policy import waived_rules
 from evote.office.ceremony.dealing import read_circle, verify_same_trustees
 from evote.office.setup.first_round_winners import already_elected, verify_none_barred
@@ -42,8 +42,8 @@ from evote.office.setup.validation import (
 )
 from evote.phrases import Joined, Phrase
 from evote.plurals import ballots_in_words
-from evote.protocol.drill import required_quorums, verify_drill
-from evote.protocol.keys import verify_key_record
+from evote.protocol.drill_verification import required_quorums, verify_drill
+from evote.protocol.key_verification import verify_key_record
 from evote.record.keys import Drill, KeyRecord
 from evote.software import software
 from evote.storage.location import Location

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final, Literal
 
 from evote.encoding import Document, Part, Text
-from evote.encoding.text import name_key, plain_words
+from evote.encoding.text_decoding import name_key, plain_words
 from evote.errors import ParameterError
 from evote.manifest import Election
 from evote.manifest.candidate_checks import is_second_round

@@ -12,14 +12,14 @@ import secrets
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.box.context import BoxContext
-from evote.box.phase import Phase, log_phase, phase_of
+from evote.box.election_phase import Phase, log_phase, phase_of
 from evote.box.service_keys import create_service_keys
-from evote.box.stores.locations import StoreLocations, has_stores_file, warn_if_remote
+from evote.box.stores.database_locations import StoreLocations, has_stores_file, warn_if_remote
 from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError
 from evote.manifest import Draft, RollCommitment, verify_election

@@ -11,10 +11,10 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from evote.board.draft_file import read_draft, write_draft
+from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.clock import Clock, system_clock
-from evote.documents.fonts import missing_fonts, printed_texts
-from evote.encoding.text import name_key
+from evote.documents.missing_font_check import missing_fonts, printed_texts
+from evote.encoding.text_decoding import name_key
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
     Candidate,
@@ -35,7 +35,7 @@ from evote.manifest.candidate_checks import (
     with_options,
     without_candidates,
 )
-from evote.manifest.lists import MAX_UNION_PARTS
+from evote.manifest.candidate_lists import MAX_UNION_PARTS
 from evote.notices import notice
 from evote.office.setup.age_ranks import Ages, rank_together
 from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_editable

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from evote.encoding.text import plain_words
+from evote.encoding.text_decoding import plain_words
 from evote.errors import ParameterError
 from evote.manifest import Election
 from evote.manifest.contests import AnyContest

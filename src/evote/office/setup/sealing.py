@@ -19,10 +19,10 @@ from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box import locks
 from evote.box.context import BoxContext
-from evote.box.phase import log_phase
+from evote.box.election_phase import log_phase
 from evote.box.roll_proofs import cache_missing_trees
 from evote.box.service_keys import KEY_FILES, create_service_keys
-from evote.box.stores.locations import StoreLocations
+from evote.box.stores.database_locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.encoding import Digest, Document, Text
 from evote.errors import StateError, StorageError, storage_error
@@ -37,14 +37,14 @@ from evote.office.setup.validation import (
     verify_no_votes,
     verify_separate_database_users,
 )
-from evote.protocol.drill import verify_drill
-from evote.protocol.keys import verify_key_record
+from evote.protocol.drill_verification import verify_drill
+from evote.protocol.key_verification import verify_key_record
 from evote.protocol.sealing import ServiceKeys, make_seal
 from evote.record import paths
-from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.log_entry import LogPhase
+from evote.record.signed_acts import Seal
 from evote.storage.files import (
     exists,
     is_folder,

@@ -12,11 +12,11 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Final
 
-from evote.board.draft_file import DRAFT_FILE, read_draft
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box.context import BoxContext
-from evote.documents.record_data import read_record, verify_so_far
-from evote.encoding.text import name_key
+from evote.documents.record_reader import read_record, verify_so_far
+from evote.encoding.text_decoding import name_key
 from evote.errors import StateError
 from evote.languages import display_zone, translate
 from evote.manifest import (
@@ -47,10 +47,10 @@ from evote.office.setup.first_round_winners import (
 from evote.office.setup.folder import count_roll, create_election_folder, import_roll
 from evote.phrases import Joined, Phrase, printable
 from evote.record.tally import AnyOutcome, QuestionOutcome
-from evote.seats.mandates import double_mandates, elected_names, order_names
+from evote.seats.elected_candidates import double_mandates, elected_names, order_names
 from evote.storage.files import exists, write_durably
 from evote.storage.location import Location
-from evote.verify.options import VerifyOptions
+from evote.verify.options_and_state import VerifyOptions
 from evote.verify.parallel.cache import VerificationCache
 from evote.verify.report import no_progress, raise_first_finding
 

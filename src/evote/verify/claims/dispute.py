@@ -14,11 +14,11 @@ from evote.board.record_folder import RecordFolder, log_key
 from evote.crypto.merkle import leaf_hash
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, VerificationError
 from evote.phrases import Phrase
-from evote.proofs.selection import verify_selection
+from evote.proofs.ballot_validity import verify_selection
+from evote.record.ballot_reference import Dispute, Reference
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
-from evote.record.reference import Dispute, Reference
 
 Ruling = Literal["unfounded", "early", "altered", "forged", "undecided"]
 SENTENCES: Final[dict[Ruling, Phrase]] = {

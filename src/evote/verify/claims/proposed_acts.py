@@ -9,21 +9,21 @@ from __future__ import annotations
 from evote.errors import StateError, VerificationError
 from evote.manifest import verify_manifest
 from evote.notices import notice
-from evote.protocol.drill import verify_drill
-from evote.protocol.keys import verify_key_record
-from evote.record.acts import Closing, MinutesAct, Opening
+from evote.protocol.drill_verification import verify_drill
+from evote.protocol.key_verification import verify_key_record
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill
 from evote.record.log_entry import Kind
+from evote.record.signed_acts import Closing, MinutesAct, Opening
 from evote.storage.location import RecordSource
 from evote.verify.audit import audit_count, run_audit
 from evote.verify.dkg import verify_sealed_circle
 from evote.verify.file_inventory import verify_entries
 from evote.verify.log_audit import Progress
-from evote.verify.options import AuditState, VerifyOptions
+from evote.verify.options_and_state import AuditState, VerifyOptions
 from evote.verify.report import Report, Stage, no_progress, raise_first_finding
 from evote.verify.signed_acts import verify_closing_act, verify_opening_act, verify_seal
-from evote.verify.tally_files import verify_minutes_act
+from evote.verify.tally_checks import verify_minutes_act
 
 
 def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleRecord | None = None) -> None:

@@ -16,18 +16,18 @@ from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 from typing import Final
 
-from evote.board.ballot_bundles import open_file, read_ballots
+from evote.board.ballot_bundle_reader import open_file, read_ballots
 from evote.crypto.integers import mpz
 from evote.errors import REFUSALS, EvoteError, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Phrase
-from evote.protocol.ballots import BallotAuditor, BallotFinding
+from evote.protocol.ballot_verification import BallotAuditor, BallotFinding
 from evote.protocol.unit_tally import Tallies, UnitTally
 from evote.record import paths
-from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import TILE_WIDTH
+from evote.record.signed_acts import Seal
 from evote.software import software_digest
 from evote.storage.files import AnyDocument
 from evote.storage.location import StoragePath

@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The form for an election's opening and closing times and its time zone."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from datetime import datetime, timedelta
+from functools import cache, partial
+from typing import Any
+from zoneinfo import ZoneInfo, available_timezones
+
+from django.utils.translation import gettext as _
+
+from evote.languages import display_zone, zone_by_name
+from evote.manifest import Draft, daily_publication_times
+from voting_site.desk.form_validation import FormError, collect_errors
+from voting_site.time_formatting import time_of_day
+
+_REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
+_YEAR = 366 * 86_400
+
+
+@cache
+def zones() -> list[tuple[str, str]]:
+    """Return the time zones to choose from as pairs of key and city, sorted by city."""
+    named = (
+        (key, key.rpartition("/")[2].replace("_", " "))
+        for key in available_timezones()
+        if key.startswith(_REGIONS)
+    )
+    return [*sorted(named, key=lambda zone: zone[::-1]), ("UTC", "UTC")]
+
+
+def to_fields(draft: Draft) -> dict[str, str]:
+    """Return the values of the timetable form for a draft."""
+    found = {"zone": display_zone().key}
+    for name in ("opens", "closes"):
+        moment = datetime.fromtimestamp(getattr(draft.timetable, name), display_zone())
+        found |= {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
+    return found
+
+
+def minutes_after(typed: str, minutes: int) -> str:
+    """Format the time of day some minutes after a typed one; return an empty string if that is not a time."""
+    try:
+        hour = datetime.strptime(f"2001-01-01 {typed[:5]}", "%Y-%m-%d %H:%M").replace(tzinfo=display_zone())
+    except ValueError:
+        return ""
+    return time_of_day(hour + timedelta(minutes=minutes))
+
+
+def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
+    """Return the draft with other hours. The grace period keeps its length, and ballots are published daily."""
+    zone, old = zone_by_name(form.get("zone", "")), draft.timetable
+    opens, closes = collect_errors(
+        *(partial(_parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
+    )
+    if closes <= opens:
+        raise FormError(_("The vote must close after it opens."), "closes_day")
+    if closes <= time.time():
+        raise FormError(_("This date and time have already passed."), "closes_day")
+    if closes - opens > _YEAR:
+        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
+    if (opens, closes) == (old.opens, old.closes):
+        return draft
+    hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
+    return draft.replace(
+        timetable=hours, publication=draft.publication.replace(times=daily_publication_times(opens, closes))
+    )
+
+
+def _parse_time(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:
+    """Parse a day and time from the form as POSIX seconds; keep `before` if they are unchanged."""
+    typed = f"{form.get(f'{name}_day', '')} {form.get(f'{name}_hour', '')[:5]}"
+    if typed == f"{datetime.fromtimestamp(before, zone):%Y-%m-%d %H:%M}":
+        return before
+    try:
+        moment = datetime.strptime(typed, "%Y-%m-%d %H:%M").replace(tzinfo=zone)
+    except ValueError:
+        moment = None
+    if moment is None or not 2000 < moment.year < 3000:
+        raise FormError(_("Enter a day and a time."), f"{name}_day")
+    if moment.timestamp() != moment.replace(fold=1).timestamp():
+        raise FormError(_("The clocks change at that time. Choose another one."), f"{name}_hour")
+    return int(moment.timestamp())

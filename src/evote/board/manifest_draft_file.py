@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading and writing the editable draft of the manifest.
+
+Spec: BOX-12
+"""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+from typing import Any, Final
+
+from evote.encoding.text_decoding import decode_text, decode_text_file
+from evote.errors import EncodingError, StateError, WrongFile
+from evote.languages import display_zone, utc_offset_warning
+from evote.manifest import Draft, Manifest, verify_election
+from evote.phrases import Phrase, printable
+from evote.storage.files import is_file, read_bounded, write_durably
+from evote.storage.location import Location, LocationLike, as_location
+
+DRAFT_FILE: Final = "manifest.json"
+"""The name of the draft's file in an election folder."""
+_ROLL_COMMITMENT_BYTES: Final = 256  # added per counting unit at sealing
+_TIMETABLE_FIELDS: Final = ("opens", "closes", "grace_ends")
+
+
+def _times_as_written(directory: Location) -> list[datetime]:
+    """Return the draft's times with their offsets as written; none if it is missing or malformed."""
+    try:
+        data = decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)).encode()
+        Draft.from_edited_text(data)  # arbitrary JSON could take fifty times its size (ENC-6)
+        fields = json.loads(data)
+        texts = [*(fields["timetable"][name] for name in _TIMETABLE_FIELDS), *fields["publication"]["times"]]
+        moments = (datetime.fromisoformat(text) for text in texts if isinstance(text, str))
+        return [moment for moment in moments if moment.tzinfo]
+    except (EncodingError, WrongFile, LookupError, RecursionError, TypeError, ValueError):
+        return []
+
+
+def odd_hours(directory: Location) -> list[Phrase]:
+    """Return a warning for each time in the draft whose UTC offset is not the local one on that day.
+
+    Spec: BOX-17
+    """
+    return [
+        warning
+        for moment in dict.fromkeys(_times_as_written(directory))
+        if (warning := utc_offset_warning(moment))
+    ]
+
+
+def write_draft(directory: LocationLike, draft: Draft) -> None:
+    """Write `manifest.json` for hand editing: indented, with ISO 8601 times and offsets.
+
+    Raises `EncodingError` if it is too large to seal (ENC-6).
+    """
+    directory = as_location(directory)
+    _verify_size(draft)
+    fields: dict[str, Any] = draft.model_dump(mode="json", exclude_none=True)
+    # Reusing the times as they were written keeps an odd offset visible.
+    written = {int(time.timestamp()): time for time in _times_as_written(directory)}
+
+    def iso(moment: int) -> str:
+        return (written.get(moment) or datetime.fromtimestamp(moment, display_zone())).isoformat()
+
+    fields["timetable"] = {name: iso(fields["timetable"][name]) for name in _TIMETABLE_FIELDS}
+    fields["publication"]["times"] = [iso(moment) for moment in fields["publication"]["times"]]
+    text = json.dumps(fields, indent=2, ensure_ascii=False) + "\n"
+    write_durably(directory / DRAFT_FILE, text.encode())
+
+
+def read_draft(directory: LocationLike) -> Draft:
+    """Read an election folder's editable `manifest.json`, and check it against the rules for manifests.
+
+    Raises:
+        StateError: The file is missing, so this is not an election folder (BOX-12).
+        EncodingError: A key is unknown or missing, a value has a wrong type or range (ENC-5), or it is too long to be
+            sealed (ENC-6).
+        ParameterError: It breaks a rule of manifests (MAN).
+
+    Spec: BOX-12, MAN
+    """
+    directory = as_location(directory)
+    path = directory / DRAFT_FILE
+    if not is_file(path):
+        raise StateError(
+            "{directory} is not an election folder: it has no manifest.json. Check the name, or create it with: "
+            "evote new {directory}",
+            directory=printable(directory),
+            check="BOX-12",
+            subject=DRAFT_FILE,
+        )
+    data = decode_text_file(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5").encode()
+    try:
+        draft = Draft.from_edited_text(data)
+    except EncodingError as error:
+        raise EncodingError(
+            "{path}: {error}", path=printable(path), error=error, check=error.check, subject=DRAFT_FILE
+        ) from None
+    _verify_size(draft)
+    verify_election(draft)
+    return draft
+
+
+def _verify_size(draft: Draft) -> None:
+    """Refuse a draft early if its manifest would be too large to seal.
+
+    Spec: ENC-6
+    """
+    size = len(draft.to_bytes()) + _ROLL_COMMITMENT_BYTES * len(draft.counting.units)
+    if size > Manifest.max_bytes:
+        raise EncodingError(
+            "{file} is too long to be sealed: {size} KiB, limit {most}.",
+            file=DRAFT_FILE,
+            size=size >> 10,
+            most=Manifest.max_bytes >> 10,
+            check="ENC-6",
+            subject=DRAFT_FILE,
+        )

@@ -1,0 +1,236 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Counting the stores and comparing log, register, box and keys, so that nothing is signed after a backup is restored.
+
+Spec: BOX-4, BOX-13, BOX-15
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
+from contextlib import ExitStack
+from dataclasses import dataclass
+
+from evote.board import Kind, LogWriter
+from evote.board.ceremony_folder import is_dealt_anew
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.box import locks
+from evote.box.context import BoxContext
+from evote.box.election_phase import log_phase
+from evote.box.rollback_detection import rollback_error, verify_not_fewer
+from evote.box.stores.encrypted_ballot_store import SealedBallots
+from evote.box.stores.interfaces import CopiedStore, SnapshotStore
+from evote.errors import StateError
+from evote.manifest import Draft, Manifest
+from evote.manifest.implied_rules import complete_draft
+from evote.manifest.small_unit_merging import keeps_plan
+from evote.phrases import printable
+from evote.plurals import ballots_in_words, marks_in_words
+from evote.record.election import PublicElection
+from evote.record.log_entry import LogPhase
+from evote.software import software
+from evote.storage.files import is_file
+from evote.storage.location import Location
+
+
+class BallotScan:
+    """An incremental count of the box's ballots. The caller holds the sequencer lock, so none is published meanwhile.
+
+    Attributes:
+        published: Digests of the published ballots.
+        sealed: Digests of the others; after an interrupted publication a ballot can be in both sets.
+    """
+
+    def __init__(self, ballots: SealedBallots) -> None:
+        self._ballots = ballots
+        self._names: set[bytes] = set()
+        self._found: defaultdict[str, Counter[int]] = defaultdict(Counter)
+        self.published: set[bytes] = set()
+        self.sealed: set[bytes] = set()
+
+    @property
+    def stored_twice(self) -> int:
+        """How many ballots are stored both sealed and published."""
+        return len(self.published & self.sealed)
+
+    def of_unit(self, unit: str) -> Counter[int]:
+        """Return how many ballots of each weight a unit has."""
+        return self._found[unit]
+
+    def read_published(self) -> int:
+        """Read the published ballots; return how many were altered, which are not counted."""
+        altered = 0
+        for digest, body in self._ballots.store.bodies():
+            if hashlib.sha256(body).digest() == digest:
+                self._count(body)
+                self.published.add(digest)
+            else:
+                altered += 1
+        return altered
+
+    def read_sealed(self) -> None:
+        """Read the sealed ballots cast since the last call; raise `StateError` if one was altered (BOX-4)."""
+        for name, ballot in self._ballots.sealed(self._names):
+            self._names.add(name)
+            self.sealed.add(ballot.digest)
+            if ballot.digest not in self.published:
+                self._count(ballot.body)
+
+    def _count(self, body: bytes) -> None:
+        """Add a ballot to the count of its unit and weight."""
+        ballot = json.loads(body)  # it was verified when it was cast, and is unaltered
+        self._found[ballot["unit"]][ballot["weight"]] += 1
+
+
+def logged_ballots(log: LogWriter, start: int = 0) -> Iterator[bytes]:
+    """Yield the digest of each ballot in the log, from entry `start` onwards."""
+    return (entry.digest for entry in log.entries(start, log.size) if entry.kind == Kind.BALLOT)
+
+
+@dataclass(frozen=True, slots=True)
+class StoreCounts:
+    """Simultaneous counts of attendance marks and ballots (sealed and published), with the high-water mark."""
+
+    marks: int
+    ballots: int
+    high_water: int
+
+
+def count_stores(context: BoxContext) -> StoreCounts:
+    """Count the register's marks and the box's ballots; the caller holds the exclusive lock."""
+    high_water = context.high_water.read()
+    return StoreCounts(context.register.confirmed(), context.ballots.store.count(), high_water)
+
+
+def count_during_casts(context: BoxContext) -> StoreCounts:
+    """Count both stores as of one moment. Casts continue with a database server, but wait with SQLite."""
+    register, box = context.register, context.ballots.store
+    with ExitStack() as held:
+        with context.exclusive_lock():
+            if not (isinstance(register, SnapshotStore) and isinstance(box, SnapshotStore)):
+                return count_stores(context)
+            high_water = context.high_water.read()
+            marks, ballots = held.enter_context(register.snapshot()), held.enter_context(box.snapshot())
+        return StoreCounts(marks(), ballots(), high_water)
+
+
+def verify_at_start(context: BoxContext) -> None:
+    """Recover from a crash and compare the stores before accepting ballots; raise `StateError` on a loss.
+
+    This does not wait for a running publication or integrity check, which can take minutes while no other process
+    serves voters. They compare log and box themselves, so it then checks only for missing ballots.
+
+    Spec: BOX-4
+    """
+    for store in (context.register, context.ballots.store):
+        if isinstance(store, CopiedStore):
+            store.wait_for_copy()  # trigger the server's first count before casts are blocked
+    with locks.try_sequencer_lock(context.private) as has_lock:
+        context.settle()
+        if has_lock:
+            verify_stores(context, during_casts=True)
+        else:
+            context.rollback_detector.verify_now()
+
+
+def _counts_match_high_water(context: BoxContext) -> bool:
+    """Tell whether SQLite stores hold the expected numbers, allowing for ballots cast during the count.
+
+    An exact count would block those casts. A database server can count exactly without blocking.
+    """
+    if context.register.role() and context.ballots.store.role():
+        return False
+    before = context.high_water.read()
+    counts = context.register.confirmed(), context.ballots.store.count()
+    with context.exclusive_lock():
+        return before <= min(counts) <= max(counts) <= context.high_water.read()
+
+
+def verify_stores(context: BoxContext, *, during_casts: bool = False) -> None:
+    """Raise `StateError` unless log, register and box agree: a restored backup would let people vote twice.
+
+    The caller holds the sequencer lock, and the exclusive lock too unless `during_casts` is set. Ballots are read only
+    if the log is ahead of the box, as after an interrupted publication. After closing, this only erases any slot key.
+
+    Spec: BOX-4
+    """
+    phase, ballots = log_phase(context.private), context.ballots
+    if phase in (LogPhase.CLOSED, LogPhase.ENDED) and not ballots.store.state().slot_key:
+        ballots.keys.destroy()  # a crash or an unavailable spare folder may have left one
+    if phase != LogPhase.VOTING:
+        return
+    if not ballots.store.state().slot_key:
+        raise rollback_error("the box was never opened, but the log was")
+    with context.log() as log:
+        lost, twice = _compare_newest(ballots, log)
+    if lost:
+        raise _lost_ballots_error(lost)
+    if during_casts and not twice and _counts_match_high_water(context):
+        return
+    numbers = count_during_casts(context) if during_casts else count_stores(context)
+    stored = numbers.ballots - twice
+    if numbers.marks != stored:
+        marks, found = marks_in_words(numbers.marks), ballots_in_words(stored)
+        raise rollback_error("the register holds {marks}, the box {ballots}", marks=marks, ballots=found)
+    verify_not_fewer(numbers.high_water, stored)
+    context.high_water.raise_to(stored)  # a crash may have left a ballot uncounted
+
+
+def verify_logged_ballots_stored(context: BoxContext, stored: AbstractSet[bytes]) -> None:
+    """Raise `StateError` unless every logged ballot's digest is in `stored`; hold the sequencer lock.
+
+    Spec: BOX-4
+    """
+    with context.log() as log:
+        if lost := sum(digest not in stored for digest in logged_ballots(log)):
+            raise _lost_ballots_error(lost)
+
+
+def _compare_newest(ballots: SealedBallots, log: LogWriter) -> tuple[int, int]:
+    """Count the ballots logged since the box's last checkpoint that are (missing, both sealed and published)."""
+    digests = set(logged_ballots(log, ballots.store.state().log_size))
+    if not digests:
+        return 0, 0
+    published, sealed = digests.intersection(ballots.store.digests()), set(ballots.find(digests))
+    return len(digests - published - sealed), len(published & sealed)
+
+
+def _lost_ballots_error(ballots: int) -> StateError:
+    return rollback_error("the log holds {ballots} that the box does not", ballots=ballots_in_words(ballots))
+
+
+def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
+    """Tell whether a manifest equals a draft in every field but the counting plan and the format."""
+    names = set(Draft.model_fields) - {"type", "version", "counting"}
+    return all(getattr(draft, name) == getattr(manifest, name) for name in names)
+
+
+def verify_unchanged_since_sealing(directory: Location, sealed: PublicElection) -> None:
+    """Raise `StateError` if draft, key or software changed after sealing, to avoid opening the wrong election.
+
+    Spec: ACT-2
+    """
+    if software() != sealed.software:
+        raise StateError(
+            "The software here is not the one that was sealed; install that one, seal again with --reason, or "
+            "have the bureau accept this one: evote amend software {directory} --reason TEXT",
+            directory=printable(directory),
+            check="ACT-2",
+            subject="software",
+        )
+    if is_file(directory / DRAFT_FILE):
+        draft = read_draft(directory)
+        # Earlier releases sealed a draft without completing it (MAN-18).
+        manifest = sealed.manifest
+        same = _has_fields_of(manifest, draft) or _has_fields_of(manifest, complete_draft(draft))
+        if not same or not keeps_plan(manifest, draft):
+            raise StateError(
+                "manifest.json was changed after sealing; restore it, or seal again with --reason.",
+                check="ACT-2",
+                subject=DRAFT_FILE,
+            )
+    if is_dealt_anew(directory, sealed.keys):
+        raise StateError("A new key was dealt after sealing; rerun the drill and seal again.", check="ACT-2")

@@ -1,0 +1,268 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The ballots in the box: encrypted under the slot key until they are published, and stored by digest afterwards.
+
+Spec: BOX-4, BOX-9
+"""
+
+from __future__ import annotations
+
+import hashlib
+import heapq
+import sys
+import time
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from itertools import islice
+from typing import Final
+
+from evote.box.stores.ballot_sealing_key import SlotKey, SlotKeyFiles, altered_ballot
+from evote.box.stores.interfaces import (
+    BoxState,
+    BoxStore,
+    CopiedStore,
+    ForgettingBox,
+    PublishedBallot,
+    PutResult,
+    SealedBallot,
+)
+from evote.errors import StateError
+from evote.record.checkpoint import Checkpoint
+
+_BATCH_SIZE: Final = 64  # ballots read or written at once
+_SORT_RUN: Final = 512  # sorted at once
+_GIL_INTERVAL: Final = 0.0005  # seconds
+
+
+@dataclass(frozen=True, slots=True)
+class Resealed:
+    """The next slot key and the remaining ballots sealed under it, indexed by their current names."""
+
+    key: SlotKey
+    ballots: dict[bytes, SealedBallot] = field(repr=False)
+
+
+@dataclass(eq=False)
+class SealedBallots:
+    """The ballot store together with its slot key. Reading an altered sealed ballot raises `StateError` (BOX-4).
+
+    `pause` sleeps for the given seconds between batches to let casts run.
+    """
+
+    store: BoxStore
+    keys: SlotKeyFiles
+    pause: Callable[[float], None] = time.sleep
+
+    # Casting
+
+    def put(self, key: SlotKey, ballot: SealedBallot, body: bytes, square: bytes) -> PutResult:
+        """Store a ballot durably; see `BoxStore.put`.
+
+        Spec: BAL-4, BOX-4
+        """
+        return self.store.put(ballot, hashlib.sha256(body).digest(), square, key.mark)
+
+    def get(self, digest: bytes) -> PublishedBallot | None:
+        """Return a ballot by the SHA-256 of its bytes, decrypting it if it is not published yet; or None."""
+        if (published := self.store.published(digest)) is not None:
+            return published
+        if not self.store.state().slot_key:
+            return None
+        key = self.keys.current()
+        if not (found := self.store.sealed([key.name(digest)])):
+            return None
+        if isinstance(self.store, CopiedStore):
+            self.store.wait_for_copy()  # visible here, but perhaps not yet on the standby
+        square, body = key.open(found[0])
+        return PublishedBallot(digest, square, found[0].slot, body)
+
+    # Under the exclusive lock
+
+    def is_settled(self) -> bool:
+        """Tell whether `slot.key` is the key that the box's state names, if it names one."""
+        mark, key = self.store.state().slot_key, self.keys.find()
+        return not mark or (key is not None and key.mark == mark)
+
+    def settle(self) -> None:
+        """Keep only the slot key that the box's state names; raise `StateError` if it is missing (BOX-15)."""
+        if mark := self.store.state().slot_key:
+            self.keys.settle(mark)
+
+    def tickets(self) -> set[bytes]:
+        """Return the tickets of all ballots that are not published."""
+        if not self.store.state().slot_key:
+            return set()
+        key = self.keys.current()
+        return {key.ticket(head) for head in self.store.sealed_heads()}
+
+    def sealed(self, known: AbstractSet[bytes] = frozenset()) -> Iterator[tuple[bytes, PublishedBallot]]:
+        """Yield the name and contents of each sealed ballot not named in `known`, keeping only names in memory."""
+        yield from self._opened([head.key for head in self.store.sealed_heads() if head.key not in known])
+
+    def _opened(
+        self, names: Sequence[bytes], *, pausing: bool = False
+    ) -> Iterator[tuple[bytes, PublishedBallot]]:
+        """Yield the name and decrypted contents of these sealed ballots, a batch at a time."""
+        for batch in self._batches(names, pausing=pausing):
+            yield from zip(batch, self.open(batch), strict=True)
+
+    def find(self, digests: Collection[bytes]) -> Iterator[bytes]:
+        """Yield those of the digests that belong to a sealed ballot in the box."""
+        key = self.keys.current()
+        names = {key.name(digest): digest for digest in digests}
+        for batch in self._batches(list(names)):
+            yield from (names[ballot.key] for ballot in self.store.sealed(batch))
+
+    def open(self, names: Sequence[bytes]) -> list[PublishedBallot]:
+        """Decrypt sealed ballots in the order given; raise `StateError` if one is altered or missing (BOX-4)."""
+        key = self.keys.current()
+        found = {ballot.key: ballot for ballot in self.store.sealed(names)}
+        opened = []
+        for name in names:
+            square, body = key.open(found[name]) if name in found else (b"", b"")
+            digest = hashlib.sha256(body).digest()
+            if key.name(digest) != name:
+                raise altered_ballot(name)
+            opened.append(PublishedBallot(digest, square, found[name].slot, body))
+        return opened
+
+    def close_slots(self, until: int) -> None:
+        """Stop assigning new ballots to publication times up to `until`. No cast may be running.
+
+        Raises `StateError` if another machine has written to the box (BOX-4).
+
+        Spec: BOX-9
+        """
+        old = self.store.state()
+        if until > old.closed_until:
+            self._set_state(old, replace(old, closed_until=until))
+
+    def due(self, until: int, *, pausing: bool = True) -> dict[bytes, bytes]:
+        """Return digest -> name for the sealed ballots due by `until`; `pausing` leaves time for casts."""
+        keys = (head.key for head in self.store.sealed_heads() if head.slot <= until)
+        names = [name for batch in self._batches(keys, _SORT_RUN, pausing=pausing) for name in batch]
+        return {ballot.digest: name for name, ballot in self._opened(names, pausing=pausing)}
+
+    def add(self, due: Mapping[bytes, bytes], *, pausing: bool = True) -> None:
+        """Store logged ballots (digest -> name) as published, in digest order.
+
+        Spec: BOX-9
+        """
+        for batch in self._batches(self.sort_in_batches(due, pausing=pausing), pausing=pausing):
+            self.store.add(self.open([due[digest] for digest in batch]))
+
+    def forget(self, names: Collection[bytes]) -> None:
+        """Remove the sealed copies of published ballots, in batches sorted by name, while voting continues.
+
+        Their casts must already be settled.
+
+        Spec: BOX-9
+        """
+        if not isinstance(self.store, ForgettingBox):
+            return  # `rotate_key` removes them
+        for batch in self._batches(self.sort_in_batches(names), pausing=True):
+            self.store.forget(batch)
+
+    def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
+        """Encrypt the unpublished ballots under the next key while voting continues, to shorten `rotate_key`.
+
+        Continues from `done` if it is given, and otherwise generates the key.
+        """
+        done = done or Resealed(SlotKey.generate(), {})
+        names = [head.key for head in self.store.sealed_heads() if head.key not in published]
+        fresh = self._opened([name for name in names if name not in done.ballots], pausing=True)
+        sealed = {name: done.key.seal(ballot.body, ballot.square, ballot.slot) for name, ballot in fresh}
+        return Resealed(done.key, done.ballots | sealed)
+
+    def rotate_key(
+        self, published: AbstractSet[bytes], until: int, head: Checkpoint, ready: Resealed | None = None
+    ) -> None:
+        """Drop the sealed copies of published ballots, reseal the rest under a new key, and erase the old key.
+
+        No cast may be running. Safe to repeat after an interruption.
+
+        Args:
+            published: Names of sealed ballots that are both logged and stored as published.
+            until: The last completed publication time.
+            ready: An earlier result of `reseal`.
+
+        Raises:
+            StateError: Another machine has written to the box (BOX-4).
+
+        Spec: BOX-9
+        """
+        old, rest = self.store.state(), self.reseal(published, ready)
+        # The new key is durable before the store names it; the old key is erased only afterwards.
+        self.keys.prepare(rest.key)
+        done = max(until, old.published_until)
+        new = BoxState(rest.key.mark, max(done, old.closed_until), done, head.size, head.root)
+        if not self.store.turn(old, new, list(rest.ballots.values())):
+            raise _written_by_another()
+        self.keys.settle(rest.key.mark)
+
+    def reset_state(self) -> None:
+        """Reset an empty box for a resealed election, since an interrupted opening may have set its state.
+
+        Raises `StateError` if another machine has written to the box (BOX-4).
+
+        Spec: BOX-12
+        """
+        self._set_state(self.store.state(), BoxState())
+
+    def finish(self, head: Checkpoint) -> None:
+        """After closing, erase slots, traces of arrival and the slot key. Every ballot must be published (BOX-9).
+
+        Spec: BOX-10
+        """
+        if next(self.store.sealed_heads(), None) is not None:
+            raise StateError("A ballot in the box is not published.", check="BOX-9")
+        old = self.store.state()
+        self._set_state(old, replace(old, slot_key=b"", log_size=head.size, log_root=head.root))
+        self.store.rebuild()
+        self.keys.destroy()
+
+    def _set_state(self, old: BoxState, new: BoxState) -> None:
+        """Replace the box's state; raise `StateError` if another machine has changed it (BOX-4)."""
+        if not self.store.set_state(old, new):
+            raise _written_by_another()
+
+    def sort_in_batches(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
+        """Sort in short runs that are merged lazily; one long `sorted` would hold the GIL and block casts."""
+        return heapq.merge(*map(sorted, self._batches(items, _SORT_RUN, pausing=pausing)))
+
+    def _batches(
+        self, items: Iterable[bytes], size: int = _BATCH_SIZE, *, pausing: bool = False
+    ) -> Iterator[Sequence[bytes]]:
+        """Yield items in batches, optionally pausing for casts after each."""
+        rest = iter(items)
+        for first in rest:
+            with self.throttled(pausing=pausing):
+                yield [first, *islice(rest, size - 1)]
+
+    @contextmanager
+    def throttled(self, *, pausing: bool = True) -> Iterator[None]:
+        """After the block, pause for half as long as it took, leaving the database, disk and processor to casts."""
+        began = time.monotonic()
+        yield
+        if pausing:
+            self.pause((time.monotonic() - began) / 2)
+
+
+@contextmanager
+def short_gil_interval() -> Iterator[None]:
+    """Switch threads ten times as often in the block: a concurrent cast needs the GIL at each of its many steps."""
+    usual = sys.getswitchinterval()
+    sys.setswitchinterval(min(usual, _GIL_INTERVAL))
+    try:
+        yield
+    finally:
+        if usual > _GIL_INTERVAL:  # otherwise another thread lowered it and will restore it
+            sys.setswitchinterval(usual)
+
+
+def _written_by_another() -> StateError:
+    return StateError(
+        "Another machine has written to the register and the box: only one machine may serve an election.",
+        check="BOX-4",
+    )

@@ -1,0 +1,277 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The typed contents of a record, and the result of verifying it. Documents use nothing else.
+
+Spec: DOC-4
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from evote.board.operations_journal import read_chain
+from evote.board.record_folder import RecordFolder, fallback_count_folder
+from evote.documents.outcome_text import votes_to_win
+from evote.errors import StateError
+from evote.manifest import Drawing, Option, Question, SeatsRule
+from evote.manifest.contests import AnyContest
+from evote.record import paths
+from evote.record.checkpoint import Checkpoint
+from evote.record.election import PublicElection
+from evote.record.events import Event
+from evote.record.key_share import ShareDestruction
+from evote.record.minutes import AnyMinutes, minutes_kind
+from evote.record.signed_acts import Closing, MinutesAct, Opening
+from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
+from evote.seats.elected_candidates import elected_places, order_names
+from evote.storage.location import Location
+from evote.verify import VerifyOptions, audit_record
+from evote.verify.audit import audit_count, run_audit
+from evote.verify.file_inventory import verify_entries
+from evote.verify.log_audit import Progress
+from evote.verify.report import Report
+from evote.verify.tally_checks import read_ties
+
+
+@dataclass(frozen=True, slots=True)
+class QuestionResult:
+    """A question with its counted outcome.
+
+    Attributes:
+        drawing: The drawing of lots that broke a tie, if any.
+        registered: The total weight of the contest's roll; without weights, the number of registered voters.
+    """
+
+    question: Question
+    outcome: QuestionOutcome
+    drawing: Drawing | None
+    registered: int
+
+    @property
+    def lists(self) -> tuple[tuple[Option, ListOutcome], ...]:
+        """Each list with its votes and seats, in ballot order; empty unless seats are shared among lists."""
+        return tuple(zip(self.question.options, self.outcome.lists, strict=False))
+
+    def number_of(self, option: str) -> int:
+        """Return the position on the ballot, from 1, of the option with this id."""
+        return self.question.ids.index(option) + 1
+
+    def name_of(self, option: str) -> str:
+        """Return the position and name of the option with this id, as in "2. Avenir"."""
+        number = self.number_of(option)
+        return f"{number}. {self.question.options[number - 1].name}"
+
+    def struck(self, index: int) -> tuple[int, ...]:
+        """Return how often each candidate of the list at `index` (from 0) was struck out."""
+        if self.outcome.struck:
+            return self.outcome.struck[index]
+        return (0,) * len(self.question.options[index].candidates)
+
+    def order(self, index: int) -> tuple[int, ...]:
+        """Return the positions (from 0) of a list's candidates, in the order in which they take seats (SEA-14)."""
+        rule = self.question.result
+        return order_names(
+            self.struck(index), self.outcome.votes[index], rule.struck if isinstance(rule, SeatsRule) else ""
+        )
+
+    def elected_places(self, index: int) -> tuple[int, ...]:
+        """Return the positions (from 0) of the elected candidates of the list at `index`."""
+        return elected_places(self.question, self.outcome, index)
+
+    def seats_won(self, index: int) -> int:
+        """Return how many seats the option at `index` (from 0) fills."""
+        if self.outcome.lists:
+            return self.outcome.lists[index].seats
+        return int(bool(self.question.seats) and self.question.ids[index] in self.outcome.winners)
+
+    def elected(self, index: int) -> tuple[str, ...]:
+        """Return the names of the elected candidates of the option at `index` (from 0)."""
+        if self.outcome.lists:
+            return self.outcome.lists[index].elected
+        return tuple(
+            candidate.name for candidate in self.question.options[index].candidates if self.seats_won(index)
+        )
+
+    def is_valid_vote(self, option: str) -> bool:
+        """Tell whether votes for the option with this id are valid votes, that is, not abstentions."""
+        return option not in self.question.abstentions
+
+    @property
+    def needed(self) -> int:
+        """The fewest votes that reach the required majority; 0 if none is required (SEA-16)."""
+        return votes_to_win(self.question, self.outcome, self.registered)
+
+
+@dataclass(frozen=True, slots=True)
+class ContestResult:
+    """A counted contest.
+
+    Attributes:
+        minutes: Its published minutes, with the numbers of registered and actual voters.
+        drawings: The drawings of lots that broke ties, by the name of their question.
+        registered: The total weight of its roll.
+    """
+
+    contest: AnyContest
+    minutes: AnyMinutes
+    drawings: Mapping[str, Drawing]
+    registered: int
+
+    @property
+    def outcome(self) -> AnyOutcome:
+        """The contest's votes and winners."""
+        return self.minutes.outcome
+
+    @property
+    def is_withheld(self) -> bool:
+        """Whether the contest had candidates, but too few ballots to be decrypted."""
+        return self.outcome.withheld and self.contest.has_candidates
+
+    @property
+    def questions(self) -> tuple[QuestionResult, ...]:
+        """The result of each question, in ballot order; a contest of lists has one."""
+        both = zip(self.contest.by_name.items(), self.outcome.questions, strict=True)
+        return tuple(
+            QuestionResult(question, outcome, self.drawings.get(name), self.registered)
+            for (name, question), outcome in both
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class RecordContents:
+    """The contents of a record that documents use.
+
+    Attributes:
+        checkpoint: The log's checkpoint at the closing.
+        contests: In manifest order.
+        destroyed: The trustees' signed declarations that their key shares were destroyed.
+    """
+
+    election: PublicElection
+    report: Report
+    opening: Opening
+    closing: Closing
+    checkpoint: Checkpoint
+    contests: tuple[ContestResult, ...]
+    events: tuple[Event, ...]
+    act: MinutesAct | None
+    destroyed: tuple[ShareDestruction, ...]
+    ended: bool
+
+    @property
+    def outcomes(self) -> dict[str, AnyOutcome]:
+        """Every contest's outcome, by id."""
+        return {contest.contest.id: contest.outcome for contest in self.contests}
+
+    def contest(self, contest_id: str) -> ContestResult:
+        """Return a contest with its minutes, or raise `ParameterError` (MAN-1)."""
+        place = self.election.manifest.contests.index(self.election.manifest.contest(contest_id))
+        return self.contests[place]
+
+
+def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> Report:
+    """Verify an untrusted record: in full if it is final, otherwise up to the closing plus any published count.
+
+    Spec: DOC-4
+    """
+    if RecordFolder(path).has(paths.END):
+        return audit_record(path, progress=progress, means=means)
+    report, state = run_audit(path, "closed", means, progress)
+    if state is not None:
+        state.folder = _folder_with_count(state.folder, state.election)
+        if state.folder.path == path:
+            with report.step("Every file of the count is committed", "REC-3") as step:
+                verify_entries(state.folder, state.entries, step, whole=True)
+        else:
+            report.note(
+                "The log could not be ended; the count is next to the record, in {folder}.",
+                folder=paths.OPENED,
+            )
+        audit_count(report, state)
+    return report
+
+
+def _folder_with_count(record: RecordFolder, election: PublicElection) -> RecordFolder:
+    """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
+    if record.has(paths.minutes_path(election.manifest.contests[0].id)):
+        return record
+    return fallback_count_folder(record.path.parent, election.manifest) or record
+
+
+def read_record(path: Location, report: Report) -> RecordContents:
+    """Read an untrusted record strictly and within size limits, and attach its verification report.
+
+    Raises:
+        StateError: The count is not finished (DOC-4).
+        VerificationError: A file is missing or belongs to another record.
+        EncodingError: A file is malformed.
+
+    Spec: DOC-4
+    """
+    folder = RecordFolder(path)
+    election = folder.election()
+    contests, counted = election.manifest.contests, _folder_with_count(folder, election)
+    if missing := [contest.id for contest in contests if not counted.has(paths.minutes_path(contest.id))]:
+        raise StateError(
+            "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
+            contest=missing[0],
+            check="DOC-4",
+        )
+    return RecordContents(
+        election=election,
+        report=report,
+        opening=folder.read(paths.OPEN, Opening),
+        closing=folder.read(paths.CLOSE, Closing),
+        checkpoint=folder.closing_checkpoint(election),
+        contests=tuple(read_contest_result(counted, election, contest) for contest in contests),
+        events=tuple(event for event, _ in read_chain(path / paths.EVENTS)),
+        act=folder.read(paths.MINUTES, MinutesAct) if folder.has(paths.MINUTES) else None,
+        destroyed=tuple(_read_destructions(folder, election)),
+        ended=folder.has(paths.END),
+    )
+
+
+def read_contest_result(folder: RecordFolder, election: PublicElection, contest: AnyContest) -> ContestResult:
+    """Read a contest's result from a counted record, without verifying the record.
+
+    Raises:
+        StateError: The minutes belong to another election or contest (DOC-4).
+        VerificationError: The contest has no minutes yet (REC-2).
+    """
+    name = paths.minutes_path(contest.id)
+    minutes: AnyMinutes = folder.read(name, minutes_kind(contest))
+    outcomes = minutes.outcome.questions
+    fits = len(outcomes) == len(contest.questions) and all(map(_outcome_fits, contest.questions, outcomes))
+    drawings = read_ties(folder, contest)
+    fits &= all(_drawing_fits(drawing, contest.by_name[name]) for name, drawing in drawings.items())
+    if (minutes.election, minutes.contest) != (election.id, contest.id) or not fits:
+        raise StateError("These minutes are not from this election.", check="DOC-4", subject=name)
+    return ContestResult(contest, minutes, drawings, election.manifest.weight_of(contest.id))
+
+
+def _drawing_fits(drawing: Drawing, question: Question) -> bool:
+    """Tell whether a drawing can be shown for this question."""
+    return set(drawing.order) <= set(question.ids) and (drawing.method == "by-hand" or bool(drawing.attempts))
+
+
+def _outcome_fits(question: Question, outcome: QuestionOutcome) -> bool:
+    """Tell whether an outcome has the shape of a question and names only its options, so that it can be shown."""
+    named = {*outcome.winners, *outcome.tied, *outcome.median}
+    named.update(option_id for step in outcome.steps for option_id in (step.winner, *step.tied))
+    return (
+        (outcome.question, len(outcome.votes)) == (question.id, len(question.options))
+        and outcome.vacant + sum(party.seats for party in outcome.lists) <= question.seats
+        and all(len(party.elected) == party.seats for party in outcome.lists)
+        and named <= set(question.ids)
+        and tuple(party.list for party in outcome.lists)
+        == (question.ids if isinstance(question.result, SeatsRule) else ())
+        and list(map(len, outcome.struck))
+        == [len(option.candidates) for option in question.options if question.strike]
+    )
+
+
+def _read_destructions(folder: RecordFolder, election: PublicElection) -> Iterator[ShareDestruction]:
+    for _, member in election.manifest.policy.members:
+        name = paths.destruction_path(member.id)
+        if folder.has(name):
+            yield folder.read(name, ShareDestruction)

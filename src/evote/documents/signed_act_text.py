@@ -1,0 +1,319 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The text of an act of the bureau (seal, opening, closing, amendment, minutes), shown to trustees before they sign."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from evote.board.record_folder import RecordFolder
+from evote.documents.outcome_text import describe_outcome
+from evote.documents.question_text import (
+    contest_name,
+    describe_joint_list,
+    describe_question,
+    join_sentences,
+    option_label,
+    seats_in_words,
+)
+from evote.documents.record_reader import ContestResult, read_contest_result
+from evote.documents.works_council import describe_mandates
+from evote.languages import hour_in_words
+from evote.manifest import CandidateList, Contest, Manifest, QuestionContest
+from evote.manifest.anonymity_sets import describe_exposed_voters
+from evote.manifest.candidate_checks import namesake_warnings
+from evote.manifest.contests import AnyContest
+from evote.params import parameter_set
+from evote.phrases import Joined, Phrase, utc
+from evote.plurals import ballots_in_words
+from evote.record.amendments import (
+    Amendment,
+    Change,
+    EffectiveTerms,
+    HoursChange,
+    ReferenceKeyChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote.record.election import PublicElection
+from evote.record.keys import CircleRecord
+from evote.record.signatures import SignedAct
+from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
+from evote.record.tally import SeatsRecord
+from evote.software import software
+from evote.verify.dkg import describe_circle
+from evote.verify.lot_drawing_summary import describe_drawings
+
+Lines = Iterator[Phrase | bytes]
+"""Sentences, and digests to compare aloud."""
+
+
+def describe_act(
+    act: SignedAct, election: PublicElection, record: RecordFolder, circle: CircleRecord | None = None
+) -> Lines:
+    """Yield the sentences and digests that describe a verified act, ending with the digest to be signed.
+
+    For a seal, `election` is the proposed one, and `circle` is the record of its dealerless key generation, if any.
+    """
+    if isinstance(act, Seal):
+        yield from _describe_seal(act, election, circle)
+    else:
+        manifest = election.manifest
+        yield from _test_election_notice(manifest)
+        yield Phrase("{election}. Election id:", election=_election_name(manifest))
+        yield election.id
+    if isinstance(act, Opening):
+        yield Phrase("Act: the vote is opened, {time}.", time=hour_in_words(act.time))
+        yield Phrase("Ballot box and attendance list are empty: 0 ballots, 0 marks.")
+    elif isinstance(act, Closing):
+        yield from _describe_closing(act, election.manifest)
+    elif isinstance(act, MinutesAct):
+        yield from _describe_minutes(act, election, record)
+    elif isinstance(act, Amendment):
+        yield Phrase(
+            "Act: amendment {amendment}, {time}.", amendment=act.number, time=hour_in_words(act.time)
+        )
+        yield from _describe_change(election.in_force, election.verify_proposed(act), act.change)
+        yield Phrase("Reason: {reason}", reason=act.reason)
+    yield Phrase("What is signed, to compare aloud:")
+    yield act.signed_bytes()
+
+
+def _election_name(manifest: Manifest) -> str:
+    return ", ".join(dict.fromkeys((manifest.event, manifest.title)))
+
+
+def _test_election_notice(manifest: Manifest) -> Lines:
+    if manifest.mode == "TEST":
+        yield Phrase("This is a test election: it binds nobody.")
+
+
+def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | None) -> Lines:
+    manifest = election.manifest
+    yield Phrase(
+        "Act: the election '{election}' is sealed, with a key of {bits} bits.",
+        election=_election_name(manifest),
+        bits=parameter_set(manifest.parameters).modulus_bits,
+    )
+    yield from _test_election_notice(manifest)
+    if act.supersedes:
+        yield Phrase(
+            "It replaces the seal {id}. Reason: {reason}",
+            id=act.supersedes[0][:4].hex(" ", 2),
+            reason=act.reason,
+        )
+    yield from describe_hours(manifest)
+    for contests, lists in group_by_lists(manifest.contests):
+        for contest in contests:
+            yield Phrase(
+                "  {contest}; seats: {seats}; voters on the roll: {voters}.",
+                contest=contest_name(manifest, contest.id),
+                seats=contest.seats,
+                voters=manifest.voters_of(contest.id),
+            )
+        yield Phrase("Their lists, in the order of the ballot:")
+        for line in lists:
+            yield Phrase("  {line}", line=line)
+    for asked in manifest.contests:
+        if isinstance(asked, QuestionContest):
+            name, voters = contest_name(manifest, asked.id), manifest.voters_of(asked.id)
+            yield Phrase("{contest}; voters on the roll: {voters}.", contest=name, voters=voters)
+            yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
+    yield from describe_warnings(namesake_warnings(manifest.questions))
+    yield from describe_minimum(manifest)
+    yield from describe_drawings(manifest.drawings, manifest)
+    if election.keys.is_distributed:
+        yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
+    if circle:
+        yield describe_circle(election.keys, circle)
+    yield Phrase("Fingerprint of the public key, to compare aloud:")
+    yield act.keys
+    if software() != manifest.software:
+        yield Phrase("The software to be sealed is not the one running here; ask why before you sign.")
+
+
+def describe_hours(manifest: Manifest) -> Lines:
+    """Yield a sentence with the opening time, the closing time and the end of the grace period."""
+    hours = manifest.timetable
+    yield Phrase(
+        "Opens {opens}, closes {closes}, grace until {grace}.",
+        opens=hour_in_words(hours.opens),
+        closes=hour_in_words(hours.closes),
+        grace=hour_in_words(hours.grace_ends),
+    )
+
+
+def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
+    """Yield each warning about a possible mistake as an indented line marked [CHECK]."""
+    for doubt in doubts:
+        yield Phrase("  [CHECK] {doubt}.", doubt=doubt)
+
+
+def describe_minimum(manifest: Manifest) -> Lines:
+    """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
+    least = ballots_in_words(manifest.counting.minimum)
+    held = [contest for contest in manifest.contests if contest.has_candidates]
+    small = [contest_name(manifest, contest.id) for contest in held if contest.accept_small]
+    if len(small) < len(held):
+        yield Phrase("Minimum for a result to be opened: {least}.", least=least)
+    if small:
+        yield Phrase(
+            "No minimum number of ballots, so the result may reveal how people voted: {contests}.",
+            contests="; ".join(small),
+        )
+    if few := describe_exposed_voters(manifest):
+        yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
+
+
+def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
+    """Yield each group of contests that share the same lists, with a line describing each list."""
+    groups: dict[tuple[CandidateList, ...], list[Contest]] = {}
+    for contest in contests:
+        if isinstance(contest, Contest):
+            groups.setdefault(contest.lists, []).append(contest)
+    for lists, found in groups.items():
+        lines = []
+        for place, party in enumerate(lists, 1):
+            names = ", ".join(candidate.name for candidate in party.candidates)
+            lines.append(
+                Phrase("{place}. {list}: {candidates}", place=place, list=party.name, candidates=names)
+            )
+        yield found, lines
+
+
+def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
+    """Yield each question of a contest, with its rules and options."""
+    for question in contest.questions:
+        if question.title != contest.title:
+            yield Phrase("{text}", text=question.title)
+        yield from (Phrase("  {line}", line=paragraph) for paragraph in question.details or ())
+        if question.attachment:
+            yield Phrase("  {line}", line=Phrase("Attached text: {file}", file=question.attachment.file))
+        yield Phrase("  {line}", line=join_sentences(describe_question(question)))
+        for place, option in enumerate(question.options, 1):
+            yield Phrase("  {place}. {option}", place=place, option=option_label(option))
+            yield from (Phrase("    {lists}", lists=split) for split in describe_joint_list(option))
+
+
+def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
+    yield Phrase("Act: the vote is closed, {time}.", time=hour_in_words(act.time))
+    yield Phrase("Every unit has as many ballots as attendance marks:")
+    for marks in act.marks:
+        yield Phrase("  {unit}: {voters}", unit=_unit_name(manifest, marks.unit), voters=marks.voters)
+
+
+def _unit_name(manifest: Manifest, unit_id: str) -> str:
+    """Return the name of a unit's contest, with its sections if the contest has other units."""
+    unit = next(unit for unit in manifest.counting.units if unit.id == unit_id)
+    name = contest_name(manifest, unit.contest)
+    sections = [
+        section.name for section in manifest.contest(unit.contest).sections if section.id in unit.sections
+    ]
+    return f"{name} ({', '.join(sections)})" if len(manifest.units_of(unit.contest)) > 1 else name
+
+
+def _describe_seats(name: str, counted: ContestResult, outcome: SeatsRecord) -> Lines:
+    yield Phrase(
+        "  {contest}: {voters} of {registered} voted. Valid votes: {cast}. Blank: {blank}.",
+        contest=name,
+        voters=counted.minutes.voters,
+        registered=counted.minutes.registered,
+        blank=outcome.blank,
+        cast=outcome.votes_cast,
+    )
+    outcomes = [
+        Phrase(
+            "{list}: {votes}, {seats}",
+            list=party.name,
+            votes=Phrase("{number} vote", "{number} votes", won.votes),
+            seats=seats_in_words(won.seats),
+        )
+        for party, won in counted.questions[0].lists
+    ]
+    yield Phrase("    {lists}", lists=Joined("; ", outcomes))
+    if elected := [person for party in outcome.lists for person in party.elected]:
+        yield Phrase("    Elected: {names}.", names=", ".join(elected))
+
+
+def _describe_answers(name: str, counted: ContestResult) -> Lines:
+    voters, registered = counted.minutes.voters, counted.minutes.registered
+    yield Phrase(
+        "  {contest}: {voters} of {registered} voted.", contest=name, voters=voters, registered=registered
+    )
+    if counted.is_withheld:
+        yield Phrase("  Too few ballots to open, overall or of one weight, under the sealed plan.")
+        return
+    for result in counted.questions:
+        if result.question.title != counted.contest.title:
+            yield Phrase("    {lists}", lists=result.question.title)
+        for line in describe_outcome(result.question, result.outcome, result.registered):
+            yield Phrase("      {line}", line=line)
+
+
+def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordFolder) -> Lines:
+    yield Phrase("Act: the minutes are adopted, {time}.", time=hour_in_words(act.time))
+    contests = [
+        read_contest_result(record, election, election.manifest.contest(minutes.contest))
+        for minutes in act.minutes
+    ]
+    outcomes = {counted.contest.id: counted.outcome for counted in contests}
+    for counted in contests:
+        name, outcome = contest_name(election.manifest, counted.contest.id), counted.outcome
+        if isinstance(outcome, SeatsRecord) and not outcome.withheld:
+            yield from _describe_seats(name, counted, outcome)
+        else:
+            yield from _describe_answers(name, counted)
+        for sentence in describe_mandates(election.manifest, outcomes, counted.contest.id):
+            yield Phrase("    {lists}", lists=sentence)
+    yield from describe_drawings(
+        [drawing for counted in contests for drawing in counted.drawings.values()], election.manifest
+    )
+    if act.remarks:
+        yield Phrase("The bureau's observations:")
+        for line in act.remarks.split("\n"):
+            yield Phrase("  {line}", line=line)
+    else:
+        yield Phrase("The bureau's observations: none.")
+
+
+def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Change) -> Lines:
+    match change:
+        case ReferenceKeyChange():
+            cause = Phrase("stolen") if change.cause == "stolen" else Phrase("lost")
+            yield Phrase("The ballot reference key is withdrawn as {cause}.", cause=cause)
+            yield Phrase("New key: {key}", key=change.key)
+            if change.cause == "stolen":
+                yield Phrase(
+                    "References signed by the old key are no longer evidence unless their ballots are in "
+                    "the published log."
+                )
+        case HoursChange():
+            yield Phrase("The vote closes later:   {hour}", hour=local_and_utc_time(change.closes))
+            yield Phrase("              instead of {hour}", hour=local_and_utc_time(before.timetable.closes))
+            yield Phrase(
+                "Connected voters may finish until {hour}", hour=local_and_utc_time(change.grace_ends)
+            )
+        case SoftwareChange():
+            yield Phrase(
+                "The service runs different software: release {release}", release=change.software.release
+            )
+            yield change.software.digest
+            yield Phrase("instead of: release {release}", release=before.software.release)
+            yield before.software.digest
+        case SuspendChange():
+            yield Phrase("Voting is suspended until the bureau resumes it:")
+            yield from name_contests(after.suspended - before.suspended)
+        case ResumeChange():
+            yield Phrase("Voting resumes:")
+            yield from name_contests(before.suspended - after.suspended)
+
+
+def name_contests(contests: frozenset[str]) -> Lines:
+    """Yield contest ids, one per line."""
+    for contest in sorted(contests):
+        yield Phrase("  {contest}", contest=contest)
+
+
+def local_and_utc_time(seconds: int) -> Phrase:
+    """Format POSIX seconds in both the display time zone and UTC, to avoid ambiguity."""
+    return Phrase("{local} ({utc})", local=hour_in_words(seconds), utc=utc(seconds))

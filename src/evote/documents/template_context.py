@@ -1,0 +1,200 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Translating a document into plain data, shared by the HTML and PDF layouts so that they agree.
+
+Spec: DOC-1
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import cycle
+from typing import Any, Final
+
+from evote.documents.building_blocks import (
+    BarChart,
+    BlankLines,
+    Block,
+    Cell,
+    Chapter,
+    Column,
+    Fingerprint,
+    Items,
+    Paragraph,
+    Printout,
+    SeatChart,
+    Section,
+    Signatures,
+    Strong,
+    Table,
+    TimeRange,
+    TurnoutByDay,
+    number_columns,
+)
+from evote.documents.formatting import LocaleFormatter
+from evote.documents.seat_chart import MAX_CHART_SEATS, MAX_WEDGES, WIDTH, lay_out_seats, lay_out_wedges
+from evote.phrases import Joined, Phrase
+
+_ACCENT, _INK, _WHITE = "#0b4a63", "#1a1a1a", "#ffffff"
+_SHADES: Final = ((_ACCENT, _WHITE), ("#91aeb9", _INK), ("#d3dee3", _INK), ("#4b5a64", _WHITE))
+"""The voting site's colours for the lists that have seats, in turn: of the seat, and of the number on it."""
+_NO_SEAT: Final = (_WHITE, _INK)
+_VACANT: Final = ("#ecebe5", _INK)
+LayoutData = dict[str, Any]
+
+
+def compose(paper: Printout, wording: LocaleFormatter) -> LayoutData:
+    """Return a document as plain data: strings, lists and integers.
+
+    Spec: DOC-1
+    """
+    return _Composer(wording).paper(paper)
+
+
+def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:
+    """Return the colours of the lists that have seats, by their number."""
+    return dict(zip(dict.fromkeys(numbers), cycle(_SHADES), strict=False))
+
+
+class _Composer:
+    def __init__(self, wording: LocaleFormatter) -> None:
+        self.write = wording.write
+        self._wording = wording
+
+    def paper(self, paper: Printout) -> LayoutData:
+        place = self.write(Phrase("page {page} of {pages}", page="\n", pages="\n"))
+        return {
+            "language": self._wording.language,
+            "title": self.write(paper.title),
+            "event": paper.event,
+            "colours": {"accent": _ACCENT, "track": "#dbd8cf"},
+            "election": paper.election,
+            "stamp": self.write(Joined(" – ", (caution.stamp for caution in paper.cautions))),
+            "cautions": [self.write(caution.sentence) for caution in paper.cautions],
+            "cautionTitle": self.write(Phrase("Not valid")),
+            "page": place.split("\n"),
+            "electionLabel": self.write(Phrase("Election")),
+            "fingerprint": self.write(Fingerprint(paper.fingerprint)),
+            "lead": self.blocks(paper.lead),
+            "chapters": [self.chapter(chapter) for chapter in paper.chapters],
+        }
+
+    def chapter(self, chapter: Chapter) -> LayoutData:
+        title = self.write(chapter.title)
+        return {
+            "kind": self.write(chapter.kind),
+            "title": title,
+            "header": self.write(chapter.header) or title,
+            "subtitle": [line for line in dict.fromkeys(chapter.subtitle) if line != title],
+            "lead": self.blocks(chapter.lead),
+            "sections": [self.section(number, section) for number, section in enumerate(chapter.sections, 1)],
+        }
+
+    def section(self, number: int, section: Section) -> LayoutData:
+        title, blocks = self.write(section.title), self.blocks(section.blocks)
+        for block in blocks:
+            if block.get("caption") == title:  # only screen readers need it again
+                block["captioned"] = False
+        return {"number": number, "title": title, "blocks": blocks}
+
+    def blocks(self, blocks: Sequence[Block]) -> list[LayoutData]:
+        return [self.block(block) for block in blocks]
+
+    def block(self, block: Block) -> LayoutData:
+        match block:
+            case Table():
+                return self.table(block)
+            case TurnoutByDay():
+                return {"type": "panels", "tables": self.days(block)}
+            case Paragraph():
+                return {"type": block.kind, "text": self.write(block.text)}
+            case Items():
+                items = [{"text": self.write(item.text), "command": item.command} for item in block.items]
+                return {"type": "items", "items": items}
+            case BarChart():
+                return self.bars(block)
+            case SeatChart():
+                return self.seats(block)
+            case BlankLines():
+                return {"type": "space", "lines": block.lines}
+            case Signatures():
+                places = [
+                    {"name": name, "role": self.write(role), "state": self.write(state)}
+                    for name, role, state in block.places
+                ]
+                return {"type": "signatures", "places": places}
+
+    def table(self, table: Table) -> LayoutData:
+        return {
+            "type": "table",
+            "caption": self.write(table.caption),
+            "captioned": True,
+            "columns": [
+                {"title": self.write(column.title), "number": column.number, "width": column.width}
+                for column in table.columns
+            ],
+            "rows": [[self.cell(cell) for cell in row] for row in table.rows],
+            "total": table.total,
+        }
+
+    def days(self, turnout: TurnoutByDay) -> list[LayoutData]:
+        columns = (Column(Phrase("Hours"), width=1), *number_columns(Phrase("Voters"), Phrase("So far")))
+        days: dict[str, list[tuple[Cell, ...]]] = {}
+        so_far = 0
+        for cell in turnout.cells:
+            so_far += cell.voters
+            rows = days.setdefault(self._wording.day(cell.start), [])
+            rows.append((TimeRange(cell.start, cell.end), cell.voters, so_far))
+        return [self.table(Table(Phrase("{day}", day=day), columns, rows)) for day, rows in days.items()]
+
+    def cell(self, cell: Cell) -> LayoutData:
+        value = cell.value if isinstance(cell, Strong) else cell
+        return {
+            "text": self.write(value),
+            "strong": isinstance(cell, Strong),
+            "code": isinstance(value, Fingerprint),
+        }
+
+    def bars(self, chart: BarChart) -> LayoutData:
+        shades = _shades(bar.number for bar in chart.bars if bar.seats)
+        return {
+            "type": "bars",
+            "caption": self.write(chart.title),
+            "captioned": True,
+            "bars": [
+                {
+                    "number": str(bar.number),
+                    "name": bar.name,
+                    "value": self.write(bar.value),
+                    "share": self.write(bar.share),
+                    "length": min(1000, 1000 * bar.value // (bar.share.denominator or 1)),
+                    "colours": list(shades.get(bar.number, _NO_SEAT)),
+                }
+                for bar in chart.bars
+            ],
+        }
+
+    def seats(self, chart: SeatChart) -> LayoutData:
+        number, shades = len(chart.seats), _shades(filter(None, chart.seats))
+        draw = lay_out_wedges if number <= MAX_WEDGES else lay_out_seats
+        drawn = draw(number) if 0 < number <= MAX_CHART_SEATS else None
+        places = (
+            zip(drawn.centres, drawn.outlines or [()] * number, chart.seats, strict=True) if drawn else ()
+        )
+        return {
+            "type": "seats",
+            "title": self.write(chart.title),
+            "summary": self.write(chart.summary),
+            "width": WIDTH,
+            "height": drawn.height if drawn else 0,
+            "radius": drawn.radius if drawn else 0,
+            "places": [
+                {
+                    "x": x,
+                    "y": y,
+                    "outline": [list(point) for point in outline],
+                    "number": str(party) if party else "–",
+                    "colours": list(shades.get(party, _VACANT)),
+                }
+                for (x, y), outline, party in places
+            ],
+        }

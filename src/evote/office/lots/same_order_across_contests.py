@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reusing one drawn order of lists for all contests that have the same lists.
+
+Spec: LOT-9
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from evote.board.manifest_draft_file import read_draft
+from evote.manifest import Drawing, DrawingSubject, Election
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.setup.candidate_lists import apply_drawing, lists_to_draw
+from evote.storage.location import Location
+from evote.verify.lot_drawing_summary import SAME_ORDER
+
+
+def _lists(election: Election, subject: DrawingSubject) -> set[tuple[str, str]]:
+    """Return the id and case-folded name of each list in a drawing's contest."""
+    return {(option.id, option.name.casefold()) for option in election.question(subject.contest)[1].options}
+
+
+def is_untouched(table: DrawingTable) -> bool:
+    """Tell whether a drawing has not begun. One that has must be finished, or people could choose between orders."""
+    state = table.state()
+    return state.attempt == 1 and not state.committed and table.drawn() is None
+
+
+def drawings_to_hold(election: Election, tables: Sequence[DrawingTable]) -> list[DrawingTable]:
+    """Return the drawings that must really be held; each of the others can copy its order from one of them."""
+    held = [table for table in tables if table.subject.purpose != "lists" or not is_untouched(table)]
+    for table in sorted(tables, key=lambda table: -len(table.subject.items)):
+        lists = _lists(election, table.subject)
+        if not any(lists <= _lists(election, other.subject) for other in held):
+            held.append(table)
+    return [table for table in tables if table in held]
+
+
+def copy_drawn_order(directory: Location, drawings: Iterable[Drawing]) -> list[Drawing]:
+    """Copy finished drawings to every undrawn contest whose lists they cover, and return the copies."""
+    draft, copies = read_draft(directory), []
+    sources = [drawing for drawing in drawings if drawing.subject.purpose == "lists"]
+    for subject in lists_to_draw(directory, ()) if sources else ():
+        table, lists = DrawingTable(directory, subject), _lists(draft, subject)
+        source = next((drawing for drawing in sources if lists <= _lists(draft, drawing.subject)), None)
+        if source is None or not is_untouched(table):
+            continue
+        order = [list_id for list_id in source.order if list_id in subject.items]
+        if source.method == "by-hand":
+            copy = table.draw_by_hand(order, source.witnesses, source.remark)
+        else:
+            people = [participant.name for participant in source.attempts[-1].participants]
+            copy = table.draw_by_hand(order, people, SAME_ORDER + source.subject.contest)
+        apply_drawing(directory, copy)
+        copies.append(copy)
+    return copies

@@ -1,0 +1,368 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Zero-knowledge proof that a ballot encrypts a valid selection (Cramer, Damgard and Schoenmakers).
+
+Statement   election, contest, unit, weight, clauses of forms, digit length b, n, ciphertexts c_1 ... c_K
+Witness     one form of each clause, and the exponent delta of each ciphertext
+Relation    in every clause, one form prod c_k^(x_k) is H^delta mod n^2: it holds 0
+
+Each clause is a disjunction: the prover simulates all forms but the true one, and one challenge fixes the sum of the
+partial challenges in every clause. Sound if the larger prime factor of n exceeds 2^256 and every partial challenge
+was checked to be below 2^256.
+
+Spec: SEL
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from evote.crypto.fiat_shamir_transcript import challenge, u32, u64
+from evote.crypto.fixed_base import PowerOfBase, plain_power
+from evote.crypto.integers import RandomBits, fma, gcd, inverses, mpz, power, product, random_bits
+from evote.crypto.modular_multiplication import SquareResidues
+from evote.crypto.multi_exponentiation import multi_power
+from evote.crypto.paillier_public_key import PublicKey
+from evote.errors import InvalidProof, ParameterError
+from evote.proofs.ballot_statement import Clauses, Form, evaluate
+from evote.proofs.batch_verification import find_invalid, is_equal_up_to_small_order
+
+_DOMAIN = "evote/v1/selection"
+
+
+@dataclass(frozen=True, slots=True)
+class SelectionStatement:
+    """The public inputs of a ballot's validity proof. A verifier rebuilds them from the manifest and the keys.
+
+    Attributes:
+        election: Election id, 32 bytes.
+        weight: Weight of the vote, in [1, 2^64).
+    """
+
+    key: PublicKey
+    election: bytes
+    contest: str
+    unit: str
+    weight: int
+    clauses: Clauses
+    ciphertexts: tuple[mpz, ...]
+
+    @property
+    def options(self) -> int:
+        """The number of linear forms in the proof; in a contest of lists, one per option."""
+        return len(self.clauses.forms)
+
+    @property
+    def digit_bits(self) -> int:
+        """The length b of one counter."""
+        return self.clauses.digit_bits
+
+    @property
+    def ciphertext(self) -> mpz:
+        """The ballot's first ciphertext, by which duplicates are detected (BAL-4)."""
+        return self.ciphertexts[0]
+
+    def message(self, option: int) -> mpz:
+        """Return the plaintext M^j of an option in a contest of lists."""
+        return mpz(1) << (self.digit_bits * option)
+
+    def encrypted(self, form: Form) -> mpz:
+        """Evaluate a linear form homomorphically on the ballot's ciphertexts, which must be units."""
+        key = self.key
+        factors = [power(self.ciphertexts[k - 1], mpz(x), key.square) for k, x in form.items() if k]
+        return product((key.message_power(mpz(form.get(0, 0))), *factors), key.square)
+
+
+@dataclass(frozen=True, slots=True)
+class SelectionProof:
+    """A ballot's validity proof: a commitment, a partial challenge and a response for every linear form.
+
+    Attributes:
+        commitments: a_i in (0, n^2), units.
+        challenges: e_i in [0, 2^256).
+        responses: z_i in [0, 2^Z).
+    """
+
+    commitments: tuple[mpz, ...]
+    challenges: tuple[mpz, ...]
+    responses: tuple[mpz, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class SelectionWitness:
+    """The secret inputs of a ballot's validity proof, known only to the voter's device.
+
+    Attributes:
+        picks: For each clause, the index of the form that encrypts 0.
+        nonces: For each ciphertext, delta in [0, 2^A).
+    """
+
+    picks: tuple[int, ...] = field(repr=False)
+    nonces: tuple[mpz, ...] = field(repr=False)
+
+    def openings(self, clauses: Clauses) -> tuple[list[mpz], list[mpz]]:
+        """Return the plaintexts and exponents of g, c_1, c_2, ...; raise `ParameterError` for a false witness.
+
+        Spec: SEL-P1, SEL-P2
+        """
+        if (len(self.picks), len(self.nonces)) != (len(clauses.clauses), clauses.ciphertexts) or not all(
+            0 <= pick < len(clause) for pick, clause in zip(self.picks, clauses.clauses, strict=True)
+        ):
+            raise ParameterError("This option is not in the contest.", check="SEL-1")
+        plaintexts, exponents = [mpz(1)], [mpz(0)]
+        for clause, pick in zip(clauses.clauses, self.picks, strict=True):
+            known = {k: multiple for k, multiple in clause[pick].items() if k < len(plaintexts)}
+            if len(known) < len(clause[pick]):  # the clause determines the next ciphertext
+                exponents.append(self.nonces[len(plaintexts) - 1] - evaluate(known, exponents))
+                plaintexts.append(-evaluate(known, plaintexts))
+            elif evaluate(known, plaintexts):
+                raise ParameterError("The marks do not add up to the total that was picked.", check="SEL-4")
+        return plaintexts, exponents
+
+
+def exponent_bits(key: PublicKey, clauses: Clauses) -> int:
+    """Return a length s such that every exponent of the prover lies between -2^s and 2^s."""
+    return key.parameters.response_bits + clauses.multiple_bits
+
+
+def encrypt_option(key: PublicKey, message: mpz, nonce: mpz, powers: PowerOfBase) -> mpz:
+    """Encrypt a message m with a secret exponent alpha: g^m H^alpha mod n^2.
+
+    Spec: KEY-1
+    """
+    return key.message_power(message) * powers(nonce) % key.square
+
+
+def encrypt_selection(
+    key: PublicKey, clauses: Clauses, witness: SelectionWitness, powers: PowerOfBase
+) -> tuple[mpz, ...]:
+    """Encrypt a secret selection: return ciphertexts on which the witness's picked forms encrypt 0.
+
+    `powers` is as in `prove_selection`. Raises `ParameterError` if the witness does not fit the clauses.
+
+    Spec: SEL-P2
+    """
+    plaintexts, exponents = witness.openings(clauses)
+    return tuple(
+        encrypt_option(key, *opening, powers) for opening in zip(plaintexts[1:], exponents[1:], strict=True)
+    )
+
+
+def selection_challenge(statement: SelectionStatement, commitments: Sequence[mpz]) -> mpz:
+    """Return a selection proof's Fiat-Shamir challenge, to which the partial challenges of each clause add up.
+
+    Spec: SEL-3
+    """
+    key = statement.key
+    items = [
+        statement.election,
+        statement.contest.encode(),
+        statement.unit.encode(),
+        u64(statement.weight),
+        u32(statement.options),
+        u32(statement.digit_bits),
+        key.n_bytes,
+    ]
+    return challenge(
+        _DOMAIN, items + [key.ciphertext_bytes(x) for x in (*statement.ciphertexts, *commitments)]
+    )
+
+
+def prove_selection(
+    statement: SelectionStatement, witness: SelectionWitness, powers: PowerOfBase, randomness: RandomBits
+) -> SelectionProof:
+    """Prove that one linear form of every clause encrypts 0, without revealing which.
+
+    Args:
+        statement: With the ciphertexts that `encrypt_selection` made from this witness.
+        witness: Secret.
+        powers: Must take negative exponents; see `signed_power` and `exponent_bits`.
+        randomness: The operating system's source; each call must be fresh.
+
+    Raises:
+        ParameterError: The witness does not fit the clauses.
+
+    Spec: SEL-P3, SEL-P4
+    """
+    key, sizes, clauses = statement.key, statement.key.parameters, statement.clauses
+    plaintexts, exponents = witness.openings(clauses)
+    forms = [(evaluate(form, plaintexts), evaluate(form, exponents)) for form in clauses.forms]
+    picked = {span.start + pick: span for span, pick in zip(clauses.spans, witness.picks, strict=True)}
+    while True:
+        # P3. Simulate every form; the partial challenge of a picked one is still open (0 for now).
+        challenges = [mpz(0) if i in picked else randomness(sizes.challenge_bits) for i in range(len(forms))]
+        responses = [
+            _random_at_least(e * forms[i][1], sizes.response_bits, randomness)
+            for i, span in picked.items()
+            for e in challenges[span]
+        ]
+        commitments = tuple(
+            encrypt_option(key, -e * message, z - e * exponent, powers)
+            for (message, exponent), e, z in zip(forms, challenges, responses, strict=True)
+        )
+        # P4. The challenge fixes the picked forms' shares. An overlong response would reveal one, so restart.
+        total = selection_challenge(statement, commitments)
+        for i, span in picked.items():
+            challenges[i] = (total - sum(challenges[span])) % (mpz(1) << sizes.challenge_bits)
+            responses[i] += challenges[i] * forms[i][1]
+        if all(z.bit_length() <= sizes.response_bits for z in responses):
+            return SelectionProof(commitments, tuple(challenges), tuple(responses))
+
+
+def _random_at_least(minimum: mpz, bits: int, randomness: RandomBits) -> mpz:
+    """Return a uniform value of `bits` bits that is at least `least`."""
+    while (value := randomness(bits)) < minimum:
+        pass
+    return value
+
+
+def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof) -> None:
+    """Check a selection proof's counts, ranges and challenge sums: everything but its equations.
+
+    Units are checked with the equations: a batch inverts the product of all its numbers.
+
+    Raises:
+        InvalidProof: SEL-1 counts, SEL-2 ranges, SEL-3 sum of the partial challenges.
+
+    Spec: SEL-1, SEL-2, SEL-3
+    """
+    key, sizes = statement.key, statement.key.parameters
+    # SEL-1. The plan's ciphertexts, and one of each move for every form.
+    proof_parts = {len(proof.commitments), len(proof.challenges), len(proof.responses)}
+    if proof_parts != {statement.options} or len(statement.ciphertexts) != statement.clauses.ciphertexts:
+        raise InvalidProof("The proof has the wrong number of options for the contest.", check="SEL-1")
+    # SEL-2. Ranges. An unchecked partial challenge makes the proof forgeable (e = n k).
+    if not all(0 < value < key.square for value in (*statement.ciphertexts, *proof.commitments)):
+        raise InvalidProof("A ciphertext or commitment is out of range.", check="SEL-2")
+    if not all(e >= 0 and e.bit_length() <= sizes.challenge_bits for e in proof.challenges):
+        raise InvalidProof("A partial challenge is out of range.", check="SEL-2")
+    if not all(z >= 0 and z.bit_length() <= sizes.response_bits for z in proof.responses):
+        raise InvalidProof("A response is out of range.", check="SEL-2")
+    # SEL-3. In every clause, the partial challenges add up to the hash of statement and commitments.
+    modulus = mpz(1) << sizes.challenge_bits
+    totals = {sum(proof.challenges[span]) % modulus for span in statement.clauses.spans}
+    if totals != {selection_challenge(statement, proof.commitments)}:
+        _check_units(statement, proof)
+        raise InvalidProof("The partial challenges do not add up to the challenge.", check="SEL-3")
+
+
+def verify_selection(statement: SelectionStatement, proof: SelectionProof) -> None:
+    """Verify one ballot's selection proof, equation by equation.
+
+    This is the reference for the batch test. Not constant time; handles no secret.
+
+    Args:
+        statement: Rebuilt by the caller.
+        proof: Untrusted.
+
+    Raises:
+        InvalidProof: Not proven; `check` is the step, SEL-1 to SEL-4.
+
+    Spec: SEL-1 to SEL-4
+    """
+    check_selection_ranges(statement, proof)
+    _verify_equations((statement, proof))
+
+
+SelectionItem = tuple[SelectionStatement, SelectionProof]
+
+
+def _check_units(statement: SelectionStatement, proof: SelectionProof) -> None:
+    """Raise `InvalidProof` unless all ciphertexts and commitments are invertible (SEL-2); one gcd tests them all."""
+    n = statement.key.n
+    if gcd(product((*statement.ciphertexts, *proof.commitments), n), n) != 1:
+        raise InvalidProof("A ciphertext or commitment is not a unit modulo n squared.", check="SEL-2")
+
+
+def _verify_equations(item: SelectionItem) -> None:
+    """Check units (SEL-2) and each H^z = a F^e, up to a factor of small order, an n-th power (SEL-4)."""
+    statement, proof = item
+    key, modulus = statement.key, statement.key.square
+    _check_units(statement, proof)
+    powers = plain_power(key)
+    proof_parts = proof.commitments, proof.challenges, proof.responses
+    for form, a, e, z in zip(statement.clauses.forms, *proof_parts, strict=True):
+        if not is_equal_up_to_small_order(
+            powers(z), a * power(statement.encrypted(form), e, modulus) % modulus, modulus
+        ):
+            raise InvalidProof("The equation of an option does not hold.", check="SEL-4")
+
+
+def find_invalid_selections(
+    items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
+) -> dict[int, InvalidProof]:
+    """Verify selection proofs in a batch, and return the index and error of each invalid one.
+
+    Args:
+        items: Statements of one key, with untrusted proofs; all fixed before this call.
+        randomness: For the batch's own exponents; nobody may know them beforehand.
+        powers: Powers of H, of which a batch needs one; by default plain exponentiation.
+
+    Returns:
+        Empty if all hold. Verdicts agree with `verify_selection` except with probability 2^-127.
+
+    Spec: SEL-5
+    """
+    return find_invalid(
+        items,
+        lambda item: check_selection_ranges(*item),
+        lambda batch: _batch_holds(batch, randomness, powers),
+        _verify_equations,
+    )
+
+
+def verify_selections(
+    items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
+) -> None:
+    """Verify selection proofs in a batch, and raise if any is invalid. This is faster even for a single proof.
+
+    Args:
+        items: As in `find_invalid_selections`.
+        randomness: Likewise.
+        powers: Likewise; a service that verifies ballot after ballot gives `base_table(key)`.
+
+    Raises:
+        InvalidProof: The first invalid proof.
+
+    Spec: SEL-5
+    """
+    item_list = list(items)
+    for statement, proof in item_list:
+        check_selection_ranges(statement, proof)
+    if item_list and not _batch_holds(item_list, randomness, powers):
+        for item in item_list:
+            _verify_equations(item)
+
+
+def _batch_holds(
+    items: Sequence[SelectionItem], randomness: RandomBits, powers: PowerOfBase | None = None
+) -> bool:
+    """Batch-test all equations with random rho: (H^(sum rho z))^2 = (prod a^rho prod c_k^(sum rho e x_k))^2."""
+    key = items[0][0].key
+    bits = key.parameters.batch_bits
+    bases: list[mpz] = []
+    exponents: list[mpz] = []
+    response, message = mpz(0), mpz(0)
+    for statement, proof in items:
+        combined = [message, *[mpz(0)] * len(statement.ciphertexts)]  # of g, c_1, c_2, ...
+        for form, e, z in zip(statement.clauses.forms, proof.challenges, proof.responses, strict=True):
+            rho = randomness(bits) or mpz(1)
+            exponents.append(rho)
+            response = fma(rho, z, response)
+            weighted = rho * e
+            for k, multiple in form.items():
+                combined[k] += weighted * multiple
+        message = combined[0]
+        bases += (*proof.commitments, *statement.ciphertexts)
+        exponents += combined[1:]
+    negative = [i for i, exponent in enumerate(exponents) if exponent < 0]
+    try:
+        for i, inverted in zip(negative, inverses([bases[i] for i in negative], key.square), strict=True):
+            bases[i], exponents[i] = inverted, -exponents[i]
+        product_of_powers = multi_power(bases, exponents, SquareResidues(key.n))
+    except ParameterError:  # a base is not a unit
+        return False
+    left = (powers or plain_power(key))(response)
+    right = product_of_powers * key.message_power(message) % key.square
+    # Squaring removes factors of order two, which the random exponents would cancel half the time.
+    return bool(left * left % key.square == right * right % key.square)

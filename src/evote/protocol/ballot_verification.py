@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checking that ballots are canonical, known, proved and unique.
+
+Spec: BAL
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from typing import Final
+
+from evote.crypto.fixed_base import PowerOfBase
+from evote.crypto.integers import mpz, power
+from evote.errors import REFUSALS, EvoteError, InvalidBallot, verify_type
+from evote.phrases import Phrase
+from evote.proofs.ballot_validity import (
+    SelectionItem,
+    SelectionStatement,
+    find_invalid_selections,
+    verify_selections,
+)
+from evote.protocol.unit_tally import UnitTally, empty_tallies
+from evote.record.ballot import Ballot
+from evote.record.election import PublicElection
+
+_BATCH_BYTES: Final = 80 << 20  # 5,000 ballots of 11 options at 3072 bits
+_INDEX_BYTES: Final = 8
+_SQUARE_BYTES: Final = _INDEX_BYTES + 32
+_SQUARES_AT_ONCE: Final = 1 << 18  # per pass of the search for duplicates
+
+
+def square_digest(election: PublicElection, ciphertext: mpz) -> bytes:
+    """Return the digest of c^2 mod n^2, which detects both a copy of c and n^2 - c.
+
+    Spec: BAL-4
+    """
+    key = election.key
+    return hashlib.sha256(key.ciphertext_bytes(ciphertext * ciphertext % key.square)).digest()
+
+
+def verify_ballot(election: PublicElection, data: bytes) -> Ballot:
+    """Check that untrusted bytes are a ballot of this election with a valid proof, and return it.
+
+    A ballot names no voter. The service must still check that the voter has not voted, that the ballot's contest,
+    unit and weight are theirs, and that it is no copy of another.
+
+    Raises:
+        InvalidBallot: It is not; `check` names the rule (ENC, BAL, SEL, PAR-3).
+    """
+    verify_type("election", election, PublicElection)
+    verify_type("data", data, bytes)
+    try:
+        verify_ballot_proof(election, ballot := Ballot.from_bytes(data))
+    except REFUSALS as error:
+        raise invalid_ballot(error) from None
+    return ballot
+
+
+def invalid_ballot(cause: EvoteError | BallotFinding) -> InvalidBallot:
+    """Wrap a failed check in the `InvalidBallot` error that callers see."""
+    return InvalidBallot("The ballot is refused: {error}", error=cause.phrase, check=cause.check)
+
+
+def verify_ballot_proof(election: PublicElection, ballot: Ballot, powers: PowerOfBase | None = None) -> bytes:
+    """Verify one untrusted ballot, and return its `square_digest`.
+
+    Raises:
+        VerificationError, EncodingError: The ballot is invalid (BAL, SEL, PAR-3).
+    """
+    item = election.selection_item(ballot)
+    verify_selections([item], powers=powers)
+    return square_digest(election, item[0].ciphertext)
+
+
+@dataclass(frozen=True, slots=True)
+class BallotFinding:
+    """A failed check of the ballot at a log index."""
+
+    index: int
+    check: str
+    phrase: Phrase
+
+    @property
+    def detail(self) -> str:
+        """The finding's message in English."""
+        return str(self.phrase)
+
+
+class BallotAuditor:
+    """Takes ballots one by one and verifies them in batches of bounded memory.
+
+    Duplicates are found afterwards by `find_duplicates`, which sees all ballots.
+
+    Attributes:
+        tallies: Totals of the valid ballots; complete after `finish`.
+        squares: Index and square digest of every readable ballot, for `find_duplicates`.
+    """
+
+    def __init__(self, election: PublicElection, batch_bytes: int = _BATCH_BYTES) -> None:
+        self._election, self._batch_bytes = election, batch_bytes
+        self._pending: list[tuple[int, SelectionItem]] = []
+        self._pending_bytes = 0
+        self.tallies = empty_tallies(election)
+        self.squares = bytearray()
+        self.findings: list[BallotFinding] = []
+
+    def add(self, index: int, data: bytes) -> None:
+        """Queue the untrusted ballot at a log index.
+
+        Spec: BAL-1 to BAL-3
+        """
+        try:
+            ballot = Ballot.from_bytes(data)
+            item = self._election.selection_item(ballot)
+        except REFUSALS as error:
+            self._add_finding(index, error)
+            return
+        square = square_digest(self._election, item[0].ciphertext)
+        self.squares += index.to_bytes(_INDEX_BYTES, "big") + square
+        self._pending.append((index, item))
+        self._pending_bytes += len(data)
+        if self._pending_bytes >= self._batch_bytes:
+            self.finish()
+
+    def finish(self) -> None:
+        """Verify the queued ballots."""
+        pending, self._pending, self._pending_bytes = self._pending, [], 0
+        invalid = find_invalid_selections([item for _, item in pending])
+        for position, (index, (statement, _)) in enumerate(pending):
+            if position in invalid:
+                self._add_finding(index, invalid[position])
+            else:
+                self._add_to_tally(statement)
+
+    def _add_finding(self, index: int, error: EvoteError) -> None:
+        """Record that the ballot at a log index is invalid."""
+        self.findings.append(BallotFinding(index, error.check, error.phrase))
+
+    def _add_to_tally(self, statement: SelectionStatement) -> None:
+        """Add a valid ballot to its unit's tally; raising a ciphertext to the weight multiplies its vote."""
+        modulus, weighted, weight = self._election.key.square, statement.ciphertexts, statement.weight
+        if weight > 1:
+            weighted = tuple(power(ciphertext, mpz(weight), modulus) for ciphertext in weighted)
+        self.tallies[statement.unit].add(UnitTally(Counter((weight,)), weighted), modulus)
+
+
+def find_duplicates(parts: Callable[[], Iterable[bytes]]) -> Iterator[BallotFinding]:
+    """Yield a finding for each ballot that repeats an earlier one.
+
+    `parts` returns the `BallotAuditor.squares` of all ballots. To bound memory, it is called once for each slice of
+    the digests.
+
+    Spec: BAL-4
+    """
+    passes = 1 + sum(map(len, parts())) // _SQUARE_BYTES // _SQUARES_AT_ONCE
+    for current_pass in range(passes):
+        seen: dict[bytes, int] = {}
+        for part in parts():
+            for start in range(0, len(part), _SQUARE_BYTES):
+                digest = part[start + _INDEX_BYTES : start + _SQUARE_BYTES]
+                if digest[0] % passes != current_pass:
+                    continue
+                index = int.from_bytes(part[start : start + _INDEX_BYTES], "big")
+                first = seen.setdefault(digest, index)
+                if first != index:
+                    seen[digest], later = sorted((first, index))
+                    copy = Phrase("The ballot is a copy of ballot {first}.", first=seen[digest])
+                    yield BallotFinding(later, "BAL-4", copy)

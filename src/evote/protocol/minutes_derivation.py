@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Deriving a contest's minutes from the record; the published minutes must be the same bytes.
+
+Spec: MIN
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from evote.manifest.contests import AnyContest
+from evote.protocol.sum_verification import ClosingPoint
+from evote.record.election import PublicElection
+from evote.record.incidents import incidents_of
+from evote.record.minutes import AnyMinutes, IncidentEntry, KeyHolder, ListShare, Ratio, minutes_kind
+from evote.record.signed_acts import Closing, Opening
+from evote.record.tally import AnyOutcome, DecryptionShare, Machine, SeatsRecord
+
+
+@dataclass(frozen=True, slots=True)
+class MinutesContext:
+    """The acts, closing checkpoint and key holders that the minutes report."""
+
+    opening: Opening
+    closing: Closing
+    point: ClosingPoint
+    key_holders: tuple[KeyHolder, ...]
+
+
+def derive_minutes(
+    election: PublicElection, contest: AnyContest, context: MinutesContext, seats: AnyOutcome
+) -> AnyMinutes:
+    """Derive the minutes of a contest from the record.
+
+    Spec: MIN-1
+    """
+    manifest = election.manifest
+    units = {unit.id for unit in manifest.units_of(contest.id)}
+    marks = [entry for entry in context.closing.marks if entry.unit in units]
+    registered, voters = manifest.voters_of(contest.id), sum(entry.voters for entry in marks)
+    turnout = (entry.cells for entry in context.closing.turnout if entry.contest == contest.id)
+    return minutes_kind(contest).make(
+        election=election.id,
+        mode=manifest.mode,
+        event=manifest.event,
+        body=contest.body,
+        college=contest.college,
+        contest=contest.id,
+        title=contest.title,
+        opened=context.opening.time,
+        closed=context.closing.time,
+        closing_size=context.point.size,
+        closing_root=context.point.root,
+        manifest=election.seal.manifest,
+        keys=election.seal.keys,
+        software=manifest.software,
+        registered=registered,
+        voters=voters,
+        weight=sum(entry.weight for entry in marks),
+        participation=Ratio.make(numerator=voters, denominator=registered),
+        turnout=next(turnout, ()),
+        outcome=seats,
+        incidents=tuple(
+            IncidentEntry.make(
+                what=incident.what, number=incident.number, time=max(incident.time, 0), reason=incident.reason
+            )
+            for incident in incidents_of(election, contest.id)
+            if incident.number <= context.point.amendments
+        ),
+        key_holders=context.key_holders,
+        **(_list_figures(contest, seats) if isinstance(seats, SeatsRecord) else {}),
+    )
+
+
+def _list_figures(contest: AnyContest, seats: SeatsRecord) -> dict[str, object]:
+    """Return the quotient and each list's share of the vote, which only a list contest's minutes have."""
+    shares = [
+        ListShare.make(
+            list=option.id,
+            name=option.name,
+            share=Ratio.make(numerator=won.votes, denominator=seats.votes_cast),
+        )
+        for option, won in zip(contest.questions[0].options, seats.lists, strict=True)
+    ]
+    return {"quotient": Ratio.make(numerator=seats.votes_cast, denominator=seats.seats), "shares": shares}
+
+
+def key_holders(election: PublicElection, shares: Iterable[DecryptionShare]) -> tuple[KeyHolder, ...]:
+    """Return the trustees of these shares in policy order, marked "common" if they ever used a shared machine.
+
+    Spec: MIN-1, SHR-7
+    """
+    machines: dict[str, Machine] = {}
+    for share in shares:
+        if machines.get(share.trustee) != "common":
+            machines[share.trustee] = share.machine
+    return tuple(
+        KeyHolder.make(trustee=trustee.id, name=trustee.name, role=trustee.role, machine=machines[trustee.id])
+        for trustee in election.keys.trustees
+        if trustee.id in machines
+    )

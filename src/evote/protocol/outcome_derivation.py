@@ -1,0 +1,273 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Seats and other outcomes, derived from the results; the published ones must be the same bytes.
+
+Spec: SEA
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from evote.errors import ParameterError, StateError, TallyMismatch
+from evote.manifest import (
+    AnswerRule,
+    Contest,
+    Drawing,
+    DrawingSubject,
+    MostVotesRule,
+    Option,
+    Question,
+    SeatsRule,
+    verify_drawing,
+)
+from evote.manifest.ballot_encoding_plan import QuestionCount
+from evote.protocol.sum_verification import ContestCount
+from evote.record.election import PublicElection
+from evote.record.tally import (
+    SHARED_FIELDS,
+    AnyOutcome,
+    Claim,
+    ListOutcome,
+    QuestionOutcome,
+    QuestionsRecord,
+    SeatsRecord,
+    SeatStep,
+    UnionVotes,
+)
+from evote.seats import Allocation, ListTally, allocate_seats, votes_of_unions
+from evote.seats.elected_candidates import elected_names, order_names
+from evote.seats.majority import abstention_votes, majority_under, median_grade, most_votes, winning_answer
+from evote.seats.union_votes import union_parts
+
+
+class _OutcomeContext(NamedTuple):
+    """The inputs of an outcome besides the votes: manifest version, the roll's weight, and full members elected."""
+
+    version: int
+    registered: int
+    full_members: frozenset[str]
+
+
+def _outcome_context(
+    election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None
+) -> _OutcomeContext:
+    """Collect a contest's `_OutcomeContext`; raise `ParameterError` if substitutes come before full members."""
+    names: list[str] = []
+    if full := counted.contest.substitutes_of:
+        if not earlier or full not in earlier:
+            raise ParameterError("Count the full members before their substitutes.", check="SEA-19")
+        names = elected_names(earlier[full])
+    return _OutcomeContext(election.manifest.version, counted.registered, frozenset(names))
+
+
+def counting_order(
+    counts: Iterable[ContestCount], outcomes: Mapping[str, AnyOutcome]
+) -> Iterator[ContestCount]:
+    """Yield the contests with substitutes' last, skipping those whose full members are not yet in `outcomes`.
+
+    Spec: SEA-19
+    """
+    for counted in sorted(counts, key=lambda counted: bool(counted.contest.substitutes_of)):
+        if not counted.contest.substitutes_of or counted.contest.substitutes_of in outcomes:
+            yield counted
+
+
+def derive_outcomes(
+    election: PublicElection, counts: Iterable[ContestCount], drawings: Mapping[str, Drawing] | None = None
+) -> dict[str, AnyOutcome]:
+    """Return the seats or winners of every contest, by id; `drawings` and the errors are those of `derive_outcome`."""
+    outcomes: dict[str, AnyOutcome] = {}
+    for counted in counting_order(counts, outcomes):
+        outcomes[counted.contest.id] = derive_outcome(election, counted, drawings or {}, outcomes)
+    return outcomes
+
+
+def find_ties(
+    election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None = None
+) -> dict[str, DrawingSubject]:
+    """Return the subjects of the drawings that a contest's ties need, by the name of their question.
+
+    `earlier` is as in `derive_outcome`.
+
+    Spec: SEA-6, SEA-12
+    """
+    found, context = {}, _outcome_context(election, counted, earlier)
+    for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
+        try:
+            _apply_rule(question, count, context, ())
+        except StateError as error:
+            found[name] = tie_subject(election, name, sorted(error.subject.split(",")))
+    return found
+
+
+def tie_subject(election: PublicElection, name: str, tied: Sequence[str]) -> DrawingSubject:
+    """Return the subject of a drawing between the tied options of a question, which are in ascending order.
+
+    Spec: SEA-12
+    """
+    origin = election.manifest.origin
+    return DrawingSubject.make(
+        purpose="tie", origin=origin, election=election.id, contest=name, items=tuple(tied)
+    )
+
+
+def _verify_tie_drawing(name: str, tie: DrawingSubject | None, drawing: Drawing | None) -> None:
+    """Check that a valid drawing exists exactly when a tie needs one (SEA-6, SEA-8, SEA-12)."""
+    if tie and drawing:
+        verify_drawing(drawing, tie)
+    elif drawing:
+        raise TallyMismatch("Lots were drawn although no tie required it.", check="SEA-8", subject=name)
+    elif tie:
+        raise StateError(
+            "{contest}: the lists {tied} are tied; draw lots between them.",
+            contest=name,
+            tied=", ".join(tie.items),
+            check="SEA-6",
+            subject=",".join(tie.items),
+        )
+
+
+def derive_outcome(
+    election: PublicElection,
+    counted: ContestCount,
+    drawings: Mapping[str, Drawing],
+    earlier: Mapping[str, AnyOutcome] | None = None,
+) -> AnyOutcome:
+    """Apply the rule of each question of a contest to its votes.
+
+    Args:
+        drawings: The untrusted drawings of lots that ties needed, by the name of their question.
+        earlier: The outcomes so far, by contest id. Substitutes need that of their full members.
+
+    Raises:
+        StateError: A tie needs a drawing of lots (SEA-6); `subject` names the lists.
+        TallyMismatch: Lots were drawn without a tie (SEA-8).
+        VerificationError: A drawing is invalid or has another subject (LOT).
+
+    Spec: SEA-1 to SEA-19
+    """
+    ties, context, outcomes = (
+        find_ties(election, counted, earlier),
+        _outcome_context(election, counted, earlier),
+        [],
+    )
+    for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
+        drawing = drawings.get(name)
+        _verify_tie_drawing(name, ties.get(name), drawing)
+        lots = drawing.order if drawing else ()
+        decided = _apply_rule(question, count, context, lots)
+        outcomes.append(
+            QuestionOutcome.make(
+                question=question.id,
+                blank=count.blank,
+                votes_cast=_valid_votes(question, count),
+                votes=count.votes,
+                struck=count.struck,
+                lots=lots,
+                drawing=(drawing.digest(),) if drawing else (),
+                **(decided | {"quorum": False} if counted.withheld else decided),
+            )
+        )
+    contest = counted.contest
+    head = {"election": election.id, "contest": contest.id, "withheld": counted.withheld}
+    if isinstance(contest, Contest):
+        shared = {name: getattr(outcomes[0], name) for name in SHARED_FIELDS}
+        return SeatsRecord.make(**head, **shared, seats=contest.seats, method=contest.method)
+    return QuestionsRecord.make(**head, questions=outcomes)
+
+
+def _apply_rule(
+    question: Question, count: QuestionCount, context: _OutcomeContext, lots: Sequence[str]
+) -> dict[str, Any]:
+    """Apply a question's rule to its votes, and return the fields of `QuestionOutcome` that depend on the rule."""
+    rule, votes = question.result, dict(zip(question.ids, count.votes, strict=True))
+    if isinstance(rule, SeatsRule):
+        return _allocate_to_lists(question, rule, count, context, lots)
+    if not isinstance(rule, AnswerRule | MostVotesRule):
+        return {"median": median_grade(votes) if rule.grades else ()}
+    voters = count.valid + count.blank
+    needed = majority_under(rule, _valid_votes(question, count), voters, context.registered).needed
+    if isinstance(rule, AnswerRule):
+        quorum = voters >= rule.quorum.fraction * context.registered
+        answers = {answer: number for answer, number in votes.items() if answer not in question.abstentions}
+        return {"quorum": quorum, "winners": winning_answer(answers, needed) if quorum else ()}
+    tie_order = lots if "lot" in rule.tie_rule else _oldest_first(question)
+    winners, tied = most_votes(rule.seats, votes, needed, tie_order)
+    return {"winners": winners, "tied": tied, "vacant": rule.seats - len(winners)}
+
+
+def _valid_votes(question: Question, count: QuestionCount) -> int:
+    """Return the number of votes that are neither blank nor a declared abstention."""
+    return count.valid - abstention_votes(question, count.votes)
+
+
+def _oldest_first(question: Question) -> list[str]:
+    """Return the option ids ordered by the age of their oldest candidate, for breaking ties."""
+    oldest = {
+        option.id: min(candidate.age_rank for candidate in option.candidates) for option in question.options
+    }
+    return sorted(oldest, key=oldest.__getitem__)
+
+
+def _allocate_to_lists(
+    question: Question, rule: SeatsRule, count: QuestionCount, context: _OutcomeContext, lots: Sequence[str]
+) -> dict[str, Any]:
+    """Order each list's candidates and allocate the seats; without a quorum none is won (SEA-13 to SEA-15, SEA-19)."""
+    lists, quorum = question.options, count.valid >= rule.quorum.fraction * context.registered
+    youngest = max((candidate.age_rank for option in lists for candidate in option.candidates), default=0)
+    tallies, names = [], []
+    for index, (option, votes) in enumerate(zip(lists, count.votes, strict=True)):
+        struck = count.struck[index] if count.struck else [0] * len(option.candidates)
+        people = [option.candidates[place] for place in order_names(struck, votes, rule.struck)]
+        free = [candidate for candidate in people if candidate.name not in context.full_members]
+        # Full members still count in the list's mean and length, but their age must not win it a seat.
+        last = [youngest + each.age_rank for each in people if each.name in context.full_members]
+        ranks = (*(candidate.age_rank for candidate in free), *last)
+        tallies.append(ListTally(option.id, votes * quorum, len(people), ranks, sum(struck) * quorum))
+        names.append([candidate.name for candidate in free])
+    allocation = allocate_seats(
+        rule.seats, tallies, rule.tie_rule, method=rule.method, incomplete=rule.incomplete, lots=lots
+    )
+    outcomes = tuple(_list_outcomes(lists, count.votes, names, allocation))
+    return {
+        "quorum": quorum,
+        "lists": outcomes,
+        "steps": tuple(_seat_steps(allocation)),
+        "unions": tuple(_union_votes(union_parts(question, add_up=context.version < 3), count.votes)),
+        "vacant": rule.seats - sum(outcome.seats for outcome in outcomes),
+    }
+
+
+def _union_votes(parts: Sequence[Mapping[str, int]], votes: Sequence[int]) -> Iterable[UnionVotes]:
+    """Yield each trade union's votes, with those of joint lists split by their declared parts."""
+    for union, share in votes_of_unions(list(zip(votes, parts, strict=True))).items():
+        yield UnionVotes.make(union=union, numerator=share.numerator, denominator=share.denominator)
+
+
+def _list_outcomes(
+    lists: Sequence[Option], votes: Sequence[int], names: Sequence[Sequence[str]], allocation: Allocation
+) -> Iterable[ListOutcome]:
+    """Yield each list's votes, seats and elected candidates in published form."""
+    for index, option in enumerate(lists):
+        elected = tuple(names[index][: allocation.won[index]])
+        yield ListOutcome.make(
+            list=option.id,
+            votes=votes[index],
+            by_quotient=allocation.by_quotient[index],
+            won=allocation.won[index],
+            seats=len(elected),
+            elected=elected,
+        )
+
+
+def _seat_steps(allocation: Allocation) -> Iterable[SeatStep]:
+    """Yield the award of each seat beyond the quotient in published form."""
+    for step in allocation.steps:
+        claims = tuple(
+            Claim.make(list=claim.id, numerator=claim.numerator, denominator=claim.denominator)
+            for claim in step.claims
+        )
+        yield SeatStep.make(
+            seat=step.seat, claims=claims, winner=step.winner, decided_by=step.how, tied=step.tied
+        )

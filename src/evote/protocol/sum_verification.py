@@ -1,0 +1,285 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recomputing the encrypted sums, verifying their decryption shares and results, and adding the results into votes.
+
+Spec: SUM, SHR, RES, OPN-4
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from evote.crypto.signing import verify_signature
+from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError, concerning
+from evote.manifest import Manifest, Unit, merge_small_units
+from evote.manifest.ballot_encoding_plan import BallotPlan, Label, QuestionCount
+from evote.manifest.contests import AnyContest
+from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
+from evote.proofs.sum_opening import OpeningStatement, verify_opening
+from evote.protocol.unit_tally import UnitTally
+from evote.record.election import PublicElection
+from evote.record.signed_acts import Closing, Opening
+from evote.record.tally import DecryptionShare, Result, Sum
+
+
+@dataclass(frozen=True, slots=True)
+class ClosingPoint:
+    """The log's size, root and number of amendments just after `close`."""
+
+    size: int
+    root: bytes
+    amendments: int
+
+
+@dataclass(frozen=True, slots=True)
+class VerifiedClosing:
+    """A record that was verified up to its closing, and the sums that follow from it.
+
+    A key share decrypts whatever `sums` holds. So take it only from `verify_closing` in this process, and never build,
+    change or unpickle one.
+
+    Attributes:
+        election: The election.
+        point: The closing checkpoint.
+        opening: The opening act.
+        closing: The closing act.
+        sums: Every sum that the sealed plan opens, by name of the group of units.
+    """
+
+    election: PublicElection
+    point: ClosingPoint
+    opening: Opening
+    closing: Closing
+    sums: dict[str, Sum]
+
+    @property
+    def root(self) -> bytes:
+        """The closing root, which everybody compares before decrypting."""
+        return self.point.root
+
+
+def opened_groups(
+    manifest: Manifest, contest: str, tallies: Mapping[str, UnitTally]
+) -> tuple[tuple[Unit, ...], ...]:
+    """Return the groups of units whose sums are opened; none if the contest is withheld.
+
+    Spec: SUM-2, WGT-6
+    """
+    found = {unit.id: tallies[unit.id] for unit in manifest.units_of(contest)}
+    if manifest.seals_weights:
+        return merge_small_units(manifest, contest, {unit: tally.weights for unit, tally in found.items()})
+    return merge_small_units(manifest, contest, {unit: tally.ballots for unit, tally in found.items()})
+
+
+def expected_sums(
+    election: PublicElection, closing: ClosingPoint, tallies: Mapping[str, UnitTally]
+) -> dict[str, Sum]:
+    """Return the sums of verified ballots that the sealed plan opens, by name.
+
+    Spec: SUM-1, SUM-2
+    """
+    key = election.key
+    sums = {}
+    for contest in election.manifest.contests:
+        for group in opened_groups(election.manifest, contest.id, tallies):
+            plan, whole = election.plan(contest.id), UnitTally()
+            for unit in group:
+                whole.add(tallies[unit.id], key.square)
+            for name, planned in plan.sums_of(group[0].id).items():
+                sums[name] = Sum.make(
+                    version=plan.version,
+                    election=election.id,
+                    closing_size=closing.size,
+                    closing_root=closing.root,
+                    contest=contest.id,
+                    unit=name,
+                    units=tuple(unit.id for unit in group),
+                    ballots=whole.ballots,
+                    weight=whole.weight,
+                    ciphertext=key.ciphertext_bytes(whole.encrypted(planned.form, key.square)),
+                )
+    return sums
+
+
+def sum_context(election: PublicElection, total: Sum) -> DecryptionContext:
+    """Return the decryption context of a sum (FS-4)."""
+    key = election.key
+    ciphertext = key.read_ciphertext(total.ciphertext)
+    return tally_context(key, election.id, total.closing_size, total.closing_root, total.unit, ciphertext)
+
+
+def needs_opening(total: Sum) -> bool:
+    """Tell whether a sum holds any ballot; an empty one opens to 0 with nonce 1 by itself."""
+    return total.ballots > 0
+
+
+def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) -> DecryptionItem:
+    """Check an untrusted share except for its proof, and return the statement and proof to verify.
+
+    Raises:
+        VerificationError: SHR-1 another election, closing or sum; SHR-2 an unknown trustee.
+        InvalidSignature: The trustee's signature does not verify (SHR-3).
+        EncodingError: A number has the wrong width (PAR-3).
+
+    Spec: SHR-1 to SHR-3
+    """
+    name = posted.trustee
+    made_for = (posted.election, posted.closing_size, posted.closing_root, posted.unit, posted.version)
+    if made_for != (election.id, total.closing_size, total.closing_root, total.unit, total.version):
+        raise VerificationError("The share was made for another sum.", check="SHR-1", subject=name)
+    try:
+        position, trustee = election.keys.trustee(name)
+    except ParameterError:
+        raise VerificationError("The share is not from a trustee.", check="SHR-2", subject=name) from None
+    verify_signature(trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=name)
+    return posted.proven.item(election.keys, position, sum_context(election, total))
+
+
+def find_invalid_shares(
+    election: PublicElection, sums: Mapping[str, Sum], posted: Iterable[DecryptionShare]
+) -> dict[tuple[str, str], VerificationError]:
+    """Verify untrusted shares and return (unit, trustee) -> error for the invalid ones.
+
+    Spec: SHR-1 to SHR-4, DEC-5
+    """
+    invalid: dict[tuple[str, str], VerificationError] = {}
+    names: list[tuple[str, str]] = []
+    items: list[DecryptionItem] = []
+    for share in posted:
+        name = (share.unit, share.trustee)
+        try:
+            if share.unit not in sums or not needs_opening(sums[share.unit]):
+                raise VerificationError("The share is for a sum that is not to be opened.", check="SHR-1")
+            items.append(share_item(election, sums[share.unit], share))
+            names.append(name)
+        except VerificationError as error:
+            invalid[name] = error
+        except REFUSALS as error:
+            invalid[name] = VerificationError(error.phrase, check=error.check or "SHR-1")
+    unproved = find_invalid_decryptions(items)
+    invalid |= {names[index]: error for index, error in unproved.items()}
+    # Only valid shares count as duplicates, so an invalid one cannot displace another.
+    taken: dict[tuple[str, int, int], str] = {}
+    for index, ((unit, trustee), (statement, _)) in enumerate(zip(names, items, strict=True)):
+        if index in unproved:
+            continue
+        position = (unit, statement.position.group, statement.position.member)
+        if position in taken:
+            invalid[unit, trustee] = VerificationError(
+                "{trustee} and {other} hold the same share: it counts once.",
+                trustee=trustee,
+                other=taken[position],
+                check="SHR-4",
+            )
+        taken.setdefault(position, trustee)
+    for (unit, trustee), failure in invalid.items():
+        failure.subject = f"{unit}/{trustee}"
+    return invalid
+
+
+def verify_quorum(election: PublicElection, total: Sum, shares: Iterable[DecryptionShare]) -> None:
+    """Raise `VerificationError` unless the valid shares include a lawful quorum's for a sum with ballots (RES-3)."""
+    trustees = [share.trustee for share in shares if share.unit == total.unit]
+    if needs_opening(total) and election.keys.still_needed(trustees):
+        raise VerificationError("The sum was opened without a lawful quorum.", check="RES-3")
+
+
+def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
+    """Return the statement against which the decryption of a sum is verified."""
+    plan = election.plan(total.contest)
+    return OpeningStatement(
+        election.key,
+        election.key.read_ciphertext(total.ciphertext),
+        len(plan.sums_of(total.units[0])[total.unit].labels),
+        plan.clauses.digit_bits,
+        total.weight if plan.version == 1 else None,
+    )
+
+
+def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
+    """Check an untrusted opening and its counts against the sum.
+
+    Raises:
+        TallyMismatch: Another sum (RES-1), or counts other than the opening's (RES-2).
+        InvalidProof: OPN-1 to OPN-4.
+
+    Spec: RES-1, RES-2, OPN
+    """
+    made_for = (result.election, result.contest, result.unit, result.version)
+    if made_for != (election.id, total.contest, total.unit, total.version):
+        raise TallyMismatch("The result is for another sum.", check="RES-1", subject=total.unit)
+    key = election.key
+    with concerning(total.unit, InvalidProof):
+        counts = verify_opening(
+            opening_statement(election, total), key.read_number(result.value), key.read_number(result.nonce)
+        )
+    if counts != result.counts:
+        raise TallyMismatch("The counts do not match the opening.", check="RES-2", subject=total.unit)
+
+
+@dataclass(frozen=True, slots=True)
+class ContestCount:
+    """The votes of a contest over all its units; all are 0 if it is `withheld`. `registered` is the roll's weight."""
+
+    contest: AnyContest
+    questions: tuple[QuestionCount, ...]
+    registered: int
+    withheld: bool
+
+
+def opened_group_sums(
+    election: PublicElection, sums: Mapping[str, Sum], results: Mapping[str, Result]
+) -> list[Sum]:
+    """Return the first sum of each group of units whose sums all have a result."""
+    firsts = (total for total in sums.values() if total.unit == total.units[0])
+    return [
+        total for total in firsts if election.plan(total.contest).sums_of(total.unit).keys() <= results.keys()
+    ]
+
+
+def _count_questions(
+    plan: BallotPlan, groups: Iterable[Sum], results: Mapping[str, Result]
+) -> tuple[QuestionCount, ...]:
+    """Add up the decrypted counters of these groups of units, and decode them into each question's votes."""
+    counters, weight = Counter[Label](), 0
+    for group in groups:
+        weight += group.weight
+        for name, planned in plan.sums_of(group.unit).items():
+            for label, number in zip(planned.labels, results[name].counts, strict=True):
+                counters[label] += number
+    return plan.count(counters, weight)
+
+
+def verify_counters(election: PublicElection, group: Sum, results: Mapping[str, Result]) -> None:
+    """Check that lawful ballots can give the counters of all sums of a group; raise `InvalidProof` (OPN-4)."""
+    plan = election.plan(group.contest)
+    counts = zip(_count_questions(plan, [group], results), plan.contest.questions, strict=True)
+    if group.weight >> plan.clauses.digit_bits or not all(
+        count.adds_up(question) for count, question in counts
+    ):
+        raise InvalidProof(
+            "The counters do not add up to the weight of the ballots.", check="OPN-4", subject=group.unit
+        )
+
+
+def count_contests(
+    election: PublicElection, sums: Mapping[str, Sum], results: Mapping[str, Result]
+) -> list[ContestCount]:
+    """Add up verified results, contest by contest.
+
+    Spec: RES-4
+    """
+    manifest, opened = election.manifest, {total.contest for total in sums.values()}
+    groups: dict[str, list[Sum]] = {contest.id: [] for contest in manifest.contests}
+    for group in opened_group_sums(election, sums, results):
+        groups[group.contest].append(group)
+    return [
+        ContestCount(
+            contest,
+            _count_questions(election.plan(contest.id), groups[contest.id], results),
+            manifest.weight_of(contest.id),
+            withheld=contest.id not in opened,
+        )
+        for contest in manifest.contests
+    ]

@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The options of a verification, and the state that its steps share.
+
+Spec: REC-6, REC-7
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from evote.board.record_folder import RecordFolder
+from evote.manifest import Drawing
+from evote.protocol.sum_verification import ClosingPoint
+from evote.protocol.unit_tally import Tallies
+from evote.record.checkpoint import Checkpoint
+from evote.record.election import PublicElection
+from evote.record.log_entry import Kind
+from evote.record.signed_acts import BallotsHead, Closing, MinutesAct, Opening
+from evote.record.tally import AnyOutcome
+from evote.verify.parallel.cache import Certificate, VerificationCache
+from evote.verify.parallel.engine import Engine
+
+
+@dataclass(frozen=True, slots=True)
+class VerifyOptions:
+    """Options for verifying a record: workers, a cache of earlier runs, and an older checkpoint to compare.
+
+    Workers and cache only save time. A record outside the file system uses neither: this process verifies all of it.
+
+    Attributes:
+        engine: Where the ballots are verified.
+        certificates: The cache in which progress is saved, so that a verification can resume; None saves nothing.
+        trusting: Whether to skip the ballots and keys that the cache shows as verified by this software.
+        earlier: Checkpoint of an older copy that the log must continue.
+    """
+
+    engine: Engine = field(default_factory=Engine)
+    certificates: VerificationCache | None = None
+    trusting: bool = False
+    earlier: Checkpoint | None = None
+
+
+@dataclass(slots=True)
+class AuditState:
+    """The intermediate results that the steps of verifying a record pass to one another.
+
+    `election` has only the valid amendments; `amended` has all of them. `withdrawn` has one item per event: its detail
+    if it withdrew an act, otherwise "".
+    """
+
+    folder: RecordFolder
+    election: PublicElection
+    amended: PublicElection
+    options: VerifyOptions
+    certificate: Certificate | None = None
+    entries: list[tuple[Kind, bytes]] = field(default_factory=list)
+    ballots: BallotsHead | None = None
+    tallies: Tallies = field(default_factory=dict)
+    opening: Opening | None = None
+    closing: Closing | None = None
+    point: ClosingPoint | None = None
+    outcomes: dict[str, AnyOutcome] = field(default_factory=dict)
+    ties: tuple[Drawing, ...] = ()
+    minutes: MinutesAct | None = None
+    destroyed: tuple[str, ...] = ()
+    withdrawn: tuple[str, ...] = ()
+
+    def verify_one_history(self) -> None:
+        """Raise BoardInconsistency if this user has verified a conflicting history of the log (BRD-15).
+
+        Spec: REC-7
+        """
+        if self.options.certificates is not None:
+            self.options.certificates.verify_one_history(self.election.id, self.folder.log(self.election))
+
+    def digests(self, kind: Kind) -> list[bytes]:
+        """Return the digests of the log's entries of a kind, in order."""
+        return [digest for entry_kind, digest in self.entries if entry_kind == kind]
+
+    def kinds_before(self, kind: Kind, digest: bytes = b"") -> list[Kind]:
+        """Return the kinds of the log entries before the first one with this kind and, if given, this digest."""
+        found: list[Kind] = []
+        for entry_kind, entry_digest in self.entries:
+            if entry_kind == kind and digest in (b"", entry_digest):
+                break
+            found.append(entry_kind)
+        return found
+
+    def kinds(self) -> set[Kind]:
+        """Return the set of kinds among the log's entries, ballots excepted."""
+        return {kind for kind, _ in self.entries}

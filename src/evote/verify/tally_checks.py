@@ -1,0 +1,210 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the files published after the closing: sums, decryption shares, results, seats, minutes and `end.json`.
+
+Spec: SUM, SHR, RES, SEA, MIN, END, KEY-12
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from evote.board.record_folder import RecordFolder
+from evote.errors import TallyMismatch, VerificationError
+from evote.manifest import Drawing
+from evote.manifest.contests import AnyContest
+from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
+from evote.protocol.outcome_derivation import counting_order, derive_outcome
+from evote.protocol.sum_verification import (
+    ContestCount,
+    count_contests,
+    find_invalid_shares,
+    opened_group_sums,
+    verify_counters,
+    verify_quorum,
+    verify_result,
+)
+from evote.record import paths
+from evote.record.election import PublicElection
+from evote.record.key_share import ShareDestruction, verify_statement
+from evote.record.log_tiles import CHECKPOINT
+from evote.record.minutes import KeyHolder, minutes_kind
+from evote.record.signed_acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
+from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum
+from evote.verify.file_inventory import file_digest
+from evote.verify.report import Step
+from evote.verify.signed_acts import verify_bureau_signatures
+
+
+def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> None:
+    """Compare the published encrypted sums with those recomputed from the ballots (SUM-3)."""
+    published = folder.names_in("sums")
+    expected = {paths.sum_path(unit): total for unit, total in sums.items()}
+    for name in sorted({*published, *expected}):
+        with step.finding(name):
+            if name not in expected:
+                raise TallyMismatch("The sealed plan has no such sum.", check="SUM-3")
+            if folder.read(name, Sum) != expected[name]:
+                raise TallyMismatch("The sum does not match the ballots.", check="SUM-3")
+
+
+def audit_shares(
+    folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
+) -> tuple[KeyHolder, ...]:
+    """Verify all published decryption shares in one batch, and return the trustees whose shares are valid.
+
+    Every sum with ballots needs the shares of a lawful quorum, however it was opened.
+
+    Spec: SHR-1 to SHR-4, RES-3
+    """
+    shares: list[DecryptionShare] = []
+    for name in folder.names_in("shares"):
+        with step.finding(name):
+            share = folder.read(name, DecryptionShare)
+            if paths.share_path(share.unit, share.trustee) != name:
+                raise VerificationError("The share is filed under another name.", check="SHR-1")
+            shares.append(share)
+    invalid = find_invalid_shares(election, sums, shares)
+    for error in invalid.values():
+        step.fail(error)
+    valid = [share for share in shares if (share.unit, share.trustee) not in invalid]
+    for unit, total in sums.items():
+        with step.finding(paths.sum_path(unit)):
+            verify_quorum(election, total, valid)
+    return key_holders(election, valid)
+
+
+def audit_results(
+    folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
+) -> list[ContestCount]:
+    """Verify the proof of every decrypted sum, and return the vote counts of each contest.
+
+    Spec: RES-1, RES-2, RES-4
+    """
+    results = {}
+    for unit, total in sums.items():
+        name = paths.result_path(unit)
+        with step.finding(name):
+            result = folder.read(name, Result)
+            verify_result(election, total, result)
+            results[unit] = result
+    for group in opened_group_sums(election, sums, results):
+        if group.version > 1:
+            with step.finding(paths.result_path(group.unit)):
+                verify_counters(election, group, results)
+    for name in set(folder.names_in("results")) - {paths.result_path(unit) for unit in sums}:
+        with step.finding(name):
+            raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")
+    return count_contests(election, sums, results)
+
+
+def read_ties(folder: RecordFolder, contest: AnyContest) -> dict[str, Drawing]:
+    """Return the untrusted drawings of lots that broke a contest's ties, by the name of their question."""
+    lots_paths = {name: paths.lots_path(name) for name in contest.by_name}
+    return {name: folder.read(path, Drawing) for name, path in lots_paths.items() if folder.has(path)}
+
+
+def audit_outcomes(
+    folder: RecordFolder,
+    election: PublicElection,
+    counts: Sequence[ContestCount],
+    course: MinutesContext,
+    step: Step,
+) -> tuple[dict[str, AnyOutcome], tuple[Drawing, ...]]:
+    """Recompute seats and minutes and compare them with the record; return the outcomes and tie-breaking lots.
+
+    Spec: SEA-9, SEA-12, MIN-1
+    """
+    ties: dict[str, Drawing] = {}
+    outcomes: dict[str, AnyOutcome] = {}
+    for counted in counting_order(counts, outcomes):
+        contest, seats = counted.contest, None
+        with step.finding(paths.seats_path(contest.id)):
+            drawings = read_ties(folder, contest)
+            seats = outcomes[contest.id] = derive_outcome(election, counted, drawings, outcomes)
+            ties |= drawings
+            if folder.read(paths.seats_path(contest.id), type(seats)) != seats:
+                raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
+        with step.finding(paths.minutes_path(contest.id)):
+            minutes = folder.read(paths.minutes_path(contest.id), minutes_kind(contest))
+            if seats is not None and minutes != derive_minutes(election, contest, course, seats):
+                raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
+    # The digest that was read aloud for several drawings has them in the order of the contests (LOT-8).
+    return outcomes, tuple(ties[name] for name in election.manifest.questions if name in ties)
+
+
+def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[ContestMinutes, ...]:
+    """Return the digest of each contest's minutes, in manifest order; the files must exist (REC-2).
+
+    Spec: MIN-2
+    """
+    return tuple(
+        ContestMinutes.make(contest=contest.id, digest=file_digest(folder, paths.minutes_path(contest.id)))
+        for contest in election.manifest.contests
+    )
+
+
+def verify_minutes_act(
+    folder: RecordFolder, election: PublicElection, closing: Closing, act: MinutesAct, *, signed: bool = True
+) -> None:
+    """Check that an untrusted `minutes.json` adopts this record's minutes and does not predate the closing.
+
+    `signed` is False for a proposal.
+
+    Spec: MIN-2, ACT-8
+    """
+    if act.election != election.id or act.time < closing.time:
+        raise VerificationError(
+            "The act adopting the minutes is from another election, or is older than the closing.",
+            check="MIN-2",
+        )
+    if act.minutes != expected_minutes(folder, election):
+        raise TallyMismatch("The minutes that the act adopts differ from those in the record.", check="MIN-2")
+    if signed:
+        verify_bureau_signatures(election, act)
+
+
+def _is_exempt_from_end(name: str) -> bool:
+    return name in (CHECKPOINT, paths.END) or name.startswith(("tile/", "ballots/"))
+
+
+def committed_files(folder: RecordFolder) -> tuple[FileDigest, ...]:
+    """Return path and digest of every file that `end.json` commits to: all but itself and the log.
+
+    Spec: END-2
+    """
+    names = sorted(name for name in folder.files() if not _is_exempt_from_end(name))
+    return tuple(FileDigest.make(path=name, digest=file_digest(folder, name)) for name in names)
+
+
+def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> None:
+    """Check that `end.json` lists every file of the record with its digest.
+
+    Spec: END-2
+    """
+    with step.finding(paths.END):
+        end = folder.read(paths.END, End)
+        if end.election != election.id:
+            raise VerificationError("The record's end belongs to another election.", check="END-2")
+        if end.files != (found := committed_files(folder)):
+            unlisted = {file.path for file in found} - {file.path for file in end.files}
+            raise VerificationError(
+                "The files listed at the record's end do not match its contents.",
+                check="END-2",
+                subject=min(unlisted, default=""),
+            )
+
+
+def audit_destructions(folder: RecordFolder, election: PublicElection, step: Step) -> tuple[str, ...]:
+    """Verify the published statements of key share destruction; return the names of the trustees with a valid one.
+
+    Spec: KEY-12
+    """
+    names = []
+    for name in folder.names_in(paths.DESTROYED):
+        with step.finding(name):
+            statement = folder.read(name, ShareDestruction)
+            verify_statement(election.keys, election.id, statement, check="KEY-12")
+            if paths.destruction_path(statement.trustee) != name:
+                raise VerificationError("The statement is filed under another name.", check="KEY-12")
+            names.append(election.keys.trustee(statement.trustee)[1].name)
+    return tuple(names)
