@@ -17,7 +17,7 @@ from pathlib import Path
 from evote import Office, verify_record
 from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_voters
 from evote.demo.synthetic_voters import cast_all
-from evote.manifest.templates import demonstration
+from evote.manifest.templates import demonstration_draft
 from evote.verify.local_workers import local_engine
 
 RECORD = Path(__file__).parents[2] / "examples" / "record"
@@ -27,7 +27,7 @@ VOTERS = 50
 
 def main() -> None:
     """Hold the election and keep its record."""
-    draft = demonstration(int(time.time()) - 60, "evote-3072", 3)
+    draft = demonstration_draft(int(time.time()) - 60, "evote-3072", 3)
     chosen = tuple(contest for contest in draft.contests if contest.id in CONTESTS)
     units = tuple(unit for contest in chosen for unit in draft.units_of(contest.id))
     draft = draft.replace(contests=chosen, counting=draft.counting.replace(units=units))

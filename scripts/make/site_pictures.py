@@ -75,12 +75,12 @@ def busy_election(folder: Path) -> None:
 def election_of_questions(folder: Path) -> None:
     """Make an election for a works council and a board, with a crowd that has voted."""
     from evote.demo.scripted_bureau import plan_answers
-    from evote.manifest.templates import board, bureau_policy, template_draft, works_council
+    from evote.manifest.templates import board, sample_key_policy, template_draft, works_council
     from voting_site.demo import make_from_draft
 
     contests = (works_council(0).contests[0], *board(0).contests)
     opens, event = int(time.time()) - 60, "Élections professionnelles"
-    draft = template_draft(event, "toy-512", opens, 8, contests, bureau_policy(), event=event)
+    draft = template_draft(event, "toy-512", opens, 8, contests, sample_key_policy(), event=event)
     make_from_draft(folder, draft, plan_answers(draft, 80, random.Random(1)))  # noqa: S311 - for a picture
 
 

@@ -12,7 +12,7 @@ from evote.board.trustee_inbox import inbox_folder
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import StateError
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.protocol.sum_verification import find_invalid_shares
 from evote.record.tally import DecryptionShare
@@ -200,7 +200,7 @@ def test_audit_detects_decryption_share_deleted_from_record(world) -> None:
 
 def policy_with_substitute() -> KeyPolicy:
     """Return the bureau's policy with a substitute for the first delegate."""
-    policy = bureau_policy()
+    policy = sample_key_policy()
     delegates = policy.groups[1]
     substitute = Member.make(index=1, id="vasseur", name="Odile Vasseur", role="substitute")
     return policy.replace(

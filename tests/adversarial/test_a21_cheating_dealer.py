@@ -12,14 +12,14 @@ from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import TOY_COST
 from evote.errors import FaultyTrustee, InvalidProof, ParameterError, VerificationError
 from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.protocol.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, dealt
 from support.toy_keys import factored_key
 
-POLICY, CODE = bureau_policy(), "a long code"
+POLICY, CODE = sample_key_policy(), "a long code"
 TRUSTEES = [member.id for _, member in POLICY.members]
 
 

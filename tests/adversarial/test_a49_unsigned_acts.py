@@ -14,7 +14,7 @@ import pytest
 from evote.board import Kind, LogWriter
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import InvalidSignature, StateError, VerificationError
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.office.act_signing import sign_act, verify_pending_act
 from evote.record import paths
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
@@ -211,7 +211,7 @@ def test_duplicated_reordered_or_renamed_act_signatures_are_rejected(rehearsal, 
 
 
 def test_delegate_and_substitute_count_once_in_signing_quorum(tmp_path) -> None:
-    policy = bureau_policy()
+    policy = sample_key_policy()
     bureau, delegates = policy.groups
     moreau = next(one for one in delegates.members if one.id == "moreau")
     stand_in = moreau.replace(id="noel", name="Jean Noël", role="substitute")

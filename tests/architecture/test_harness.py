@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from support import simulator
 from support.ports import reserved_port
 
@@ -99,7 +99,7 @@ def test_every_pytest_worker_generates_same_toy_key() -> None:
     """Elections that are built once are used with `dealt()` of whichever worker runs the test."""
     here, elsewhere = (
         simulator.dealt()[0],
-        simulator._dealt.__wrapped__("toy-512", bureau_policy(), "TEST")[0],
+        simulator._dealt.__wrapped__("toy-512", sample_key_policy(), "TEST")[0],
     )
     assert (here.record, here.secrets) == (elsewhere.record, elsewhere.secrets)
     assert simulator.dealt(mode="REAL")[0].record.modulus != here.record.modulus

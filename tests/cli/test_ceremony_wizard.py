@@ -12,7 +12,7 @@ from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.board.manifest_draft_file import read_draft
 from evote.box.election_phase import log_phase
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.office.ceremony.drill import is_drilled
 from evote.office.setup.folder import create_election_folder
 from evote.record.keys import DrillShares
@@ -41,10 +41,10 @@ def code(trustee: str) -> str:
 
 def policy() -> KeyPolicy:
     """Return the bureau's policy with a substitute for the first delegate."""
-    bureau, delegates = bureau_policy().groups
+    bureau, delegates = sample_key_policy().groups
     substitute = Member.make(index=1, id="noel", name="Jean Noël", role="substitute")
     members = (delegates.members[0], substitute, *delegates.members[1:])
-    return bureau_policy().replace(groups=(bureau, delegates.replace(members=members)))
+    return sample_key_policy().replace(groups=(bureau, delegates.replace(members=members)))
 
 
 @pytest.fixture

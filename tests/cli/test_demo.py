@@ -12,12 +12,12 @@ import pytest
 from click.testing import CliRunner, Result
 
 from evote.cli import demo, main
-from evote.demo.synthetic_voters import Plan
-from evote.manifest.templates import demonstration
+from evote.demo.synthetic_voters import VotingPlan
+from evote.manifest.templates import demonstration_draft
 from evote.verify import audit
 
 SMALL = ("--parameters", "toy-512", "--workers", "1", "--seed", "1")
-LISTS = [option.id for option in demonstration(0, "toy-512", 10).contests[0].lists]
+LISTS = [option.id for option in demonstration_draft(0, "toy-512", 10).contests[0].lists]
 
 
 @pytest.fixture(autouse=True)
@@ -47,7 +47,7 @@ def plan_votes(monkeypatch, votes: dict[str, list[str]]) -> None:
     for contest, chosen in votes.items():
         for number, choice in enumerate(chosen):
             choices.setdefault(str(number), {})[contest] = choice
-    monkeypatch.setattr(demo, "plan_voters", lambda *_: Plan(choices))
+    monkeypatch.setattr(demo, "plan_voters", lambda *_: VotingPlan(choices))
 
 
 def test_demo_ends_with_winners_verdict_minutes_and_working_verify_command(monkeypatch) -> None:
@@ -130,8 +130,10 @@ def test_demo_with_damaged_record_shows_no_winners_or_minutes(monkeypatch) -> No
 
 
 def test_demo_fails_when_counts_differ_from_simulated_votes(monkeypatch) -> None:
-    votes = Plan.votes
-    monkeypatch.setattr(Plan, "votes", lambda *given: tuple(replace(one, blank=9) for one in votes(*given)))
+    votes = VotingPlan.votes
+    monkeypatch.setattr(
+        VotingPlan, "votes", lambda *given: tuple(replace(one, blank=9) for one in votes(*given))
+    )
     result = run_demo("--voters", "1", "--lists", "3")
     assert result.exit_code == 1
     assert "do not match what the synthetic voters chose" in result.stderr
@@ -157,7 +159,7 @@ def test_demo_prints_full_executable_path_under_uvx(monkeypatch) -> None:
 
 
 def test_demo_with_one_voter_uses_singular_forms(monkeypatch, without_typst) -> None:
-    plan_votes(monkeypatch, {one.id: [LISTS[0]] for one in demonstration(0, "toy-512", 10).contests})
+    plan_votes(monkeypatch, {one.id: [LISTS[0]] for one in demonstration_draft(0, "toy-512", 10).contests})
     said = run_demo().stdout
     assert "A roll of 1 elector\n" in said
     assert "1 voter casts " in said

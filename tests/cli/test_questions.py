@@ -16,7 +16,7 @@ import pytest
 from evote import Office
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.encoding import canonical_json
-from evote.manifest.templates import QUESTION_TEMPLATES, bureau_policy
+from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
 from evote.office.count.pipeline import Outcome
 from evote.storage.files import write_durably
 from support.rolls import voter_ids
@@ -37,7 +37,7 @@ TITULAIRES = ["nord:1", "nord:1,3", "nord", "nord", "nord", "sud", "sud", "nord:
 
 def prepared(folder: Path, template: str, roll: str) -> Path:
     succeed("new", folder, "--template", template)
-    write_draft(folder, read_draft(folder).replace(parameters="toy-512", policy=bureau_policy()))
+    write_draft(folder, read_draft(folder).replace(parameters="toy-512", policy=sample_key_policy()))
     (folder / "roll.csv").write_text(roll)
     succeed("roll", "import", folder, folder / "roll.csv")
     return folder

@@ -16,7 +16,7 @@ import pytest
 from evote.board.record_folder import RecordFolder
 from evote.cli.demo import _close_vote
 from evote.demo import synthetic_voters
-from evote.demo.synthetic_voters import Plan, plan_2024
+from evote.demo.synthetic_voters import VotingPlan, plan_2024
 from evote.errors import NotEligible, ParameterError, StateError
 from evote.manifest import verify_election
 from evote.manifest.june_2024_figures import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024
@@ -35,7 +35,7 @@ LISTS = ("aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins", "snmh-fo", "ufmict
 PROCLAIMED = (3, 2, 0, 0, 0)
 
 
-def plan_for(voters: int | None, seed: int = 1) -> Plan:
+def plan_for(voters: int | None, seed: int = 1) -> VotingPlan:
     return plan_2024(replay_2024(OPENS, "toy-512"), voters, random.Random(seed).shuffle)
 
 
@@ -48,7 +48,7 @@ def seats_of(votes: tuple[int, ...]) -> tuple[int, ...]:
     return allocate_seats(5, lists, ("most-votes", "most-candidates", "oldest-candidate")).seats
 
 
-def verify_replay(folder: Path, plan: Plan) -> None:
+def verify_replay(folder: Path, plan: VotingPlan) -> None:
     """Check a finished record against what the voters chose."""
     draft = replay_2024(OPENS, "toy-512")
     record = RecordFolder(folder / "record")
@@ -205,7 +205,7 @@ def test_replay_with_worker_processes_gives_planned_counts(
 @pytest.mark.e2e
 def test_demo_cast_error_in_worker_process_reaches_caller(at, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(synthetic_voters, "_MIN_WORK_FOR_WORKERS", 1)
-    plan = Plan({f"nobody-{number}": {"one": "a"} for number in range(100)})
+    plan = VotingPlan({f"nobody-{number}": {"one": "a"} for number in range(100)})
     with local_engine(2) as engine, pytest.raises(NotEligible, match="not on the roll"):
         synthetic_voters.cast_all(at("opened"), plan, engine, lambda *_: None)
 

@@ -13,7 +13,7 @@ import pytest
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from evote.errors import NotOpen
 from evote.manifest import Draft
-from evote.manifest.templates import bureau_policy, template_draft, works_council
+from evote.manifest.templates import sample_key_policy, template_draft, works_council
 from support.forgery import refused
 from support.rolls import voter_ids
 from support.shared import built_once
@@ -37,7 +37,7 @@ def prepared(folder: Path, lists: Lists) -> Office:
         contests.append(one.replace(id=name, college=college, **declared))
     opens = present_draft().timetable.opens
     office = Office.create(
-        folder, template_draft("CSE", "toy-512", opens, 8, tuple(contests), bureau_policy())
+        folder, template_draft("CSE", "toy-512", opens, 8, tuple(contests), sample_key_policy())
     )
     for name, entered in lists.items():
         people = [(one, who) for one, names in entered.items() for who in names.split()]

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from dkg.trustee_processes import CeremonyProcesses
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.office.file_exchange import collect_posts
 from support.dkg import bureau_of
 from support.network_namespace import Hall
@@ -38,7 +38,7 @@ def verdicts(machines: CeremonyProcesses, record: Path) -> list[list[str]]:
 
 @pytest.mark.parametrize("parameters", ["toy-512", pytest.param("evote-3072", marks=pytest.mark.exhaustive)])
 def test_six_trustee_dkg_election_verifies_despite_absent_trustees(tmp_path: Path, parameters: str) -> None:
-    draft = bureau_of(6, parameters).replace(policy=bureau_policy())
+    draft = bureau_of(6, parameters).replace(policy=sample_key_policy())
     president, secretary, first, second, third, absent = everybody = [
         one.id for _, one in draft.policy.members
     ]

@@ -22,7 +22,7 @@ from evote.crypto.replicated_sharing import (
 from evote.errors import ParameterError
 from evote.keys.dkg.invitation import Invitation
 from evote.manifest import Group, KeyPolicy, Member
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from support.dkg import Attempt, absentee, bureau_of, invited
 
 SIZES = range(3, 10)
@@ -89,7 +89,7 @@ def test_trial_division_drops_exactly_the_numbers_with_small_factor() -> None:
 
 
 def test_dkg_invitation_lists_coalitions_able_to_recover_key() -> None:
-    invitation = Invitation.of(bureau_of(6).replace(policy=bureau_policy()))
+    invitation = Invitation.of(bureau_of(6).replace(policy=sample_key_policy()))
     sets = invitation.unsafe_coalitions()
     assert sets == [(1, 2, 3), (1, 2, 4), (1, 2, 5), (1, 2, 6), (3, 4, 5, 6)]
 

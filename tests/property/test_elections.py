@@ -34,7 +34,7 @@ def factors():
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("evote.keys.dealer.safe_prime_pair", catch)
-        made = simulator._dealt.__wrapped__("toy-512", simulator.bureau_policy(), "TEST")
+        made = simulator._dealt.__wrapped__("toy-512", simulator.sample_key_policy(), "TEST")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(simulator, "_dealt", lambda *_: made)
         yield caught[-1]

@@ -19,7 +19,7 @@ from unittest.mock import Mock
 import httpx
 import pytest
 
-from evote.manifest.templates import demonstration
+from evote.manifest.templates import demonstration_draft
 from evote.office.setup.folder import create_election_folder
 from support.django_in_process import configured, site_application, start_django
 from support.form_client import Tab
@@ -299,7 +299,7 @@ def test_failed_site_setup_leaves_folder_empty(election: Path, tmp_path: Path) -
 
 def test_site_setup_rejects_invalid_arguments_before_writing(election: Path, tmp_path: Path) -> None:
     draft, used, new = tmp_path / "draft", tmp_path / "used", tmp_path / "new"
-    create_election_folder(draft, demonstration(NOW, "toy-512", 5))
+    create_election_folder(draft, demonstration_draft(NOW, "toy-512", 5))
     used.mkdir()
     (used / "notes").write_text("kept")
     for words, sentence in (
@@ -317,7 +317,7 @@ def test_serve_command_rejects_unsealed_election(
     copy: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("voting_site.serve.main", server := Mock())
-    create_election_folder(tmp_path / "draft", demonstration(NOW, "toy-512", 5))
+    create_election_folder(tmp_path / "draft", demonstration_draft(NOW, "toy-512", 5))
     settings = copy / "settings.toml"
     text = re.sub("ELECTIONS = .*", 'ELECTIONS = ["../draft"]', settings.read_text(encoding="utf-8"))
     settings.write_text(text, encoding="utf-8")

@@ -15,7 +15,7 @@ from playwright.sync_api import Browser, Locator, expect
 from tests.site.test_accessibility import ALWAYS, DEVICES, axe, barriers  # noqa: F401 - `axe` is a fixture
 
 from evote.board.record_folder import RecordFolder
-from evote.demo.synthetic_voters import Plan, cast_all
+from evote.demo.synthetic_voters import VotingPlan, cast_all
 from evote.documents.record_reader import read_contest_result
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.record.paths import minutes_path
@@ -221,7 +221,7 @@ def whole_election(person: Person) -> Iterator[str]:
     for walk in (reading, striking, ticking, answering):
         yield from walk(person, place)
     person.site.count()
-    cast = Plan({**CROWD.choices, "voter": CHOSEN})
+    cast = VotingPlan({**CROWD.choices, "voter": CHOSEN})
     for contest in CONTESTS.values():
         counted = read_contest_result(record, election, contest).outcome.questions
         assert [(one.blank, one.votes, one.struck) for one in counted] == [
@@ -289,7 +289,7 @@ def test_question_results_name_winners_and_withhold_small_counts(
 ) -> None:
     site = start_site("questions")
     with local_engine(1) as engine:
-        cast_all(site.election, Plan({"1001": CHOSEN}), engine, lambda *_: None)
+        cast_all(site.election, VotingPlan({"1001": CHOSEN}), engine, lambda *_: None)
     count(site.folder)
     page = Stranger(site).visit("/results/").page
     council, meeting, secret = (

@@ -3,10 +3,10 @@
 
 from __future__ import annotations
 
-from evote.demo.synthetic_voters import Plan
+from evote.demo.synthetic_voters import VotingPlan
 from evote.manifest import Draft, MostVotesRule, Option, Question
 from evote.manifest.contests import QuestionContest
-from evote.manifest.templates import QUESTION_TEMPLATES, bureau_policy, template_draft
+from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, template_draft
 
 MARKUP = "<img src=x> & %(chosen)s"
 DRAFTS = [kind(0) for kind in QUESTION_TEMPLATES.values()]
@@ -43,7 +43,7 @@ CHOSEN = {
 }
 """What the one voter chooses who is not of the crowd."""
 OTHERS = {"titulaires": "listes=syndicat-b", "assemblee": MEETING.format(",".join(COMMITTEE.ids[1:]))}
-CROWD = Plan(
+CROWD = VotingPlan(
     {f"v{number}": OTHERS | {"secret": "hidden=a,b"} for number in range(3)},
     absent={f"w{number}": ["secret"] for number in range(3)},
 )
@@ -51,4 +51,4 @@ CROWD = Plan(
 
 def draft(opens: int) -> Draft:
     contests = (*CONTESTS.values(), WITHHELD)
-    return template_draft("Tous les votes", "toy-512", opens, 1, contests, bureau_policy())
+    return template_draft("Tous les votes", "toy-512", opens, 1, contests, sample_key_policy())

@@ -3,13 +3,13 @@
 
 from __future__ import annotations
 
-from evote.demo.synthetic_voters import Plan
+from evote.demo.synthetic_voters import VotingPlan
 from evote.manifest import AnswerRule, Draft, Option, Partner, Question, QuestionContest, Threshold
 from evote.manifest.candidate_checks import without_candidates
 from evote.manifest.templates import (
     association,
-    bureau_policy,
     order,
+    sample_key_policy,
     small_list_election,
     template_draft,
     works_council,
@@ -67,8 +67,8 @@ def _choices(voter: int) -> dict[str, str]:
     } | ({} if voter else {"ordre": f"binomes={','.join(CONTESTS[-1].questions[0].ids[:2])}"})
 
 
-CROWD = Plan({f"v{voter}": _choices(voter) for voter in range(10)})
+CROWD = VotingPlan({f"v{voter}": _choices(voter) for voter in range(10)})
 
 
 def draft(opens: int) -> Draft:
-    return template_draft("Élections", "toy-512", opens, 1, CONTESTS, bureau_policy())
+    return template_draft("Élections", "toy-512", opens, 1, CONTESTS, sample_key_policy())

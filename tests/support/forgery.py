@@ -18,7 +18,7 @@ from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
 from evote.errors import EvoteError
 from evote.manifest import KeyPolicy
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.params import parameter_set
 from evote.proofs import ballot_validity
 from evote.proofs.ballot_statement import Clauses
@@ -87,7 +87,7 @@ def deal_by_hand(
         shifts: Trustee id -> what the dealer adds to this trustee's share.
         policy: By default the bureau's.
     """
-    key, policy = PublicKey(parameter_set("toy-512"), p * q), policy or bureau_policy()
+    key, policy = PublicKey(parameter_set("toy-512"), p * q), policy or sample_key_policy()
     order = (p >> 1) * (q >> 1)
     clearing = delta(max(group.size for group in policy.groups))
     v = verification_base(key, clearing)

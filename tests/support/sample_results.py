@@ -25,7 +25,7 @@ from evote.manifest import (
     Unit,
     drawn_by_hand,
 )
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
 from evote.protocol.outcome_derivation import tie_subject
 from evote.protocol.sum_verification import ClosingPoint
@@ -168,7 +168,7 @@ def draft() -> Draft:
         publication=Publication.make(times=(), audience="bureau", delay=3600),
         eligibility="register",
         contests=contests,
-        policy=bureau_policy(),
+        policy=sample_key_policy(),
         counting=CountingPlan.make(
             minimum=10,
             units=tuple(

@@ -59,7 +59,7 @@ from evote.manifest import (
 )
 from evote.manifest.implied_rules import format_version
 from evote.manifest.roll_commitment import total_weight
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.office.act_signing import sign_act, verify_pending_act, verify_proposed_amendment
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
@@ -161,7 +161,7 @@ def dealt(
 
     It is seeded: an election that one worker has built with it must fit the shares that another worker holds.
     """
-    return _dealt(parameters, policy or bureau_policy(), mode)
+    return _dealt(parameters, policy or sample_key_policy(), mode)
 
 
 @lru_cache
@@ -263,7 +263,7 @@ def draft(
         "publication": Publication.make(times=(OPENS + 3600,), audience="bureau", delay=600),
         "eligibility": "register",
         "contests": tuple(contests),
-        "policy": bureau_policy(),
+        "policy": sample_key_policy(),
         "counting": CountingPlan.make(minimum=minimum, units=tuple(units)),
         "witnesses": (),
         "witness_quorum": 0,

@@ -21,7 +21,7 @@ from django.utils import timezone
 from evote.box import BallotBox
 from evote.demo.scripted_bureau import hold_tally
 from evote.manifest import Section
-from evote.manifest.templates import demonstration
+from evote.manifest.templates import demonstration_draft
 from evote.office.setup.candidate_lists import attach_text
 from evote.record.ballot_reference import Receipt, Reference
 from support import all_question_kinds, edge_case_election, honest_server
@@ -127,7 +127,7 @@ def _vote(folder: Path) -> None:
 
 
 def _with_public_log(folder: Path) -> None:
-    draft = demonstration(OPENS, "toy-512", 5)
+    draft = demonstration_draft(OPENS, "toy-512", 5)
     draft = draft.replace(publication=draft.publication.replace(audience="public"))
     make_election(folder / "election", "toy-512", draft=draft)
     (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
@@ -136,7 +136,7 @@ def _with_public_log(folder: Path) -> None:
 
 def _with_sections(folder: Path) -> None:
     """Seal the demonstration with two sections in `csn`, each a unit. Only Anna is in the first."""
-    draft = demonstration(OPENS, "toy-512", 5)
+    draft = demonstration_draft(OPENS, "toy-512", 5)
     sections = [Section.make(id=name.lower(), name=name) for name in ("Nord", "Sud")]
     contests = [one.replace(sections=sections) if one.id == "csn" else one for one in draft.contests]
     whole = next(one for one in draft.counting.units if one.id == "csn")
@@ -151,7 +151,7 @@ def _with_sections(folder: Path) -> None:
 
 
 def _with_many_voters(folder: Path) -> None:
-    draft = demonstration(OPENS, "toy-512", 5)
+    draft = demonstration_draft(OPENS, "toy-512", 5)
     draft = draft.replace(timetable=draft.timetable.replace(grace_ends=CLOSES + SHORT_GRACE))
     voters = "\n".join([HEADER, *(",".join(one.values()) for one in MANY), ""])
     make_election(folder / "election", "toy-512", voters, draft=draft)

@@ -10,7 +10,7 @@ from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
 from evote.box.context import BoxContext
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
-from evote.manifest.templates import demonstration
+from evote.manifest.templates import demonstration_draft
 from evote.storage import Location, read_files
 from support import simulator
 
@@ -39,7 +39,7 @@ class Clock:
 
 
 def make_draft() -> Draft:
-    base = demonstration(OPENS, "toy-512", 3)
+    base = demonstration_draft(OPENS, "toy-512", 3)
     council, board = base.contests[0], base.contests[1]
     north, south = Section.make(id="north", name="Nord"), Section.make(id="south", name="Sud")
     return base.replace(

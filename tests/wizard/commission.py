@@ -14,7 +14,7 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.password_encryption import TOY_COST
 from evote.manifest import Contest, Draft, KeyPolicy, Member, Publication, Timetable
 from evote.manifest.lots import Drawing, drawn_by_hand
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.office.ceremony import dealing
 from evote.office.setup import folder
 from evote.record.key_share import KeyShareFile
@@ -53,7 +53,7 @@ CODES = {
 
 def policy() -> KeyPolicy:
     """Return the bureau's policy with a substitute for the first delegate."""
-    base = bureau_policy()
+    base = sample_key_policy()
     substitute = Member.make(index=1, id="vasseur", name="Odile Vasseur", role="substitute")
     delegates = base.groups[1]
     return base.replace(groups=(base.groups[0], delegates.replace(members=(*delegates.members, substitute))))

@@ -26,7 +26,7 @@ from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.report_format import print_steps
 from evote.demo import scripted_bureau
 from evote.demo.scripted_bureau import plan_answers, plan_voters
-from evote.demo.synthetic_voters import Plan, cast_all, plan_2024
+from evote.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
 from evote.documents.outcome_text import describe_verdict
 from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
 from evote.documents.record_reader import read_record
@@ -39,9 +39,9 @@ from evote.manifest.contests import AnyContest
 from evote.manifest.june_2024_figures import COLLEGES, College
 from evote.manifest.templates import (
     QUESTION_TEMPLATES,
-    bureau_policy,
-    demonstration,
+    demonstration_draft,
     replay_2024,
+    sample_key_policy,
     works_council,
 )
 from evote.office.count.pipeline import Outcome
@@ -132,10 +132,10 @@ def demo(
             if template == "works-council"
             else QUESTION_TEMPLATES[template](opens)
         )
-        draft = draft.replace(parameters=parameters, policy=bureau_policy())
+        draft = draft.replace(parameters=parameters, policy=sample_key_policy())
         plan = plan_answers(draft, voters or 60, source)
     else:
-        draft = demonstration(opens, parameters, lists or 10)
+        draft = demonstration_draft(opens, parameters, lists or 10)
         plan = plan_voters(draft, voters or 60, source)
         say("Synthetic hospital doctors elect three French national bodies: CSPM, CSN and CD.")
     folder = directory or Path(tempfile.mkdtemp(prefix="evote-demo-"))
@@ -149,7 +149,7 @@ def demo(
     raise SystemExit(0 if verified else 1)
 
 
-def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool) -> bool:
+def _run_election(folder: Path, draft: Draft, plan: VotingPlan, engine: Engine, *, replay: bool) -> bool:
     """Run the election and return whether all its checks pass."""
     start = time.monotonic()
     electors = Phrase("{number:,} elector", "{number:,} electors", plan.electors)
@@ -199,7 +199,7 @@ def _run_election(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, rep
     return right
 
 
-def _set_up_election(folder: Path, draft: Draft, plan: Plan, electors: Phrase) -> Office:
+def _set_up_election(folder: Path, draft: Draft, plan: VotingPlan, electors: Phrase) -> Office:
     """Create the election, deal its key, import the roll, seal it and open the vote."""
     with _timed_section("Key ceremony: (president or secretary) and two of four delegates"):
         office = Office.create(folder, draft)
@@ -291,7 +291,7 @@ def hold_tally(folder: Path, engine: Engine) -> Outcome:
         return scripted_bureau.hold_tally(folder, progress, engine.workers)
 
 
-def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
+def _verify_counts(draft: Draft, plan: VotingPlan, outcome: Outcome) -> None:
     """Check that the counts match the voters' choices, which only a demonstration can know."""
     for contest in draft.contests:
         found = outcome.seats[contest.id].questions

@@ -16,7 +16,7 @@ from evote.cli.terminal.options import FOLDER_PATH, json_option
 from evote.errors import StateError
 from evote.phrases import Phrase, printable
 from evote.record import paths
-from evote.record.events import Event, translate_detail
+from evote.record.events import Event, translate_event_detail
 from evote.storage.files import is_file
 
 
@@ -50,6 +50,6 @@ def events(folder: Path, *, as_json: bool) -> None:
         return
     for event in found:
         reason = translated(" Reason: {reason}", reason=event.reason) if event.reason else ""
-        detail = translated(Phrase("{detail}", detail=translate_detail(event.detail, format_time)))
+        detail = translated(Phrase("{detail}", detail=translate_event_detail(event.detail, format_time)))
         line = f"{event.number:>6}  {format_time(event.time)}  {event.operation}, {event.actor}. {detail}{reason}"
         console.print(line.rstrip(), markup=False)

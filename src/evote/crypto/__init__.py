@@ -13,11 +13,16 @@ if TYPE_CHECKING:
     from evote.crypto.merkle import leaf_hash
     from evote.crypto.modular_multiplication import PlainResidues, Residues, SquareResidues
     from evote.crypto.multi_exponentiation import ProductPlan, multi_power, plan_product
-    from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, decrypt_with_key, encrypt_with_key
-    from evote.crypto.password_encryption import SealedBox as PasswordBox
-    from evote.crypto.password_encryption import SealingCost as PasswordCost
-    from evote.crypto.password_encryption import seal as encrypt_with_password
-    from evote.crypto.password_encryption import unseal as decrypt_with_password
+    from evote.crypto.password_encryption import (
+        STANDARD_COST,
+        TOY_COST,
+        PasswordBox,
+        PasswordCost,
+        decrypt_with_key,
+        decrypt_with_password,
+        encrypt_with_key,
+        encrypt_with_password,
+    )
 
 
 __all__ = [

@@ -30,7 +30,7 @@ _LANES_RANGE: Final = range(1, 17)
 
 
 @dataclass(frozen=True, slots=True)
-class SealingCost:
+class PasswordCost:
     """The Argon2id parameters, which set what one guess of a password costs an attacker.
 
     Attributes:
@@ -50,19 +50,19 @@ class SealingCost:
         )
 
 
-STANDARD_COST: Final = SealingCost(256 << 10, 3, 1)
+STANDARD_COST: Final = PasswordCost(256 << 10, 3, 1)
 """The Argon2id cost for real secrets."""
-TOY_COST: Final = SealingCost(8 << 10, 1, 1)  # the lowest allowed; protects a chosen code little
+TOY_COST: Final = PasswordCost(8 << 10, 1, 1)  # the lowest allowed; protects a chosen code little
 """The lowest Argon2id cost, for tests and demonstrations."""
 
 
 @dataclass(frozen=True, slots=True)
-class SealedBox:
+class PasswordBox:
     """A password-encrypted secret, with the public parameters needed to decrypt it.
 
     Attributes:
         salt: 16 bytes.
-        memory_kib: See `SealingCost`, also for `passes` and `lanes`.
+        memory_kib: See `PasswordCost`, also for `passes` and `lanes`.
         nonce: 12 bytes.
         ciphertext: 16 bytes longer than the secret.
     """
@@ -75,9 +75,9 @@ class SealedBox:
     ciphertext: bytes
 
     @property
-    def cost(self) -> SealingCost:
+    def cost(self) -> PasswordCost:
         """The Argon2id parameters under which the secret was encrypted."""
-        return SealingCost(self.memory_kib, self.passes, self.lanes)
+        return PasswordCost(self.memory_kib, self.passes, self.lanes)
 
 
 def _code_bytes(code: str) -> bytes:
@@ -87,14 +87,16 @@ def _code_bytes(code: str) -> bytes:
     return unicodedata.normalize("NFKC", code).strip().encode()
 
 
-def _derive_key(code: bytes, salt: bytes, cost: SealingCost) -> bytes:
+def _derive_key(code: bytes, salt: bytes, cost: PasswordCost) -> bytes:
     kdf = Argon2id(
         salt=salt, length=_KEY_BYTES, iterations=cost.passes, lanes=cost.lanes, memory_cost=cost.memory_kib
     )
     return kdf.derive(code)
 
 
-def seal(secret: bytes, code: str, associated: bytes, *, cost: SealingCost = STANDARD_COST) -> SealedBox:
+def encrypt_with_password(
+    secret: bytes, code: str, associated: bytes, *, cost: PasswordCost = STANDARD_COST
+) -> PasswordBox:
     """Encrypt a secret under a password (an activation code), with a fresh salt and nonce.
 
     Args:
@@ -125,10 +127,10 @@ def seal(secret: bytes, code: str, associated: bytes, *, cost: SealingCost = STA
     except MemoryError:
         raise CouldNotCheck("There is not enough memory to seal this secret.", check="KEY-9") from None
     ciphertext = ChaCha20Poly1305(key).encrypt(nonce, secret, associated)
-    return SealedBox(salt, cost.memory_kib, cost.passes, cost.lanes, nonce, ciphertext)
+    return PasswordBox(salt, cost.memory_kib, cost.passes, cost.lanes, nonce, ciphertext)
 
 
-def _is_well_formed(box: SealedBox) -> bool:
+def _is_well_formed(box: PasswordBox) -> bool:
     return (
         len(box.salt) == _SALT_BYTES
         and len(box.nonce) == _NONCE_BYTES
@@ -137,7 +139,7 @@ def _is_well_formed(box: SealedBox) -> bool:
     )
 
 
-def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
+def decrypt_with_password(box: PasswordBox, code: str, associated: bytes) -> bytes:
     """Decrypt a password-encrypted secret, and return the plaintext.
 
     Args:

@@ -9,8 +9,7 @@ from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.demo.scripted_bureau import QUORUM, RandomSource, hold_ceremony, hold_tally, plan_answers
-    from evote.demo.synthetic_voters import Plan as VotingPlan
-    from evote.demo.synthetic_voters import cast_all, plan_2024
+    from evote.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
     from evote.demo.timings import (
         Bench,
         NaiveMethod,
@@ -20,9 +19,12 @@ if TYPE_CHECKING:
         time_interleaved,
     )
     from evote.manifest.june_2024_figures import Turnout, apportion, turnout_2024
-    from evote.manifest.templates import bureau_policy as sample_key_policy
-    from evote.manifest.templates import demonstration as demonstration_draft
-    from evote.manifest.templates import invent_candidates, replay_2024
+    from evote.manifest.templates import (
+        demonstration_draft,
+        invent_candidates,
+        replay_2024,
+        sample_key_policy,
+    )
 
 
 __all__ = [

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final, Protocol
 
 from evote.board.ceremony_folder import read_keys
-from evote.demo.synthetic_voters import FIRST_VOTER, Plan
+from evote.demo.synthetic_voters import FIRST_VOTER, VotingPlan
 from evote.manifest import Contest, Draft, Question
 from evote.manifest.contests import AnyContest
 from evote.office.ceremony.dealing import RandomCodes
@@ -73,7 +73,7 @@ class RandomSource(Protocol):
         """Return a list of one element, drawn with these weights."""
 
 
-def plan_voters(draft: Draft, voters: int, random: RandomSource) -> Plan:
+def plan_voters(draft: Draft, voters: int, random: RandomSource) -> VotingPlan:
     """Plan random votes for the hospital doctors' template: one CSPM college each, and for some CSN and CD too."""
     colleges = [contest.id for contest in draft.contests if contest.id.startswith("cspm")]
     choices: dict[str, dict[str, str]] = {}
@@ -82,7 +82,7 @@ def plan_voters(draft: Draft, voters: int, random: RandomSource) -> Plan:
         choices[str(FIRST_VOTER + number)] = {
             contest: _random_list(draft, contest, random) for contest in contests
         }
-    return Plan(choices)
+    return VotingPlan(choices)
 
 
 def _random_list(draft: Draft, contest_id: str, random: RandomSource) -> str:
@@ -92,7 +92,7 @@ def _random_list(draft: Draft, contest_id: str, random: RandomSource) -> str:
     return str(random.choices([*ids, "blank"], [*weights, 0.3])[0])
 
 
-def plan_answers(draft: Draft, voters: int, random: RandomSource) -> Plan:
+def plan_answers(draft: Draft, voters: int, random: RandomSource) -> VotingPlan:
     """Plan random answers of `voters` voters in every contest with candidates; one elector in five abstains."""
     ids = [str(FIRST_VOTER + number) for number in range(voters + voters // 4)]
     contested = [contest for contest in draft.contests if contest.has_candidates]
@@ -100,7 +100,7 @@ def plan_answers(draft: Draft, voters: int, random: RandomSource) -> Plan:
         voter: {contest.id: _random_ballot(contest, random) for contest in contested}
         for voter in ids[:voters]
     }
-    return Plan(choices, dict.fromkeys(ids[voters:], tuple(contest.id for contest in draft.contests)))
+    return VotingPlan(choices, dict.fromkeys(ids[voters:], tuple(contest.id for contest in draft.contests)))
 
 
 def _random_ballot(contest: AnyContest, random: RandomSource) -> str:

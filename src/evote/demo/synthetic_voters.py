@@ -30,7 +30,7 @@ VoterChoices = tuple[str, Mapping[str, str]]
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
+class VotingPlan:
     """The electors of a demonstration, and how each synthetic voter will vote.
 
     Attributes:
@@ -89,7 +89,7 @@ def _count_answers(question: Question, answers: Sequence[Answer]) -> QuestionCou
     return QuestionCount(blank, len(answers) - blank, tuple(votes[option] for option in question.ids), names)
 
 
-def cast_all(folder: Path, plan: Plan, engine: Engine, progress: Progress) -> list[str]:
+def cast_all(folder: Path, plan: VotingPlan, engine: Engine, progress: Progress) -> list[str]:
     """Cast every planned ballot in an open vote as a device would, and return a sample of the references."""
     done, references = 0, []
     for ballots, reference in _cast_chunks(folder, plan, engine):
@@ -99,7 +99,7 @@ def cast_all(folder: Path, plan: Plan, engine: Engine, progress: Progress) -> li
     return references
 
 
-def _cast_chunks(folder: Path, plan: Plan, engine: Engine) -> Iterator[tuple[int, str]]:
+def _cast_chunks(folder: Path, plan: VotingPlan, engine: Engine) -> Iterator[tuple[int, str]]:
     """Cast the planned ballots in chunks of voters; yield each chunk's number of ballots and one reference."""
     voters = list(plan.choices.items())
     chunks = [voters[start : start + _VOTERS_PER_TASK] for start in range(0, len(voters), _VOTERS_PER_TASK)]
@@ -146,7 +146,7 @@ def _cast_ballots(box: BallotBox, voters: Sequence[VoterChoices]) -> tuple[int, 
 Shuffle = Callable[[list[str]], None]
 
 
-def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
+def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> VotingPlan:
     """Plan votes that add up to the results of the hospital doctors' election of June 2024.
 
     Args:
@@ -171,7 +171,7 @@ def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
                 absent[ids.pop()] = group.contests
     arrivals = list(choices)
     shuffle(arrivals)
-    return Plan({voter: choices[voter] for voter in arrivals}, absent)
+    return VotingPlan({voter: choices[voter] for voter in arrivals}, absent)
 
 
 def _shuffled_choices(contest: AnyContest, turnout: Turnout, shuffle: Shuffle) -> list[str]:

@@ -30,7 +30,7 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StateError
 from evote.manifest import Manifest, RollCommitment, Software, Unit, count_weights, verify_manifest
 from evote.manifest.contests import AnyContest
-from evote.manifest.templates import demonstration
+from evote.manifest.templates import demonstration_draft
 from evote.params import DEFAULT_PARAMETERS, ParameterSet, parameter_set
 from evote.proofs.ballot_validity import (
     SelectionItem,
@@ -185,7 +185,7 @@ class Bench:
 
 def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
     """Return a manifest with one contest."""
-    draft = demonstration(_OPENS, parameters, 3)
+    draft = demonstration_draft(_OPENS, parameters, 3)
     unit = Unit.make(id=contest.id, contest=contest.id, sections=[contest.sections[0].id], merge_into="")
     weights = count_weights(Counter({1: voters}))
     changes = {
@@ -207,7 +207,7 @@ def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
 
 def _contest_with_lists(count: int) -> AnyContest:
     """Return a contest with this many lists of one candidate."""
-    contest = demonstration(_OPENS, DEFAULT_PARAMETERS, 3).contests[0]
+    contest = demonstration_draft(_OPENS, DEFAULT_PARAMETERS, 3).contests[0]
     model = contest.questions[0].options[0]
     lists = [
         model.replace(

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from evote.documents.render import render_candidate_lists, render_documents
     from evote.documents.seat_chart import MAX_CHART_SEATS, SeatLayout, lay_out_seats
     from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
-    from evote.record.events import translate_detail as translate_event_detail
+    from evote.record.events import translate_event_detail
     from evote.record.quorum_text import role_name
 
 

@@ -29,7 +29,7 @@ from evote.documents.building_blocks import (
 from evote.documents.labels import CHANGES, DESTRUCTIONS, OPERATIONS, ROLES, comma_separated, display_name
 from evote.documents.record_reader import RecordContents
 from evote.phrases import Phrase
-from evote.record.events import Event, translate_detail
+from evote.record.events import Event, translate_event_detail
 from evote.record.incidents import Incident, incidents, incidents_of
 
 
@@ -185,7 +185,7 @@ def _event_detail(event: Event, election: bytes) -> Phrase | str:
     """Return an operation's detail and reason, omitting a detail that only names this election."""
     if not event.detail or event.detail == f"Election {election.hex()[:16]}.":
         return event.reason
-    detail = translate_detail(event.detail, DateTime)
+    detail = translate_event_detail(event.detail, DateTime)
     return Phrase("{detail} {reason}", detail=detail, reason=event.reason) if event.reason else detail
 
 

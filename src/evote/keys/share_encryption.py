@@ -8,7 +8,13 @@ from __future__ import annotations
 
 from evote.crypto.integers import encode_number, secret_power
 from evote.crypto.paillier_public_key import verification_base
-from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost, seal, unseal
+from evote.crypto.password_encryption import (
+    STANDARD_COST,
+    TOY_COST,
+    PasswordCost,
+    decrypt_with_password,
+    encrypt_with_password,
+)
 from evote.errors import EncodingError, FaultyTrustee, ParameterError
 from evote.record.key_share import (
     KeyShare,
@@ -50,7 +56,7 @@ def decrypt_share(keys: KeyRecord, data: bytes, code: str) -> KeyShare:
 
 
 def seal_key_share(
-    keys: KeyRecord, trustee_id: str, secret: KeyShareSecret, code: str, cost: SealingCost
+    keys: KeyRecord, trustee_id: str, secret: KeyShareSecret, code: str, cost: PasswordCost
 ) -> KeyShareFile:
     """Encrypt a trustee's share under their secret code; raise `ParameterError` if it has fewer than 8 characters.
 
@@ -66,7 +72,7 @@ def seal_key_share(
         member=position.member,
     )
     # The header is associated data: the secret does not decrypt under another key's or trustee's header.
-    box = seal(secret.to_bytes(), code, header.to_bytes(), cost=cost)
+    box = encrypt_with_password(secret.to_bytes(), code, header.to_bytes(), cost=cost)
     return KeyShareFile.make(header=header, sealed=SealedSecret.of(box))
 
 
@@ -92,7 +98,7 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
             check="KEY-8",
             subject=trustee.id,
         )
-    data = unseal(sealed.box, code, header.to_bytes())
+    data = decrypt_with_password(sealed.box, code, header.to_bytes())
     try:
         share = KeyShare.of(keys, trustee.id, KeyShareSecret.from_bytes(data))
     except EncodingError:

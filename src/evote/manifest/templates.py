@@ -126,7 +126,7 @@ _OFFICERS: Final = (
 )
 
 
-def bureau_policy() -> KeyPolicy:
+def sample_key_policy() -> KeyPolicy:
     """Return a sample key policy: decrypting needs the president or the secretary, and two of four delegates."""
     delegates = (
         Member.make(index=1, id="moreau", name="Philippe Moreau", role="delegate"),
@@ -228,10 +228,10 @@ def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: boo
     """Return a draft with all the contests of June 2024 and the same five lists in each."""
     lists = _lists(_LISTS_OF_2024, 6)
     contests = tuple(_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024())
-    return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, bureau_policy())
+    return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, sample_key_policy())
 
 
-def demonstration(opens: int, parameters: str, lists: int) -> Draft:
+def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
     """Return a small election for `evote demo`: three CSPM colleges, one CSN and one CD contest, one hour.
 
     Args:
@@ -244,7 +244,7 @@ def demonstration(opens: int, parameters: str, lists: int) -> Draft:
     plan.append((_Outline("csn", "CSN, Médecine", _CSN, college, 6), _lists(names[:3], 6)))
     plan.append((_Outline("cd", "CD, Médecine", _CD, college, 6), _lists(names[:5], 6)))
     contests = tuple(_contest(outline, standing, accept_small=True) for outline, standing in plan)
-    return template_draft("Démonstration", parameters, opens, 1, contests, bureau_policy())
+    return template_draft("Démonstration", parameters, opens, 1, contests, sample_key_policy())
 
 
 def toy_draft(*contests: AnyContest) -> Draft:

@@ -15,18 +15,17 @@ if TYPE_CHECKING:
     from evote.office.file_exchange import Collected, Exported
     from evote.office.lots.commit_reveal import DrawingTable
     from evote.office.office import Archived, Settings
-    from evote.office.setup.age_ranks import Ages as AgeColumn
+    from evote.office.setup.age_ranks import AgeColumn
     from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES, in_drawn_order
     from evote.office.setup.checklist import CheckItem, CheckList
-    from evote.office.setup.first_round_winners import already_elected as reelection_warnings
-    from evote.office.setup.first_round_winners import barred as reelection_errors
-    from evote.office.setup.first_round_winners import follows_first_round
+    from evote.office.setup.first_round_winners import (
+        follows_first_round,
+        reelection_errors,
+        reelection_warnings,
+    )
     from evote.office.setup.folder import Table, import_roll
-    from evote.office.setup.list_import import COLUMNS as LIST_COLUMNS
-    from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists
-    from evote.office.setup.roll_import import COLUMNS as ROLL_COLUMNS
-    from evote.office.setup.roll_import import id_from as id_from_cell
-    from evote.office.setup.roll_import import read_voter
+    from evote.office.setup.list_import import LIST_COLUMNS, MAX_LISTS_BYTES, ImportedLists
+    from evote.office.setup.roll_import import ROLL_COLUMNS, id_from_cell, read_voter
     from evote.office.setup.sealing import seal_election
     from evote.office.status_and_next_step import Agenda, Wait
     from evote.office.trustee import Duty, Proposal

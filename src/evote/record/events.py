@@ -127,7 +127,7 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
     r"Amendment (\d+): (.+)\. Act ([0-9a-f]{16})\.": lambda found, hour: Phrase(
         "Amendment {number}: {change}. Act {digest}.",
         number=found[1],
-        change=translate_detail(found[2], hour),
+        change=translate_event_detail(found[2], hour),
         digest=found[3],
     ),
     "reference key lost": lambda *_: Phrase("the key of ballot references was lost"),
@@ -162,7 +162,7 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
 """Pattern of a recorded detail -> its translatable text."""
 
 
-def translate_detail(detail: str, hour: TimeFormat) -> Phrase | str:
+def translate_event_detail(detail: str, hour: TimeFormat) -> Phrase | str:
     """Return an operation's detail as a translatable text, or unchanged if the software did not write it."""
     for pattern, translate in _TRANSLATIONS.items():
         if found := re.fullmatch(pattern, detail):

@@ -11,7 +11,7 @@ from typing import Annotated, ClassVar, Literal, Self, TypeVar
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.crypto.integers import RandomBits, decode_number, mpz, random_bits
-from evote.crypto.password_encryption import SealedBox
+from evote.crypto.password_encryption import PasswordBox
 from evote.crypto.signing import SigningKey, verify_signature
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Text, Time
 from evote.errors import ParameterError, StateError, VerificationError
@@ -90,14 +90,14 @@ class SealedSecret(Part):
     ciphertext: Bytes
 
     @classmethod
-    def of(cls, box: SealedBox) -> SealedSecret:
-        """Convert the output of `password_encryption.seal` to its stored form."""
+    def of(cls, box: PasswordBox) -> SealedSecret:
+        """Convert the output of `password_encryption.encrypt_with_password` to its stored form."""
         return cls.make(**asdict(box))
 
     @property
-    def box(self) -> SealedBox:
-        """The encrypted secret in the form that `password_encryption.unseal` takes."""
-        return SealedBox(**dict(self))
+    def box(self) -> PasswordBox:
+        """The encrypted secret in the form that `password_encryption.decrypt_with_password` takes."""
+        return PasswordBox(**dict(self))
 
 
 class KeyShareHeader(Part):

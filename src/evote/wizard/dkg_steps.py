@@ -12,7 +12,7 @@ from typing import Final
 from evote.board.ceremony_folder import SENT_FILE, ceremony_folder, is_key_dealt
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost
+from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, PasswordCost
 from evote.errors import ParameterError, ProtocolError, StateError
 from evote.keys.dkg.blame import OpenedAttempt, assign_blame
 from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
@@ -258,7 +258,7 @@ def join_dkg(
     return result
 
 
-def _argon2_cost(sizes: ParameterSet) -> SealingCost:
+def _argon2_cost(sizes: ParameterSet) -> PasswordCost:
     """Return the Argon2id cost for encrypting a key share: the lowest for toy keys, otherwise the standard one."""
     return TOY_COST if sizes.toy else STANDARD_COST
 

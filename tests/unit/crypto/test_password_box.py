@@ -7,25 +7,31 @@ from dataclasses import replace
 
 import pytest
 
-from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, SealingCost, seal, unseal
+from evote.crypto.password_encryption import (
+    STANDARD_COST,
+    TOY_COST,
+    PasswordCost,
+    decrypt_with_password,
+    encrypt_with_password,
+)
 from evote.errors import ParameterError, StateError
 
 CODE = "grand-chêne-42"
-BOX = seal(b"share", CODE, b"header", cost=TOY_COST)
+BOX = encrypt_with_password(b"share", CODE, b"header", cost=TOY_COST)
 
 
 def test_password_encryption_round_trips_and_is_randomised() -> None:
-    again = seal(b"share", CODE, b"header", cost=TOY_COST)
-    assert unseal(BOX, CODE, b"header") == b"share"
+    again = encrypt_with_password(b"share", CODE, b"header", cost=TOY_COST)
+    assert decrypt_with_password(BOX, CODE, b"header") == b"share"
     assert again.salt != BOX.salt
     assert again.nonce != BOX.nonce
     assert again.ciphertext != BOX.ciphertext
-    assert SealingCost(262144, 3, 1) == STANDARD_COST
+    assert PasswordCost(262144, 3, 1) == STANDARD_COST
 
 
 def test_password_is_normalised_before_decryption() -> None:
-    assert unseal(BOX, "  grand-che\u0302ne-42\n", b"header") == b"share"
-    assert unseal(BOX, "grand-chêne-\uff14\uff12", b"header") == b"share"
+    assert decrypt_with_password(BOX, "  grand-che\u0302ne-42\n", b"header") == b"share"
+    assert decrypt_with_password(BOX, "grand-chêne-\uff14\uff12", b"header") == b"share"
 
 
 @pytest.mark.parametrize(
@@ -56,7 +62,7 @@ def test_password_is_normalised_before_decryption() -> None:
 )
 def test_password_decryption_rejects_wrong_password_or_tampered_data(box, code, associated) -> None:
     with pytest.raises(StateError) as caught:
-        unseal(box, code, associated)
+        decrypt_with_password(box, code, associated)
     assert caught.value.check == "KEY-9"
 
 
@@ -68,11 +74,14 @@ def test_password_decryption_rejects_wrong_password_or_tampered_data(box, code, 
         (b"", "a" * 2000, TOY_COST),
         (b"", "\ud800" * 9, TOY_COST),
         (bytes(65537), "12345678", TOY_COST),
-        (b"", "12345678", SealingCost(1024, 1, 1)),
+        (b"", "12345678", PasswordCost(1024, 1, 1)),
     ],
 )
 def test_password_encryption_rejects_invalid_password_size_or_cost(secret, code, cost) -> None:
-    assert unseal(seal(b"", "12345678", b"", cost=TOY_COST), "12345678", b"") == b""
+    assert (
+        decrypt_with_password(encrypt_with_password(b"", "12345678", b"", cost=TOY_COST), "12345678", b"")
+        == b""
+    )
     with pytest.raises(ParameterError) as caught:
-        seal(secret, code, b"", cost=cost)
+        encrypt_with_password(secret, code, b"", cost=cost)
     assert caught.value.check == "KEY-9"

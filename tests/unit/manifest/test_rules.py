@@ -21,7 +21,7 @@ from evote.manifest import (
     verify_manifest,
 )
 from evote.manifest.key_policy import waived_rules
-from evote.manifest.templates import bureau_policy, cspm_2024, demonstration
+from evote.manifest.templates import cspm_2024, demonstration_draft, sample_key_policy
 from support.simulator import CLOSES, OPENS, ORIGIN, contest, draft, sealed_manifest
 
 CONTESTS = (contest("one"), contest("two", sections=("x", "y", "z")))
@@ -46,7 +46,7 @@ def test_election_templates_pass_manifest_validation() -> None:
     assert sum(one.startswith("cd-") for one in ids) == 7
     assert len(plan.contests[0].lists) == 5
     for lists in (3, 10):
-        verify_election(demonstration(OPENS, "evote-3072", lists))
+        verify_election(demonstration_draft(OPENS, "evote-3072", lists))
 
 
 def test_manifest_with_duplicate_or_reserved_ids_is_rejected() -> None:
@@ -114,7 +114,7 @@ def test_a16_merge_target_must_be_other_unit_of_same_contest() -> None:
 
 
 def test_key_policy_with_invalid_indices_roles_or_thresholds_is_rejected() -> None:
-    policy = bureau_policy()
+    policy = sample_key_policy()
     bureau, delegates = policy.groups
     president, secretary = bureau.members
 
@@ -173,7 +173,7 @@ def test_key_policy_with_invalid_indices_roles_or_thresholds_is_rejected() -> No
 
 @pytest.mark.parametrize("spelling", ["Anne LEFÈVRE", "LEFEVRE, Anne", "  anne   lefe\u0300vre"])
 def test_president_as_secretary_under_other_spelling_is_rejected(spelling: str) -> None:
-    policy = bureau_policy()
+    policy = sample_key_policy()
     bureau, delegates = policy.groups
     president, secretary = bureau.members
 
@@ -187,7 +187,7 @@ def test_president_as_secretary_under_other_spelling_is_rejected(spelling: str) 
 
 
 def test_key_policy_requires_one_secretary_other_than_president() -> None:
-    policy = bureau_policy().replace(shape_rules=("secretary-holds",))
+    policy = sample_key_policy().replace(shape_rules=("secretary-holds",))
     bureau, delegates = policy.groups
     president, secretary = bureau.members
     both = secretary.replace(index=3, id="both", name=president.name)
@@ -198,7 +198,7 @@ def test_key_policy_requires_one_secretary_other_than_president() -> None:
 
 
 def test_key_policy_rejects_same_person_twice_in_quorum() -> None:
-    policy = bureau_policy()
+    policy = sample_key_policy()
     bureau, delegates = policy.groups
     first, second, *others = delegates.members
 

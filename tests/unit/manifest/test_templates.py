@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.manifest import Draft, verify_election
-from evote.manifest.templates import bureau_policy, cspm_2024, demonstration, small_list_election
+from evote.manifest.templates import cspm_2024, demonstration_draft, sample_key_policy, small_list_election
 from evote.office.setup.folder import create_election_folder
 from evote.params import DEFAULT_PARAMETERS
 
@@ -28,7 +28,7 @@ def test_cspm_2024_template_is_valid_with_expected_contests() -> None:
 
 @pytest.mark.parametrize("lists", [3, 5, 10])
 def test_demo_template_is_valid_with_requested_list_count(lists: int) -> None:
-    election = demonstration(OPENS, "toy-512", lists)
+    election = demonstration_draft(OPENS, "toy-512", lists)
     verify_election(election)
     assert [contest.options for contest in election.contests] == [lists + 1] * 3 + [4, 6]
     assert {"csn": 6, "cd": 6}.items() <= {contest.id: contest.seats for contest in election.contests}.items()
@@ -41,7 +41,7 @@ def test_template_candidate_names_are_unique_within_list() -> None:
 
 
 def test_default_key_policy_needs_one_officer_and_two_of_four_delegates() -> None:
-    policy = bureau_policy()
+    policy = sample_key_policy()
     assert [(group.threshold, group.size) for group in policy.groups] == [(1, 2), (2, 4)]
     assert {member.role for _, member in policy.members} == {"president", "secretary", "delegate"}
 

@@ -8,7 +8,7 @@ import pytest
 from evote.box.alerts import AlertKind
 from evote.languages import translate
 from evote.phrases import Phrase
-from evote.record.events import translate_detail
+from evote.record.events import translate_event_detail
 
 DETAILS = {
     "1 voters, 1 ballots to cast.": "1 électeur, 1 bulletin à déposer.",
@@ -29,14 +29,14 @@ DETAILS = {
 @pytest.mark.parametrize("detail", DETAILS)
 def test_event_details_are_translated_to_french(detail: str) -> None:
     """EVT-2"""
-    assert translate("fr", Phrase("{detail}", detail=translate_detail(detail, str))) == DETAILS[detail]
+    assert translate("fr", Phrase("{detail}", detail=translate_event_detail(detail, str))) == DETAILS[detail]
 
 
 @pytest.mark.parametrize("kind", AlertKind)
 def test_every_alert_kind_has_translatable_message(kind: AlertKind) -> None:
-    assert isinstance(translate_detail(kind.value, str), Phrase)
+    assert isinstance(translate_event_detail(kind.value, str), Phrase)
 
 
 def test_event_detail_with_invalid_date_is_shown_verbatim() -> None:
     detail = "3 ballots, due 2024-13-01T00:00:00Z."
-    assert translate_detail(detail, str) == detail
+    assert translate_event_detail(detail, str) == detail

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.templates import bureau_policy
+from evote.manifest.templates import sample_key_policy
 from evote.record.keys import KeyRecord
 from evote.record.quorum_text import describe_need, describe_replacements
 from support.simulator import dealt
@@ -12,9 +12,9 @@ from support.simulator import dealt
 
 def with_substitute() -> KeyPolicy:
     """Return the bureau's policy with a substitute for the first delegate."""
-    bureau, delegates = bureau_policy().groups
+    bureau, delegates = sample_key_policy().groups
     substitute = Member.make(index=1, id="noel", name="Jean Noël", role="substitute")
-    return bureau_policy().replace(
+    return sample_key_policy().replace(
         groups=(bureau, delegates.replace(members=(delegates.members[0], substitute, *delegates.members[1:])))
     )
 

@@ -26,8 +26,7 @@ from evote.lazy_imports import lazy_exports
 from evote.record.roll import RegisteredVoter, Roll
 
 if TYPE_CHECKING:
-    from evote.box.stores.postgresql import TIMEOUT_OPTIONS as POSTGRESQL_TIMEOUTS
-    from evote.box.stores.postgresql import pool_size as postgresql_pool_size
+    from evote.box.stores.postgresql import POSTGRESQL_TIMEOUTS, postgresql_pool_size
 
 Places = StoreLocations
 """The former name of `StoreLocations`."""

@@ -171,7 +171,7 @@ def connect(url: URL) -> Engine:
         return create_engine(
             url,
             hide_parameters=True,
-            pool_size=_FILE_CONNECTIONS if is_file else postgresql.pool_size(),
+            pool_size=_FILE_CONNECTIONS if is_file else postgresql.postgresql_pool_size(),
             max_overflow=0,
             pool_timeout=_WAIT_SECONDS,
             pool_use_lifo=is_file,  # the last connection used has a warm cache

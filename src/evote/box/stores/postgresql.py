@@ -37,7 +37,7 @@ SESSION: Final = (
         WHERE name = 'backend_flush_after'""",  # flush pages steadily, not all at once before a commit
 )
 """Settings for every new connection."""
-TIMEOUT_OPTIONS: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
+POSTGRESQL_TIMEOUTS: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
     "connect_timeout": 5,
     "keepalives": 1,
     "keepalives_idle": 3,
@@ -54,7 +54,7 @@ _WARNINGS: Final = "evote_warnings"
 _answered: Final[dict[tuple[str, str], float]] = {}
 
 
-def pool_size() -> int:
+def postgresql_pool_size() -> int:
     """Return the pool size per process and database; raise `ParameterError` for an invalid setting (BOX-2)."""
     given = os.environ.get(POOL_SIZE_VARIABLE) or str(_CONNECTIONS)
     if not (given.isascii() and given.isdigit() and _FEWEST <= int(given) <= 1000):
@@ -82,7 +82,7 @@ def configure_failover(engine: Engine) -> None:
 
     @event.listens_for(engine, "do_connect")
     def prepare(_: object, __: object, ___: object, options: dict[str, Any]) -> None:
-        for name, value in TIMEOUT_OPTIONS.items():
+        for name, value in POSTGRESQL_TIMEOUTS.items():
             options.setdefault(name, value)
         hosts, ports = (str(options.get(name, "")).split(",") for name in ("host", "port"))
         if len(hosts) == len(ports) > 1:  # try the last host that answered first: the others may be down

@@ -12,7 +12,7 @@ from typing import ClassVar, Literal
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.integers import encode_number, mpz, power, product, secret_power
 from evote.crypto.paillier_public_key import verification_base
-from evote.crypto.password_encryption import SealingCost, seal, unseal
+from evote.crypto.password_encryption import PasswordCost, decrypt_with_password, encrypt_with_password
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
 from evote.encoding import Document
 from evote.errors import FaultyTrustee, StateError, VerificationError
@@ -49,11 +49,11 @@ class AbsentTrusteeFile(Document):
     sealed: SealedSecret
 
 
-def generate_absent_keys(trustee: str, code: str, cost: SealingCost) -> AbsentTrusteeFile:
+def generate_absent_keys(trustee: str, code: str, cost: PasswordCost) -> AbsentTrusteeFile:
     """Generate an absent trustee's two key pairs, and encrypt the private keys under their secret activation code."""
     secret = secrets.token_bytes(64)
     public = AbsentTrusteeKeys.of(trustee, EncryptionKey(secret[:32]), SigningKey.from_seed(secret[32:]))
-    sealed = SealedSecret.of(seal(secret, code, public.to_bytes(), cost=cost))
+    sealed = SealedSecret.of(encrypt_with_password(secret, code, public.to_bytes(), cost=cost))
     return AbsentTrusteeFile.make(public=public, sealed=sealed)
 
 
@@ -64,7 +64,7 @@ def fetch_share(
 
     Raises `StateError` for a wrong code (KEY-9), and the errors of `combine_subshares`.
     """
-    secret = unseal(file.sealed.box, code, file.public.to_bytes())
+    secret = decrypt_with_password(file.sealed.box, code, file.public.to_bytes())
     share = combine_subshares(keys, circle, sent, file.public, EncryptionKey(secret[:32]))
     return KeyShareSecret.make(key_share=share, signing_seed=secret[32:])
 

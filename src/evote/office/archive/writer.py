@@ -27,7 +27,7 @@ from evote.box.context import BoxContext
 from evote.box.election_phase import Phase
 from evote.box.service_keys import REGISTER_KEY, load_service_key
 from evote.box.stores.database_locations import StoreLocations
-from evote.crypto.password_encryption import SealingCost, encrypt_with_key, seal
+from evote.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
 from evote.office.trustee_file_checks import InboxValidator
@@ -105,7 +105,7 @@ class ArchiveSettings:
     reason: str
     now: float
     locks: tuple[RollKeeper, ...]
-    cost: SealingCost
+    cost: PasswordCost
     documents: Mapping[str, bytes]
 
 
@@ -169,7 +169,9 @@ def _encrypt_roll(context: BoxContext, settings: ArchiveSettings) -> dict[str, b
     election, key = context.election.id, secrets.token_bytes(_KEY_BYTES)
     locks = []
     for keeper in settings.locks:
-        box = seal(key, keeper.code, SealedRoll.associated(election, "key"), cost=settings.cost)
+        box = encrypt_with_password(
+            key, keeper.code, SealedRoll.associated(election, "key"), cost=settings.cost
+        )
         locks.append(RollLock.make(holder=keeper.holder, sealed=SealedSecret.of(box)))
     roll = export_attendance(context, actor=settings.actor, reason=settings.reason)
     return {

@@ -16,7 +16,7 @@ from pathlib import Path, PurePosixPath
 from typing import Final
 
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
-from evote.crypto.password_encryption import seal, unseal
+from evote.crypto.password_encryption import decrypt_with_password, encrypt_with_password
 from evote.errors import (
     CouldNotCheck,
     EncodingError,
@@ -67,14 +67,16 @@ def recode_share_file(path: Location, file: KeyShareFile, old: str, new: str) ->
     Spec: KEY-11
     """
     header = file.header.to_bytes()
-    box = seal(unseal(file.sealed.box, old, header), new, header, cost=file.sealed.box.cost)
+    box = encrypt_with_password(
+        decrypt_with_password(file.sealed.box, old, header), new, header, cost=file.sealed.box.cost
+    )
     sealed = SealedSecret.of(box)
     fresh = path.with_name(f".{path.name}.{secrets.token_hex(8)}{_TEMPORARY}")
     try:
         try:
             create_share_file(fresh, file.replace(sealed=sealed))
             written = read_document(fresh, KeyShareFile)
-            unseal(written.sealed.box, new, header)
+            decrypt_with_password(written.sealed.box, new, header)
             move(fresh, path)
         finally:
             remove_file(fresh)

@@ -21,7 +21,7 @@ from evote.tables.dates import parse_birth_date
 Age = int | date | None
 
 
-class Ages:
+class AgeColumn:
     """The age column of an imported file, by line number. All its dates are read in the same format."""
 
     def __init__(self, cells: Mapping[int, str], faults: Faults, clock: Clock = system_clock) -> None:

@@ -30,7 +30,7 @@ from evote.manifest.candidate_checks import (
 from evote.manifest.implied_rules import complete_draft
 from evote.manifest.key_policy import waived_rules
 from evote.office.ceremony.dealing import read_circle, verify_same_trustees
-from evote.office.setup.first_round_winners import already_elected, verify_none_barred
+from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred
 from evote.office.setup.validation import (
     build_manifest,
     plan_with_roll,
@@ -110,7 +110,7 @@ def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
     The folder is read only during iteration.
     """
     yield from namesake_warnings(draft.questions)
-    yield from already_elected(directory, draft)
+    yield from reelection_warnings(directory, draft)
     if is_second_round(draft):
         for name, question in draft.questions.items():
             yield from (describe_overlong_list(name, question, option) for option in overlong_lists(question))

@@ -47,12 +47,12 @@ def follows_first_round(directory: Location, election: Election) -> bool:
     return is_file(directory / FIRST_ROUND_FILE) or (has_title and is_second_round(election))
 
 
-def already_elected(directory: Location, election: Election) -> list[Phrase]:
+def reelection_warnings(directory: Location, election: Election) -> list[Phrase]:
     """Return a warning for each candidate of a second round who won a seat in the first."""
     return list(standing_again(_read_winners(directory), election))
 
 
-def barred(directory: Location, election: Election) -> list[Phrase]:
+def reelection_errors(directory: Location, election: Election) -> list[Phrase]:
     """Return an error message for each ineligible first-round winner; a substitute may seek a full seat."""
     members = (winner for winner in _read_winners(directory) if not winner.substitute)
     return list(standing_again(members, election))
@@ -60,7 +60,7 @@ def barred(directory: Location, election: Election) -> list[Phrase]:
 
 def verify_none_barred(directory: Location, election: Election) -> None:
     """Raise `ParameterError` if a candidate cannot be elected because of their first-round seat (BOX-21)."""
-    if found := barred(directory, election):
+    if found := reelection_errors(directory, election):
         raise ParameterError("{doubt}.", doubt=Joined(". ", found), check="BOX-21")
 
 

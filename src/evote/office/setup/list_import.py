@@ -37,10 +37,10 @@ from evote.manifest.candidate_checks import (
 )
 from evote.manifest.candidate_lists import MAX_UNION_PARTS
 from evote.notices import notice
-from evote.office.setup.age_ranks import Ages, rank_together
+from evote.office.setup.age_ranks import AgeColumn, rank_together
 from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_editable
-from evote.office.setup.first_round_winners import already_elected, follows_first_round
-from evote.office.setup.roll_import import id_from
+from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
+from evote.office.setup.roll_import import id_from_cell
 from evote.phrases import Joined, Phrase
 from evote.storage.location import Location, LocationLike, as_location
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_rows, whole_number
@@ -48,7 +48,7 @@ from evote.tables.dates import contains_date, parse_birth_date
 
 MAX_LISTS_BYTES: Final = 16 << 20
 """The size limit of a table of candidates."""
-COLUMNS: Final = (
+LIST_COLUMNS: Final = (
     Column("contest", ("scrutin",), filled=True),
     Column("list", ("liste",), filled=True),
     Column("name", ("list name", "nom de la liste"), optional=True),
@@ -108,7 +108,7 @@ def import_lists(
     Lists keep their professions de foi and, if the list ids are unchanged, their drawn order.
 
     Args:
-        data: CSV or `.xlsx` with the columns of `COLUMNS`, at most 16 MiB; untrusted.
+        data: CSV or `.xlsx` with the columns of `LIST_COLUMNS`, at most 16 MiB; untrusted.
         two_people: Called for a name that appears twice in a contest; returns whether these are different people.
         removing: Called with a sentence that names who would be taken off a ballot; returns whether to go on. Without
             it they are taken off, and named in a notice.
@@ -149,7 +149,7 @@ def import_lists(
     if twice := [namesake for namesake in namesake_warnings(contests) if not two_people(namesake)]:
         named = Joined("; ", twice[:_MAX_NAMESAKES_SHOWN])
         raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
-    doubts = [*already_elected(directory, changed), *missing_fonts(printed_texts(changed))]
+    doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
     removed = _save_draft(directory, draft, changed, contests, removing)
     for doubt in doubts:
         notice("{doubt}.", doubt=doubt)
@@ -166,7 +166,7 @@ def _merge_lists(
     question: Question,
     staying: list[Option],
     lists: dict[str, _ParsedList],
-    ages: Ages,
+    ages: AgeColumn,
     faults: Faults,
 ) -> tuple[Question, tuple[str, ...]]:
     """Merge a file's lists with those in `staying`; return the question and the names of the unchanged lists."""
@@ -272,7 +272,7 @@ def _append_candidates(option: Option, more: Option, entered: _ParsedList) -> Op
 
 def _parse_lists(
     data: bytes, draft: Draft, faults: Faults, clock: Clock
-) -> tuple[dict[str, dict[str, _ParsedList]], Ages]:
+) -> tuple[dict[str, dict[str, _ParsedList]], AgeColumn]:
     """Parse the file into lists, by question name and list id in file order, and the candidates' ages."""
     found: dict[str, dict[str, _ParsedList]] = {}
     cells = {}
@@ -280,8 +280,10 @@ def _parse_lists(
         name for name, question in draft.questions.items() if not isinstance(question.result, SeatsRule)
     }
     columns = [
-        replace(column, optional=True, filled=False) if without_lists and column is COLUMNS[1] else column
-        for column in COLUMNS
+        replace(column, optional=True, filled=False)
+        if without_lists and column is LIST_COLUMNS[1]
+        else column
+        for column in LIST_COLUMNS
     ]
     for line, row in read_rows(data, columns, faults, MAX_LISTS_BYTES):
         try:
@@ -292,7 +294,7 @@ def _parse_lists(
             cells[line] = row["born"] or row["age"]
         except BadLine as fault:
             faults.add(line, fault)
-    ages = Ages(cells, faults, clock)
+    ages = AgeColumn(cells, faults, clock)
     faults.refuse_if_any()
     if not found:
         raise faults.error(Phrase("it names no candidate"))
@@ -302,12 +304,12 @@ def _parse_lists(
 def _find_question(draft: Draft, cell: str) -> str:
     """Return the name of the question that a cell means: `contest.question`, or a contest that has only one."""
     prefix, dot, question = cell.rpartition(".")
-    if dot and (name := f"{id_from(prefix)}.{id_from(question)}") in draft.questions:
+    if dot and (name := f"{id_from_cell(prefix)}.{id_from_cell(question)}") in draft.questions:
         return name
     with suppress(ParameterError):
-        return draft.question(id_from(cell))[0]
+        return draft.question(id_from_cell(cell))[0]
     for contest in draft.contests:
-        if contest.id == id_from(prefix or cell) and len(contest.questions) > 1:
+        if contest.id == id_from_cell(prefix or cell) and len(contest.questions) > 1:
             raise BadLine(
                 "{cell!r} names no single question; write one of {names}",
                 cell=cell.strip(),
@@ -319,7 +321,7 @@ def _find_question(draft: Draft, cell: str) -> str:
 def _add_row(lists: dict[str, _ParsedList], line: int, row: dict[str, str], clock: Clock) -> None:
     """Add one row's candidate to their list, or raise `BadLine`."""
     row.setdefault("name", row["list"])
-    list_id, name = id_from(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
+    list_id, name = id_from_cell(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
     entered = lists.setdefault(list_id, _ParsedList(line, {column: row[column] for column in _LIST_COLUMNS}))
     for column, before in entered.texts.items():
         if row[column].casefold() not in ("", before.casefold()):

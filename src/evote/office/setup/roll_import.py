@@ -27,7 +27,7 @@ MAX_WEIGHT: Final = 10**6
 _MAX_NAME: Final = 200
 _ID: Final = re.compile("[a-z0-9-]+")
 _BETWEEN_ITEMS: Final = re.compile(";|,(?![0-9])")  # not the comma of a decimal weight
-COLUMNS: Final = (
+ROLL_COLUMNS: Final = (
     Column(
         "voter_id",
         (
@@ -65,7 +65,7 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
     voters: list[RegisteredVoter] = []
     lines: dict[str, int] = {}
     columns = [
-        *COLUMNS,
+        *ROLL_COLUMNS,
         Column(
             "contests", ("contest", "scrutin", "scrutins"), optional=len(election.contests) == 1, filled=True
         ),
@@ -116,7 +116,7 @@ def _read_slot(item: str, row: Mapping[str, str], election: Election) -> Slot:
         section = section.strip() or row["section"]
         if not section:
             raise BadLine("{contest} has several sections; specify one", contest=contest.id)
-    section = id_from(section) if section.strip() else contest.sections[0].id
+    section = id_from_cell(section) if section.strip() else contest.sections[0].id
     try:
         unit = election.unit_of(contest.id, section)
     except ParameterError:
@@ -135,13 +135,13 @@ def _read_weight(text: str) -> int:
 def find_contest(election: Election, cell: str) -> AnyContest:
     """Return the contest that a spreadsheet cell names, or raise `BadLine`."""
     try:
-        return election.contest(id_from(cell))
+        return election.contest(id_from_cell(cell))
     except ParameterError:
         raise UnknownName(
             Phrase("contest"), cell.strip(), [contest.id for contest in election.contests]
         ) from None
 
 
-def id_from(cell: str) -> str:
+def id_from_cell(cell: str) -> str:
     """Turn a spreadsheet cell into an identifier: "Comité A" becomes `comite-a`."""
     return cell.strip() if _ID.fullmatch(cell.strip()) else "-".join(plain_words(cell))

@@ -8,10 +8,10 @@ from dataclasses import replace
 import pytest
 
 from evote import Office, params
-from evote.crypto.password_encryption import TOY_COST, SealingCost
+from evote.crypto.password_encryption import TOY_COST, PasswordCost
 from evote.demo import scripted_bureau
 from evote.keys.activation_codes import random_code
-from evote.manifest.templates import demonstration
+from evote.manifest.templates import demonstration_draft
 from evote.office.ceremony.share_files import read_share_file
 
 STANDARD = replace(TOY_COST, passes=2)  # stands in for the standard cost, which takes a second
@@ -20,10 +20,10 @@ STANDARD = replace(TOY_COST, passes=2)  # stands in for the standard cost, which
 def create_office(folder, monkeypatch, mode: str) -> Office:
     monkeypatch.setitem(params._SETS, "toy-512", replace(params.parameter_set("toy-512"), toy=False))
     monkeypatch.setattr("evote.office.ceremony.dealing.STANDARD_COST", STANDARD)
-    return Office.create(folder, demonstration(1_800_000_000, "toy-512", 3).replace(mode=mode))
+    return Office.create(folder, demonstration_draft(1_800_000_000, "toy-512", 3).replace(mode=mode))
 
 
-def costs(office: Office) -> set[SealingCost]:
+def costs(office: Office) -> set[PasswordCost]:
     return {read_share_file(path).sealed.box.cost for path in office.folder.glob("shares/*.share")}
 
 
