@@ -87,6 +87,10 @@ class TallyResult:
     openings: Mapping[str, Result] = field(repr=False)
     shares: tuple[DecryptionShare, ...] = field(repr=False)
 
+    def __post_init__(self) -> None:
+        verify_type("counts", self.counts, tuple)  # a list would compare as a wrong result
+        verify_type("shares", self.shares, tuple)
+
     @classmethod
     def of(
         cls,

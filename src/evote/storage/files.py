@@ -368,7 +368,10 @@ def copy_files(source: LocationLike | Mapping[str, bytes], target: LocationLike)
 
     It copies no database in memory, and no permissions: only what lies in a folder named `private` stays secret.
     """
-    source = as_location(source)
+    source, target = as_location(source), as_location(target)
     for name, data in _files_under(source):
-        is_secret = "private" in (source.name, *name.split("/")[:-1])
-        write_durably(as_location(target) / name, data, mode=0o600 if is_secret else 0o644)
+        if is_secret := "private" in (source.name, *name.split("/")[:-1]):
+            with storing(target):
+                make_folder(target)
+                make_folder((target / name).parent, mode=0o700)
+        write_durably(target / name, data, mode=0o600 if is_secret else 0o644)

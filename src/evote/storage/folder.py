@@ -29,6 +29,8 @@ _READING: Final = os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | getattr(os, "O_BI
 class FolderStorage(Storage):
     """A folder on a local disk. Wherever a storage is accepted, a path means this.
 
+    A subclass counts as a storage of your own: it needs database URLs, and its permissions are not checked (ANS-5).
+
     Attributes:
         root: The folder; it is created by the first write.
     """

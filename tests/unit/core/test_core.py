@@ -281,6 +281,12 @@ def test_verify_tally_rejects_every_altered_part() -> None:
     )
 
 
+@pytest.mark.parametrize("field", ["counts", "shares"])
+def test_tally_result_with_list_for_tuple_raises_parameter_error(field) -> None:
+    with pytest.raises(errors.ParameterError):
+        replace(counted()[1], **{field: list(getattr(counted()[1], field))})
+
+
 def filled_log(size: int) -> tuple[MerkleLog, list[Entry], list[Checkpoint]]:
     log, entries = MerkleLog("example.org/log"), [Entry.of(Kind.BALLOT, bytes([n])) for n in range(size)]
     checkpoints = [log.checkpoint()]

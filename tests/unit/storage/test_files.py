@@ -160,3 +160,8 @@ def test_storage_path_sorts_like_path_and_hides_storage_repr() -> None:
     ]
     assert repr(top / "a/b") == "StoragePath('<Remote>/a/b')"
     assert not files.exists(top / ".." / "a")
+
+
+def test_copy_files_closes_private_folder_to_other_users(tmp_path) -> None:
+    files.copy_files({"private/log.key": b"secret", "record/seal.json": b"public"}, tmp_path / "copy")
+    assert (tmp_path / "copy" / "private").stat().st_mode & 0o077 == 0
