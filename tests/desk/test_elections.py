@@ -10,6 +10,7 @@ from io import BytesIO
 import pytest
 from django.test import override_settings
 
+from evote.box.stores import STORES_FILE
 from evote.errors import WrongFile
 from evote.manifest.templates import small_list_election
 from evote.storage.files import try_lock
@@ -143,10 +144,12 @@ def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) 
     assert (arrived.notes.journey, arrived.notes.away) == (1, False)
 
 
-def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop, monkeypatch) -> None:
-    monkeypatch.setattr(transfer_file, "has_stores_file", lambda _: True)
+def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop) -> None:
+    private = (dossier := noted(at, "one")).folder / "private"
+    private.mkdir(parents=True)
+    (private / STORES_FILE).touch()
     with pytest.raises(FormError, match="cannot travel"):
-        transfer_file.mark_transferred(dossier := noted(at, "one"))
+        transfer_file.mark_transferred(dossier)
     assert dossier.notes == DeskNotes()
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote.crypto import signing
-from evote.crypto.signed_notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner, decode_base64
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError
 from evote.storage.key_files import load_key, save_key
@@ -117,7 +117,7 @@ def test_malformed_or_missing_signing_key_file_is_rejected(tmp_path: Path) -> No
     "text", ["QR==", "QQ", "QQ= =", "QQ==\n", "Q-Q=", "QQ==QQ==", "\u0661Q==", "Q", "==="]
 )
 def test_non_canonical_base64_is_rejected(text: str) -> None:
-    assert signing.decode_base64("QQ==") == b"A"
+    assert decode_base64("QQ==") == b"A"
     with pytest.raises(EncodingError) as caught:
-        signing.decode_base64(text)
+        decode_base64(text)
     assert caught.value.check == "BRD-4"
