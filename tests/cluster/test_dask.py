@@ -190,7 +190,7 @@ def test_frozen_dask_scheduler_or_worker_does_not_change_verdict(world, expected
     assert any("verified here" in note for note in notes)
 
 
-LENIENT = "from evote.protocol import ballots; from evote.verify.parallel import engine; ballots.find_invalid_selections = lambda _: {}; "
+LENIENT = "from evote.protocol import ballot_verification; from evote.verify.parallel import engine; ballot_verification.find_invalid_selections = lambda _: {}; "
 PAUSED = """import distributed
 for one in distributed.Worker._instances:
     one.memory_manager.memory_pause_fraction = False

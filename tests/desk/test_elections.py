@@ -145,9 +145,8 @@ def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) 
 
 
 def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop) -> None:
-    private = (dossier := noted(at, "one")).folder / "private"
-    private.mkdir(parents=True)
-    (private / STORES_FILE).touch()
+    dossier = noted(at, "one")
+    (dossier.folder / "private" / STORES_FILE).touch()
     with pytest.raises(FormError, match="cannot travel"):
         transfer_file.mark_transferred(dossier)
     assert dossier.notes == DeskNotes()
