@@ -354,7 +354,7 @@ def test_compare_command_is_inconclusive_for_other_version_or_expired_session(
         for name, value, reason in (
             ("getpass", "ended", "This session has ended"),
             ("site_digest", bytes(32), "runs another evote-site"),
-            ("software_digest", bytes(32), "This installation is not the sealed one"),
+            ("software", Mock(digest=bytes(32)), "This installation is not the sealed one"),
         ):
             monkeypatch.setattr(f"voting_site.deployment_check.{name}", Mock(return_value=value))
             assert reason in evote_site("compare", site.url, site.election_id, "--session", status=3)
