@@ -23,13 +23,13 @@ QUORUM: Final = ("garnier", "moreau", "roux")  # the templates' secretary and tw
 
 
 def hold_ceremony(folder: Path) -> None:
-    """Deal an election's key to the scripted bureau, and run the drill."""
+    """Generate and share out an election's key among simulated trustees, then run the test decryption."""
     deal(folder)
     drill(folder)
 
 
 def deal(folder: Path) -> None:
-    """Deal an election's key, and write the share files and their random codes to `shares/`."""
+    """Generate and split an election's key; write the key share files and their activation codes to `shares/`."""
     office, shares = Office.open(folder), folder / "shares"
     codes = RandomCodes(office.draft)
     office.deal_keys(codes, shares)
@@ -38,14 +38,14 @@ def deal(folder: Path) -> None:
 
 
 def drill(folder: Path, progress: Progress = no_progress) -> None:
-    """Run the drill with every trustee of the scripted bureau."""
+    """Run the test decryption with all the simulated trustees of a demonstration."""
     keys = read_keys(folder)  # verified by the dealer, and again by `Office.drill`
     trustees = (_open_share(folder, keys, trustee, code) for trustee, code in _read_codes(folder).items())
     Office.open(folder).drill(trustees, progress=progress)
 
 
 def _read_codes(folder: Path) -> dict[str, str]:
-    """Read the scripted bureau's activation codes, by trustee id."""
+    """Read the codes that unlock the simulated trustees' key shares, by trustee id."""
     return dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
 
 
@@ -54,7 +54,10 @@ def _open_share(folder: Path, keys: KeyRecord, trustee: str, code: str) -> Trust
 
 
 def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | None = None) -> Outcome:
-    """Count a closed election that `hold_ceremony` set up: `QUORUM` decrypts, or all trustees if it is no quorum."""
+    """Decrypt and count a closed demonstration election whose key was made by `hold_ceremony`.
+
+    The trustees listed in `QUORUM` decrypt if they form a quorum; otherwise all trustees do.
+    """
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)
     codes, keys = _read_codes(folder), closing.election.keys
@@ -64,7 +67,7 @@ def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | No
 
 
 class RandomSource(Protocol):
-    """The part of `random.Random` that synthetic choices need. The caller brings it: it must never make a secret."""
+    """The methods of `random.Random` used to invent votes. The caller supplies it; never use it for secrets."""
 
     def randrange(self, stop: int, /) -> int:
         """Return a random integer from 0 to `stop` - 1."""
@@ -74,7 +77,10 @@ class RandomSource(Protocol):
 
 
 def plan_voters(draft: Draft, voters: int, random: RandomSource) -> VotingPlan:
-    """Plan random votes for the hospital doctors' template: one CSPM college each, and for some CSN and CD too."""
+    """Plan random votes for a demonstration of the hospital doctors' election.
+
+    Each voter votes in one of the `cspm` contests; some also vote in `csn`, or in `csn` and `cd`.
+    """
     colleges = [contest.id for contest in draft.contests if contest.id.startswith("cspm")]
     choices: dict[str, dict[str, str]] = {}
     for number in range(voters):
@@ -86,7 +92,7 @@ def plan_voters(draft: Draft, voters: int, random: RandomSource) -> VotingPlan:
 
 
 def _random_list(draft: Draft, contest_id: str, random: RandomSource) -> str:
-    """Return the id of a random list of a contest, or "blank"; earlier lists are more likely."""
+    """Return the id of a random candidate list of a contest, or "blank"; earlier lists are more likely."""
     ids = [option.id for option in draft.question(contest_id)[1].options]
     weights = [1.0 / rank for rank in range(1, len(ids) + 1)]
     return str(random.choices([*ids, "blank"], [*weights, 0.3])[0])
@@ -110,7 +116,10 @@ def _random_ballot(contest: AnyContest, random: RandomSource) -> str:
 
 
 def _random_answer(question: Question, random: RandomSource) -> str:
-    """Return a random answer as text. Earlier options are more likely, and a list's second name is often struck."""
+    """Return a simulated voter's random answer to one question, as text.
+
+    Earlier options are more likely, and the second candidate of the chosen list is often struck out.
+    """
     number = max(question.least + random.randrange(question.most - question.least + 1) for _ in range(2))
     left, marked = list(question.options), []
     for _ in range(0 if question.blank and not random.randrange(20) else number):

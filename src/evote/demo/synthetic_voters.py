@@ -48,17 +48,17 @@ class VotingPlan:
 
     @property
     def ballots(self) -> int:
-        """How many ballots are cast."""
+        """How many ballots the simulated voters cast in all."""
         return sum(map(len, self.choices.values()))
 
     def roll(self) -> bytes:
-        """Return the roll as CSV."""
+        """Return the electoral roll of the simulated voters as CSV."""
         everybody = {**self.choices, **self.absent}
         lines = [f"{voter},Voter {voter},{';'.join(everybody[voter])}\n" for voter in sorted(everybody)]
         return ("voter_id,name,contests\n" + "".join(lines)).encode()
 
     def counts(self, contest: AnyContest) -> tuple[int, ...]:
-        """Return the expected counts of a contest of lists, blank first."""
+        """Return the expected vote counts of a contest: blank votes first, then each candidate list's votes."""
         (count,) = self.votes(contest)
         return count.blank, *count.votes
 
@@ -90,7 +90,7 @@ def _count_answers(question: Question, answers: Sequence[Answer]) -> QuestionCou
 
 
 def cast_all(folder: Path, plan: VotingPlan, engine: Engine, progress: Progress) -> list[str]:
-    """Cast every planned ballot in an open vote as a device would, and return a sample of the references."""
+    """Cast every simulated voter's ballot as their device would; return a sample of the ballot references."""
     done, references = 0, []
     for ballots, reference in _cast_chunks(folder, plan, engine):
         done += ballots
@@ -100,7 +100,7 @@ def cast_all(folder: Path, plan: VotingPlan, engine: Engine, progress: Progress)
 
 
 def _cast_chunks(folder: Path, plan: VotingPlan, engine: Engine) -> Iterator[tuple[int, str]]:
-    """Cast the planned ballots in chunks of voters; yield each chunk's number of ballots and one reference."""
+    """Cast the planned ballots in chunks of voters; yield each chunk's ballot count and last ballot reference."""
     voters = list(plan.choices.items())
     chunks = [voters[start : start + _VOTERS_PER_TASK] for start in range(0, len(voters), _VOTERS_PER_TASK)]
     bits = ElectionFolder(folder).election().key.parameters.modulus_bits
@@ -117,7 +117,7 @@ def _cast_chunks(folder: Path, plan: VotingPlan, engine: Engine) -> Iterator[tup
 
 
 def cast_chunk(folder: str, voters: Sequence[VoterChoices]) -> tuple[int, str]:
-    """Cast ballots in a worker that keeps its box open; return their number and one reference."""
+    """Cast these voters' ballots in a worker process; return the ballot count and the last ballot reference."""
     return _cast_ballots(_worker_box(folder), voters)
 
 
@@ -175,7 +175,7 @@ def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> VotingPlan:
 
 
 def _shuffled_choices(contest: AnyContest, turnout: Turnout, shuffle: Shuffle) -> list[str]:
-    """Return the choices of a contest in a random order."""
+    """Return one choice (an option id or "blank") per ballot cast in a contest, in random order."""
     options = ("blank", *contest.questions[0].ids)
     counts = zip(options, turnout.counts[contest.id], strict=True)
     stack = [option for option, count in counts for _ in range(count)]

@@ -60,7 +60,7 @@ Progress = Callable[[str, int, int], None]
 
 @dataclass(frozen=True, slots=True)
 class TimingComparison:
-    """Seconds per ballot or share, for our method and for the naive one in the same run."""
+    """The seconds that one operation takes with the optimised method and with the naive one, in the same run."""
 
     seconds: float
     naive: float
@@ -87,7 +87,10 @@ def time_interleaved(
 
 
 class NaiveMethod:
-    """The baseline for timings: an unoptimised proof's exponentiations, run on full-length random numbers."""
+    """The benchmark's baseline: the exponentiations of an unoptimised ballot proof, run on random numbers.
+
+    The numbers have full length.
+    """
 
     def __init__(self, key: PublicKey, options: int) -> None:
         sizes = key.parameters
@@ -104,18 +107,18 @@ class NaiveMethod:
             power(self._base, self._short, self._key.square)
 
     def prove(self) -> None:
-        """Encrypt with `phe` and run the exponentiations of one ballot's proof."""
+        """Encrypt with the Paillier library `phe`, and run the exponentiations of one ballot's naive proof."""
         encrypt_integer(self._key, self._plaintext, self._nonce)
         self.verify()
 
 
 def _random_exponent(bits: int) -> mpz:
-    """Return a random exponent of exactly this length."""
+    """Return a random exponent of exactly `bits` bits."""
     return random_bits(bits - 1) | mpz(1) << (bits - 1)
 
 
 class Bench:
-    """An election with a stand-in key, and the operations to measure.
+    """A benchmark: an election with a throwaway key, and the cryptographic operations to be timed.
 
     The key is a product of two ordinary primes, which are discarded; it is fit only for timing. `lists` excludes blank.
 
@@ -146,7 +149,7 @@ class Bench:
         return self.election.selection_item(Ballot.from_bytes(data))
 
     def verify_at_cast(self, data: bytes) -> None:
-        """Verify one ballot as the box does, using the precomputed table."""
+        """Verify one ballot's proof as the ballot box does on receiving it, with the precomputed table of powers."""
         verify_selections([self.read(data)], powers=base_table(self.key))
 
     def verify_alone(self, data: bytes) -> None:
@@ -159,7 +162,7 @@ class Bench:
             raise StateError("A benchmark ballot does not verify.")
 
     def add_up(self, ciphertexts: Sequence[mpz]) -> UnitTally:
-        """Add up ballots as an auditor does."""
+        """Add up encrypted ballots homomorphically, as an auditor does."""
         tally, modulus = UnitTally(), self.key.square
         for ciphertext in ciphertexts:
             tally.add(UnitTally(Counter((1,)), (ciphertext,)), modulus)
@@ -175,7 +178,7 @@ class Bench:
         return statement, prove_decryption(statement, self._share, random_bits)
 
     def decrypt_naively(self, ciphertext: mpz) -> None:
-        """Run the three exponentiations of a share and its proof in variable time."""
+        """Run the three exponentiations of a decryption share and its proof, without constant-time protection."""
         key, clearing = self.key, self.election.keys.clearing
         mask = random_bits(key.parameters.mask_bits(self.election.keys.share_bits))
         power(ciphertext, 2 * clearing * self._share, key.n)
@@ -184,7 +187,7 @@ class Bench:
 
 
 def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
-    """Return a manifest with one contest."""
+    """Return the manifest of a benchmark election with a single contest."""
     draft = demonstration_draft(_OPENS, parameters, 3)
     unit = Unit.make(id=contest.id, contest=contest.id, sections=[contest.sections[0].id], merge_into="")
     weights = count_weights(Counter({1: voters}))
@@ -206,7 +209,7 @@ def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
 
 
 def _contest_with_lists(count: int) -> AnyContest:
-    """Return a contest with this many lists of one candidate."""
+    """Return a contest with `count` candidate lists, each of one candidate."""
     contest = demonstration_draft(_OPENS, DEFAULT_PARAMETERS, 3).contests[0]
     model = contest.questions[0].options[0]
     lists = [
@@ -221,7 +224,7 @@ def _contest_with_lists(count: int) -> AnyContest:
 
 
 def _election(manifest: Manifest, sizes: ParameterSet, share: mpz) -> PublicElection:
-    """Return an election with an uncertified key."""
+    """Return a benchmark election with a throwaway key, whose modulus has no certificate of correctness."""
     key = _stand_in_key(sizes)
     v = verification_base(key, delta(_LARGEST_GROUP))
     commitment = key.number_bytes(power(v, share, key.n))
@@ -267,14 +270,17 @@ def _prime(bits: int) -> mpz:
 
 
 def table_memory(key: PublicKey) -> int:
-    """Return the size in bytes of the table of powers of H, whose entries are pairs of numbers modulo n."""
+    """Return the size in bytes of the precomputed table of powers of the key's fixed base H.
+
+    Its entries are pairs of numbers modulo n.
+    """
     table = base_table(key)
     entries = table.entries if isinstance(table, FixedBase) else 0
     return entries * (2 * sys.getsizeof(key.n) + sys.getsizeof((key.n, key.n)))
 
 
 def machine() -> dict[str, str]:
-    """Return what the figures depend on: processor, Python and gmpy2."""
+    """Return what benchmark timings depend on: the processor's model and the versions of Python and gmpy2."""
     return {"processor": _processor(), "python": platform.python_version(), "gmpy2": version("gmpy2")}
 
 

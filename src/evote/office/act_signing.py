@@ -61,8 +61,9 @@ def verify_pending_act(
     means: VerifyOptions | None = None,
     progress: Progress = no_progress,
 ) -> tuple[SignedAct, PublicElection]:
-    """Verify a pending act against the trustee's untrusted copy of the record, before it is shown and signed.
+    """Verify an act awaiting signatures (seal, opening, amendment, closing or minutes) before a trustee signs.
 
+    It is checked against the trustee's untrusted copy of the record, before it is shown to them.
     Return the act and its election (for a seal, the proposed one). `now` comes from this machine's clock.
 
     Raises:
@@ -98,12 +99,15 @@ def verify_pending_act(
 
 
 def _logged_kinds(record: RecordFolder) -> set[Kind]:
-    """Return which kinds of entries the log holds."""
+    """Return the kinds of entry (seal, opening, ballot and so on) found in the election's public log."""
     return {entry.kind for _, entry in record.log(record.election()).entries()}
 
 
 def _verify_pending_seal(folder: ActsFolder) -> PublicElection:
-    """Verify a pending seal and return its election; it may replace an earlier seal only before the opening."""
+    """Verify a proposed seal, which freezes an election's set-up, and return the election that it would seal.
+
+    It may replace an earlier seal only before the vote opens.
+    """
     proposed, drill = folder.proposed_election()
     circle = folder.proposed_circle()
     if circle is None:
@@ -123,7 +127,9 @@ def _verify_pending_seal(folder: ActsFolder) -> PublicElection:
 
 
 def _verify_clock(name: str, time: int, known: int, now: float) -> None:
-    """Refuse an act dated later than both this machine's clock and `known`, a time that the record already holds.
+    """Raise `StateError` if an act to be signed is dated in the future, beyond the allowed clock skew.
+
+    The future begins after both this machine's clock and `known`, a time that the record already holds.
 
     Spec: ACT-12
     """
@@ -140,7 +146,7 @@ def _verify_clock(name: str, time: int, known: int, now: float) -> None:
 
 
 def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> None:
-    """Refuse a change of hours if, by the trustee's own clock, the vote has already closed.
+    """Refuse an amendment of the voting hours if, by the trustee's own clock, the vote has already closed.
 
     Spec: AMD-1
     """
@@ -155,7 +161,9 @@ def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> 
 
 
 def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
-    """Sign an act that `verify_pending_act` has verified and the trustee has seen.
+    """Return a trustee's signature on an act of the bureau, such as the opening or closing of the vote.
+
+    `verify_pending_act` must have verified the act, and the trustee must have seen it.
 
     Raises:
         StateError: The secret share belongs to another election (KEY-8).

@@ -30,7 +30,7 @@ _COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally 
 def withdraw_act(
     directory: Location, name: str, *, actor: str = SERVICE, reason: str = "", now: float | None = None
 ) -> None:
-    """Withdraw a pending act and its signatures; `reason` is published.
+    """Cancel a proposed seal, opening, amendment, closing or minutes, with its signatures; publish `reason`.
 
     Raises:
         StateError: The act is not pending, or a lawful quorum has signed it and it can still be put into force; or a
@@ -89,7 +89,10 @@ def _verify_no_share_destroyed(folder: ActsFolder) -> None:
 
 
 def _can_be_put_into_force(directory: Location, name: str, now: float) -> bool:
-    """Tell whether a signed act can still enter the record; if not, it must be withdrawn."""
+    """Tell whether an act that the bureau has signed, such as an amendment or the closing, can still take effect.
+
+    If it cannot, it must be withdrawn.
+    """
     if amendment_number(name):
         return is_appliable(directory, name, now)
     if name != CLOSE:
@@ -99,5 +102,5 @@ def _can_be_put_into_force(directory: Location, name: str, now: float) -> bool:
 
 
 def office_command(name: str) -> str:
-    """Return the `evote` subcommand that puts a proposed act into force."""
+    """Return the `evote` subcommand that makes a proposed act (seal, opening, closing and so on) take effect."""
     return _COMMANDS.get(name, "amend apply")

@@ -51,8 +51,9 @@ _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
 def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now: float) -> Amendment:
-    """Generate a new key for signing ballot references, and propose its amendment; `reason` is published.
+    """Generate a new key for signing ballot references, and propose the amendment that adopts it.
 
+    `reason` is published.
     A repeated call reuses the key, and an unchanged act keeps its signatures.
 
     Raises:
@@ -72,8 +73,9 @@ def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now
 
 
 def propose_change(directory: Location, change: Change, *, reason: str, now: float) -> Amendment:
-    """Propose a change of times, software or suspension. An unchanged act keeps its signatures.
+    """Propose an amendment to a sealed election: new closing times, new software, a suspension or a resumption.
 
+    An unchanged proposal keeps its signatures.
     `reason` is published, and shown to the voters of a suspended contest.
 
     Raises:
@@ -88,7 +90,10 @@ def propose_change(directory: Location, change: Change, *, reason: str, now: flo
 def _propose(
     directory: Location, make: Callable[[PublicElection], Change], reason: str, now: float
 ) -> Amendment:
-    """Propose the next amendment, whose change `make` builds under the lock; keep an identical pending one."""
+    """Propose the election's next amendment and return it; an identical pending proposal is kept instead.
+
+    `make` builds the amendment's change while the lock is held.
+    """
     private, record = private_folder(directory), ElectionFolder(directory).record
     with locks.sequencer_lock(private):
         _verify_amendable(private)
@@ -211,7 +216,10 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
 
 
 def _read_approved(folder: ActsFolder, election: PublicElection, number: int, *, signed: bool) -> Amendment:
-    """Return the pending amendment if a quorum has signed it or, in TEST mode without `signed`, if nobody has."""
+    """Return the pending amendment, or raise `StateError` if it needs a quorum's signatures and lacks them.
+
+    It needs none in TEST mode without `signed`, as long as nobody has signed it.
+    """
     name = amendment_name(number)
     folder.verify_not_withdrawn(name)
     if election.manifest.mode == "REAL" or signed or folder.is_signed(name, election.keys):
@@ -272,7 +280,7 @@ def _utc(hour: int) -> str:
 
 
 def _verify_key_present(private: Location, amended: PublicElection) -> None:
-    """Raise `StateError` unless the private folder holds the amended election's reference key."""
+    """Raise `StateError` unless the private folder holds the amended election's key for signing ballot references."""
     wanted = current_reference_key(amended)
     for name in (NEW_KEY_FILE, REFERENCE_KEY):
         if exists(private / name) and load_key(private / name, NoteSigner).note_key == wanted:

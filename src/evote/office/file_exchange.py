@@ -56,7 +56,9 @@ _MAX_ENTRIES: Final = 10_000
 
 @dataclass(slots=True)
 class Collected:
-    """The result of `Office.collect`, which imports trustees' files from a medium; true only if none was refused.
+    """The files imported, skipped and refused when `Office.collect` reads trustees' files from a USB drive.
+
+    It is truthy only if no file was refused.
 
     Attributes:
         brought: (trustee's name, file) for each imported file.
@@ -74,7 +76,7 @@ class Collected:
 
 @dataclass(frozen=True, slots=True)
 class Exported:
-    """The result of `Office.export`: the number of `files` on the medium, and how many had to be `written`."""
+    """The result of exporting an election to a USB drive: how many `files` in all, and how many were `written`."""
 
     files: int
     written: int
@@ -88,7 +90,7 @@ def collect_posts(
     actor: str = SERVICE,
     clock: Clock = system_clock,
 ) -> Collected:
-    """Import trustees' posted files, and any dealt key, from a medium.
+    """Import the files that trustees wrote to a removable drive, and any election key that was generated there.
 
     Args:
         folder: Written by `export_election` or by commands with `--out`; untrusted.
@@ -153,7 +155,7 @@ def _names_below(folder: Location, top: str) -> list[str]:
 
 
 def _verify_is_election(directory: Location) -> None:
-    """Raise `StateError` if a folder holds neither a draft nor a sealed election (BOX-12)."""
+    """Raise `StateError` if a folder holds neither a draft manifest nor a sealed election (BOX-12)."""
     if not is_file(directory / DRAFT_FILE) and not ElectionFolder(directory).is_sealed:
         read_draft(directory)  # raises: this is not an election folder
 
@@ -213,7 +215,7 @@ def _verify_target(directory: Location, folder: Location) -> None:
 
 
 def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -> None:
-    """Refuse to copy a damaged record over what may be its last good copy.
+    """Refuse to export a damaged public record over what may be its last good copy.
 
     Spec: ANS-4
     """
@@ -232,7 +234,7 @@ def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -
 
 
 def _holds_same_election(directory: Location, folder: Location) -> bool:
-    """Tell whether a medium holds this election, or one that it superseded."""
+    """Tell whether a removable drive holds this election, or an earlier sealed version of it."""
     try:
         there = ElectionFolder(folder).record.read(paths.SEAL, Seal).digest()
     except REFUSALS:  # a partial copy is indistinguishable from another election
@@ -252,7 +254,7 @@ def _copy(source: Location, target: Location) -> bool:
 
 
 def _verify_has_posts(folder: Location) -> None:
-    """Raise `WrongFile` if a medium has neither an inbox nor a dealt key."""
+    """Raise `WrongFile` if a removable drive has neither an inbox of trustees' files nor an election key record."""
     if not is_folder(folder / INBOX) and not is_file(folder / DEALT_KEYS):
         raise WrongFile(
             "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
@@ -264,7 +266,10 @@ def _verify_has_posts(folder: Location) -> None:
 def _find_new_key(
     directory: Location, folder: Location, collected: Collected, *, new_key: bool
 ) -> KeyRecord | None:
-    """Return the medium's key record if it is valid and should be imported; note a refusal in `collected`."""
+    """Return the election key record on a removable drive if it is valid and should be imported, else None.
+
+    A refusal is noted in `collected`.
+    """
     source, here = folder / DEALT_KEYS, directory / DEALT_KEYS
     if not is_file(source) and not is_link(source):
         return None
@@ -290,7 +295,10 @@ def _find_new_key(
 
 
 def _circle_files(folder: Location, keys: KeyRecord) -> dict[str, bytes]:
-    """Return the files that accompany a distributed key, by name; absent trustees verify `sent.json` themselves."""
+    """Return the files that distributed key generation leaves beside the key record, by name; none for a dealer's key.
+
+    Absent trustees verify `sent.json` themselves.
+    """
     circle_paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
     if any(map(is_link, circle_paths)):
         raise WrongFile("It is a symbolic link.", check="EXC-2")
@@ -301,7 +309,10 @@ def _circle_files(folder: Location, keys: KeyRecord) -> dict[str, bytes]:
 def _find_new_posts(
     directory: Location, folder: Location, collected: Collected
 ) -> Iterator[tuple[Location, Document]]:
-    """Yield the destination and content of each file to import; record every file's outcome in `collected`."""
+    """Yield the destination and content of each new trustee's file on a removable drive.
+
+    Whether each file is imported, skipped or refused is recorded in `collected`.
+    """
     validator = InboxValidator.of(directory)
     contributions: dict[str, DrillContribution] = {}
     for trustee in validator.trustees:
@@ -336,8 +347,9 @@ def _find_new_posts(
 
 
 def _list_posts(validator: InboxValidator, folder: Location, collected: Collected) -> list[tuple[str, str]]:
-    """Return (trustee, name) for each regular file posted on a medium, drill contributions first.
+    """Return (trustee id, file name) for each regular file in the trustees' inbox on a removable drive.
 
+    Contributions to the test decryption come first.
     Dot files, left by operating systems and interrupted writes, are ignored.
     """
     posts = []
@@ -356,6 +368,6 @@ def _list_posts(validator: InboxValidator, folder: Location, collected: Collecte
 
 
 def _visible_entries(folder: Location) -> list[FolderEntry[Location]]:
-    """List a folder on the medium, up to a limit on the number of entries."""
+    """List a folder on a removable drive, without dot files and up to a maximum number of entries."""
     found = [] if is_link(folder) else entries_of(folder, most=_MAX_ENTRIES)
     return [entry for entry in found if not entry.name.startswith(".")]

@@ -99,7 +99,7 @@ class Settings(TypedDict, total=False):
 
 
 class Archived(NamedTuple):
-    """The result of `Office.archive`; true only if the archived record passed verification.
+    """The result of writing an election's archive; truthy only if the archived record passed verification.
 
     Attributes:
         contents: The list of the archive's files, with their digests.
@@ -188,7 +188,7 @@ class Office(Generic[LocationT_co]):
 
     @property
     def draft(self) -> Draft:
-        """The editable manifest, as it is now stored."""
+        """The election's editable description (its draft manifest), as it is now stored."""
         return read_draft(self.folder)
 
     @property
@@ -246,7 +246,7 @@ class Office(Generic[LocationT_co]):
         removing: Callable[[Phrase], bool] | None = None,
         add: bool | None = None,
     ) -> ImportedLists:
-        """Import candidate lists from a table, for the contests that it names (MAN-16).
+        """Import candidate lists from a CSV or `.xlsx` table, for the contests that the table names (MAN-16).
 
         Args:
             namesakes: Called for a repeated name; returns whether these are two different people.
@@ -272,7 +272,10 @@ class Office(Generic[LocationT_co]):
     def attach_text(
         self, question: str, file: Location | str | None = None, *, details: Sequence[str] | None = None
     ) -> Question:
-        """Attach the text that is voted on to `contest.question`: a file to link to, paragraphs to show, or both."""
+        """Attach the text being voted on, such as a motion, to a question: a file to link to, paragraphs, or both.
+
+        `question` is written `contest.question`.
+        """
         return attach_text(self.folder, question, file, details=details)
 
     def add_profession(self, contest: str, list_id: str, file: Location | str) -> Profession:
@@ -280,7 +283,7 @@ class Office(Generic[LocationT_co]):
         return bind_profession(self.folder, contest, list_id, file)
 
     def attachments(self) -> dict[str, bytes]:
-        """Return the professions de foi and attached texts that the draft names, by file name."""
+        """Return the campaign statements and attached texts that the draft manifest names, by file name."""
         return profession_files(self.folder, self.draft)
 
     def open_ties(self) -> tuple[DrawingTable, ...]:
@@ -300,7 +303,10 @@ class Office(Generic[LocationT_co]):
     def draw_by_hand(
         self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
     ) -> Drawing:
-        """Record list ids as drawn from a hat: the ballot order before sealing, or a tie-break at the count."""
+        """Record the order in which candidate lists were drawn from a hat, as list ids, and return the drawing.
+
+        It sets the order on the ballot before sealing, or breaks a tie at the count.
+        """
         drawing = self.drawing(contest).draw_by_hand(order, witnesses, remark)
         apply_drawing(self.folder, drawing)
         return drawing
@@ -316,8 +322,9 @@ class Office(Generic[LocationT_co]):
     def deal_keys(
         self, codes: Codes | Callable[[], Codes], out: LocationLike | ShareWriter, *, again: bool = False
     ) -> Mapping[str, Location]:
-        """Generate the key, split it among the trustees, and forget it. Return each share file, by trustee id.
+        """Generate the election key, split it among the trustees and forget it; return the share files' paths.
 
+        The paths are given by trustee id.
         The key becomes the election's only once every share file is written.
 
         Args:
@@ -341,7 +348,10 @@ class Office(Generic[LocationT_co]):
         return share_paths
 
     def unclaimed_shares(self) -> list[str]:
-        """Return the names of the trustees whose share files are still in the disk folder they were dealt into."""
+        """Return the names of the trustees who have not yet taken their key share file from the shared output folder.
+
+        Only a folder on a disk is checked.
+        """
         return [file.header.name for file in unclaimed_share_files(self.folder).values()]
 
     def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
@@ -383,7 +393,10 @@ class Office(Generic[LocationT_co]):
     def extend_vote(
         self, closes: datetime | int, *, reason: str, grace_ends: datetime | int | None = None
     ) -> Amendment:
-        """Propose a later closing time; by default the grace period keeps its length. `amend` applies it."""
+        """Propose an amendment that postpones the closing of the vote; `amend` applies it.
+
+        By default the grace period keeps its length.
+        """
         old, new = self.election.timetable, _seconds(closes)
         until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
         return self._propose(HoursChange.make(closes=new, grace_ends=until), reason)
@@ -418,7 +431,10 @@ class Office(Generic[LocationT_co]):
         return amendments.apply_amendment(self.folder, actor=self.actor, now=self.clock(), signed=self.signed)
 
     def withdraw(self, act: str, *, reason: str = "") -> None:
-        """Withdraw a proposed act that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
+        """Cancel an act proposed to the bureau that no quorum has signed, such as the opening of the vote.
+
+        `act` is its name: `seal`, `open`, `amend-1`, `close` or `minutes`.
+        """
         private_folder(self.folder)  # refuses a mistyped path
         repair_acts(self.folder)
         withdraw_act(self.folder, act, actor=self.actor, reason=reason, now=self.clock())
@@ -428,7 +444,7 @@ class Office(Generic[LocationT_co]):
         return export_election(self.folder, as_location(stick))
 
     def collect(self, stick: LocationLike, *, new_key: bool = False) -> Collected:
-        """Verify and import the files that trustees added to an exported copy.
+        """Verify and import the files that trustees added to an exported copy of the election folder.
 
         With `new_key`, a key that was dealt on the copy replaces the election's.
         """
@@ -436,7 +452,10 @@ class Office(Generic[LocationT_co]):
         return collect_posts(self.folder, medium, new_key=new_key, actor=self.actor, clock=self.clock)
 
     def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
-        """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
+        """Start the count: verify the public record and publish the encrypted sums of the ballots.
+
+        Announce the returned `root`, the log's root hash at the closing, to the trustees.
+        """
         repair_acts(self.folder)
         with options_with_cache(workers_for(self.folder, self.workers)) as options:
             return start_tally(self.folder, progress, options, actor=self.actor, clock=self.clock)
@@ -466,7 +485,7 @@ class Office(Generic[LocationT_co]):
         return cast("Outcome[LocationT_co]", outcome)
 
     def verify(self, *, until: Stage = "end", progress: Progress = no_progress) -> Report:
-        """Verify the public record as anybody can, and return the report; `until` is as in `audit_record`."""
+        """Verify the public record as anybody can, up to the stage `until`, and return the report."""
         with local_engine(workers_for(self.folder, self.workers)) as engine:
             return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
 
@@ -488,7 +507,10 @@ class Office(Generic[LocationT_co]):
     def write_minutes(
         self, file: Location | str, *, language: Language | None = None, progress: Progress = no_progress
     ) -> Report:
-        """Verify the record and write its minutes as `.html` or `.pdf`; they are marked if verification fails."""
+        """Verify the public record, write the election's minutes as `.html` or `.pdf`, and return the report.
+
+        The minutes carry a warning if verification fails.
+        """
         from evote.documents.render import write_minutes
 
         return write_minutes(self.folder, as_location(file), language, self.workers, progress)

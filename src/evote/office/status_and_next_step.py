@@ -108,13 +108,16 @@ class Agenda:
 
     @property
     def who(self) -> Literal["office", "trustees", "voters"]:
-        """The party that takes the next step. The drill needs two rounds from the trustees, then the office."""
+        """Who must take the election's next step: the office, the trustees or the voters.
+
+        The test decryption needs two rounds from the trustees, then the office.
+        """
         if self.step in ("sign", "decrypt") or self.missing("drill"):
             return "trustees"
         return "voters" if self.step == "vote" else "office"
 
     def missing(self, kind: str) -> tuple[str, ...]:
-        """Return the ids of the trustees who can supply the missing input of this `Wait.kind`."""
+        """Return the ids of the trustees who can supply a missing input of this `kind`, such as "signatures"."""
         return tuple(trustee for wait in self.waits if wait.kind == kind for trustee in wait.missing)
 
 
@@ -133,12 +136,15 @@ def read_agenda(directory: Location, *, signed: bool = False, clock: Clock = sys
 
 
 def lacks_log_state(folder: ElectionFolder) -> bool:
-    """Tell whether a folder has a public log but not the private state to append to it, as a copy does (RES-5)."""
+    """Tell whether a folder has a public log but not the private state needed to append to it (RES-5).
+
+    A trustee's copy of the election folder is such a folder.
+    """
     return folder.record.has(CHECKPOINT) and not is_file(folder.private / STATE_FILE)
 
 
 def _phase(folder: ElectionFolder, now: float) -> Phase:
-    """Return the election's phase; without the private folder, infer it from the published acts."""
+    """Return the election's phase; without the log's private state, infer it from the published files."""
     if lacks_log_state(folder):
         acts = ((paths.END, Phase.TALLIED), (paths.CLOSE, Phase.CLOSED), (paths.OPEN, Phase.OPEN))
         return next((phase for name, phase in acts if folder.record.has(name)), Phase.SEALED)
@@ -149,13 +155,13 @@ def _phase(folder: ElectionFolder, now: float) -> Phase:
 
 
 def _reached(last: Milestone) -> frozenset[Milestone]:
-    """Return all milestones up to and including `last`."""
+    """Return all of an election's milestones (roll, key, seal and so on) up to and including `last`."""
     milestones = get_args(Milestone)
     return frozenset(milestones[: milestones.index(last) + 1])
 
 
 def _next_step(folder: ElectionFolder, phase: Phase) -> Agenda:
-    """Return the next step in this phase, ignoring proposed acts."""
+    """Return the election's next step in this phase, ignoring any acts that await the bureau's signatures."""
     if lacks_log_state(folder):
         return _step_on_copy(folder, phase)
     match phase:
@@ -193,7 +199,7 @@ def _setup_step(folder: ElectionFolder) -> Agenda:
 
 
 def _ceremony_step(directory: Location, draft: Draft) -> Agenda:
-    """Return the next step of the key ceremony, or the seal once the key is dealt and drilled."""
+    """Return the key ceremony's next step (generate or test the key), or sealing once both are done."""
     if not is_key_dealt(directory):
         wait = Wait("key", Phrase("the key, not yet dealt"))
         return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES"), (wait,))
@@ -238,7 +244,7 @@ def _opening_step(folder: ElectionFolder) -> Agenda:
 
 
 def _step_on_copy(folder: ElectionFolder, phase: Phase) -> Agenda:
-    """Return the next step for a folder that lacks the office's private files."""
+    """Return the election's next step as seen from a copy of its folder that lacks the office's private files."""
     record = folder.record
     if record.has(paths.CLOSING_CHECKPOINT):
         entries = record.log(folder.election()).entries()
@@ -250,7 +256,7 @@ def _step_on_copy(folder: ElectionFolder, phase: Phase) -> Agenda:
 
 
 def _step_after_closing(folder: ElectionFolder, *, ended: bool) -> Agenda:
-    """Return the next step after the closing: cosignatures, decryption, count or verification."""
+    """Return the next step once the vote is closed: witnesses' signatures, decryption, count or verification."""
     record, election = folder.record, folder.election()
     if ended and record.has(paths.CLOSING_CHECKPOINT):
         return Agenda("verify", Phrase("evote verify {record}", record=record.path), (), _reached("end"))
@@ -273,14 +279,17 @@ def _step_after_closing(folder: ElectionFolder, *, ended: bool) -> Agenda:
 
 
 def published_sums(record: RecordFolder) -> list[Sum]:
-    """Return the record's encrypted sums, or none if any is damaged: starting the count again rewrites them."""
+    """Return the encrypted sums of ballots in the public record, or an empty list if any is damaged.
+
+    Starting the count again rewrites them.
+    """
     with suppress(*REFUSALS):
         return [record.read(name, Sum) for name in record.names_in("sums")]
     return []
 
 
 def _decryption_step(folder: ElectionFolder, election: PublicElection) -> Agenda | None:
-    """Return the step that publishes or decrypts the sums, or None once a quorum has decrypted them."""
+    """Return the next step of the count (publish or decrypt the encrypted sums), or None once they are decrypted."""
     sums, keys = published_sums(folder.record), election.keys
     if not sums and not lacks_log_state(folder):
         return Agenda("start_count", Phrase("evote tally start {directory}"))
@@ -312,7 +321,10 @@ def _tie_wait(tie: DrawingSubject) -> Wait:
 
 
 def _trustees_still_needed(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
-    """Return the ids of the trustees outside `given` whose group still lacks its threshold."""
+    """Return the ids of the trustees who could complete a quorum, given the ids of those who have taken part.
+
+    They are the trustees outside `given` whose group still lacks its threshold.
+    """
     missing = keys.still_needed(given)
     return tuple(
         member.id
@@ -335,7 +347,7 @@ def has_posted_shares(directory: Location, trustee: str, wanted: Sequence[Sum]) 
 
 
 def _with_pending_acts(directory: Location, agenda: Agenda, *, signed: bool) -> Agenda:
-    """Return the agenda with any proposed acts as its first steps (ACT-8)."""
+    """Return the agenda with any acts proposed to the bureau (seal, opening and so on) as its first steps (ACT-8)."""
     folder = ActsFolder(directory)
     names = folder.proposed()
     if not names or any(wait.kind in ("key", "drill") for wait in agenda.waits):
@@ -360,7 +372,7 @@ def _with_pending_acts(directory: Location, agenda: Agenda, *, signed: bool) -> 
 
 
 def _pending_act_step(folder: ActsFolder, name: str, *, signed: bool) -> tuple[Wait, Phrase]:
-    """Return what a proposed act still needs (signatures, or being put into force) and the command for that."""
+    """Return what an act proposed to the bureau still needs (signatures, or applying) and the command for it."""
     election = folder.election_of(name)
     keys, signing, what = election.keys, folder.signatures_received(name, election.keys), act_name(name)
     given, need = signing.act.signers, signing.need

@@ -48,7 +48,9 @@ from evote.verify.report import no_progress
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """A pending act of the bureau, verified against the record. Show the trustee its `summary` before they sign.
+    """An act awaiting the trustees' signatures (seal, opening, amendment, closing or minutes), already verified.
+
+    It was checked against the record. Show the trustee its `summary` before they sign.
 
     Attributes:
         name: `seal`, `open`, `amend-1`, `close` or `minutes`.
@@ -72,7 +74,9 @@ class Proposal:
         progress: Progress = no_progress,
         clock: Clock = system_clock,
     ) -> Self:
-        """Read and verify the pending act with this name, and check its date against `clock`; this needs no key share.
+        """Read and verify an act that awaits the trustees' signatures, by name (such as `seal` or `close`).
+
+        Its date is checked against `clock`. This needs no key share.
 
         Raises:
             StateError: No such act is pending (ACT-8), or it is dated in the future (ACT-12).
@@ -86,7 +90,7 @@ class Proposal:
         return cls(name, act, election, tuple(describe_act(act, election, acts.record, circle)))
 
     def summary(self, language: Language = "en") -> str:
-        """Describe the act in `en` or `fr`, as the command line does."""
+        """Describe the act that a trustee is asked to sign, in English or French, as the command line does."""
         return "\n".join(
             line.hex(" ", 2) if isinstance(line, bytes) else translate(language, line) for line in self.lines
         )
@@ -162,7 +166,7 @@ class Trustee(Generic[LocationT_co]):
         out: LocationLike | None = None,
         clock: Clock = system_clock,
     ) -> Trustee[Location]:
-        """Decrypt a share file with its activation code, check the share, and return its trustee.
+        """Decrypt a key share file with its activation code, check the share, and return the `Trustee` who holds it.
 
         Args:
             folder: The election folder, or the copy that `Office.export` wrote.
@@ -198,7 +202,7 @@ class Trustee(Generic[LocationT_co]):
         return [duty for duty in due if not (decrypted and duty.step == "decrypt")]
 
     def drill(self) -> tuple[bool, bool]:
-        """Post this trustee's part of the drill, a test decryption in two rounds: contribution, then shares.
+        """Post this trustee's part of the test decryption, in two rounds: random bytes, then decryption shares.
 
         Return for each round whether this call posted it. The second needs every trustee's contribution.
         """
@@ -208,7 +212,7 @@ class Trustee(Generic[LocationT_co]):
         return take_part_in_drill(self.folder, self._keys, self._share, progress, self.out)
 
     def acts(self, *, workers: int | None = 1, progress: Progress = no_progress) -> list[Proposal]:
-        """Verify and return all acts that wait for signatures."""
+        """Verify and return all acts that await signatures: a seal, opening, amendment, closing or minutes."""
         names = ActsFolder(self.folder).proposed()
         return [
             Proposal.read(self.folder, name, workers=workers, progress=progress, clock=self.clock)
@@ -216,14 +220,20 @@ class Trustee(Generic[LocationT_co]):
         ]
 
     def sign(self, proposal: Proposal) -> LocationT_co:
-        """Sign an act unless it has changed since it was read (ACT-8). Return the file posted."""
+        """Sign a proposed act of the bureau, such as the closing, and return the path of the signature file.
+
+        An act that has changed since it was read is refused (ACT-8).
+        """
         Remarks(self.folder).verify_no_draft()
         ActsFolder(self.folder).verify_still_pending(proposal.name, proposal.act)
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
         return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
 
     def check(self) -> LocationT_co:
-        """Post a signed statement that the key share still opens, any time after sealing (KEY-10). Return its file."""
+        """Post a signed statement that this trustee can still decrypt their key share, and return its path (KEY-10).
+
+        It can be made at any time after sealing.
+        """
         statement = sign_share_check(ElectionFolder(self.folder).election(), self._share, self.clock())
         return post(self.out or self.folder, self.person.id, CHECKED, statement)
 
@@ -260,8 +270,9 @@ class Trustee(Generic[LocationT_co]):
     def destroy(
         self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = no_progress
     ) -> LocationT_co:
-        """Overwrite the share file and post a signed statement; refused while it may be needed (KEY-12).
+        """Destroy this trustee's key share file and post a signed statement that it is destroyed.
 
+        This is refused while the share may still be needed (KEY-12).
         With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
         """
         election, target = ElectionFolder(self.folder).election(), self.out or self.folder
@@ -277,7 +288,7 @@ class Trustee(Generic[LocationT_co]):
 
 
 def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
-    """Verify a folder's record up to its closing, and add up its ballots; this needs no share."""
+    """Verify the public record up to the closing of the vote, and add up its encrypted ballots; needs no key share."""
     with options_with_cache(workers_for(directory, workers)) as means:
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
 
@@ -306,14 +317,17 @@ def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterat
 
 
 def _verify_is_election(directory: Location) -> None:
-    """Raise `StateError` for a mistyped folder, so that neither the share nor the bureau is blamed (BOX-12)."""
+    """Raise `StateError` if a folder holds no election (BOX-12).
+
+    A mistyped path is then not reported as a fault of the key share or of the bureau.
+    """
     has_election = ElectionFolder(directory).is_sealed or ActsFolder(directory).has(SEAL)
     if not has_election and not is_key_dealt(directory):
         read_draft(directory)
 
 
 def key_record_for_share(directory: Location, file: KeyShareFile) -> KeyRecord:
-    """Return the key record that a share file belongs to: the sealed, the proposed or the dealt one.
+    """Return the public key record that a key share file belongs to: the sealed, proposed or newly generated one.
 
     Raises:
         StateError: The share file belongs to none of them (KEY-8).

@@ -47,7 +47,9 @@ _TYPE_BY_FILE_NAME: Final[Mapping[str, type[Document]]] = {
 
 @dataclass(frozen=True)
 class InboxValidator:
-    """Verifies the files that trustees post to the inbox against an election's key, sums and pending acts.
+    """Verifies the files that trustees submit: signatures, decryption shares, test decryptions and statements.
+
+    They are checked against the election's key, encrypted sums and pending acts.
 
     Attributes:
         keys: The dealt key, or None before the deal.
@@ -62,7 +64,7 @@ class InboxValidator:
 
     @classmethod
     def of(cls, directory: Location) -> InboxValidator:
-        """Return a validator for the current state of an election folder."""
+        """Return a validator of trustees' files for the current state of an election folder."""
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
         election = record.election() if record.has(paths.SEAL) else None
@@ -74,12 +76,12 @@ class InboxValidator:
 
     @property
     def trustees(self) -> dict[str, str]:
-        """Id -> name of every trustee of the dealt or the sealed key."""
+        """The name of every trustee, by id, in either the newly generated key or the sealed election's key."""
         records = [self.keys, self.election.keys if self.election else None]
         return {trustee.id: trustee.name for keys in records if keys for trustee in keys.trustees}
 
     def document_type(self, name: str) -> type[Document] | None:
-        """Return the document type for a posted file's name, or None if the name is unknown."""
+        """Return the document class for the name of a file that a trustee submits, or None if the name is unknown."""
         if self.election and name in map(share_name, self.election.sum_names):
             return DecryptionShare
         return ActSignature if act_of_signature(name) else _TYPE_BY_FILE_NAME.get(name)
@@ -113,7 +115,7 @@ class InboxValidator:
         return document
 
     def is_obsolete_signature(self, name: str) -> bool:
-        """Tell whether this file name denotes a signature for an act that is not pending."""
+        """Tell whether a file name is that of a trustee's signature on an act that no longer awaits signatures."""
         act = act_of_signature(name)
         return bool(act) and not self.acts.has(act)
 
@@ -134,7 +136,7 @@ class InboxValidator:
         return self.election
 
     def _verify_owner(self, trustee: str, named: str) -> None:
-        """Refuse a file that names another trustee than the one in whose folder it lies."""
+        """Raise `VerificationError` if a file in one trustee's inbox folder says that it comes from another trustee."""
         if trustee != named:
             raise VerificationError(
                 "It is filed under {trustee} but comes from {named}.",
@@ -144,12 +146,12 @@ class InboxValidator:
             )
 
     def _verify_signature(self, act: str, posted: ActSignature) -> None:
-        """Verify a posted signature of the pending act with this name."""
+        """Verify a trustee's signature on the proposed act with this name, such as `seal` or `close`."""
         keys = self.acts.proposed_election()[0].keys if act == SEAL else self.sealed_election().keys
         posted.verify(keys, self.acts.read_any(act))
 
     def _verify_position(self, trustee: str, posted: DrillContribution | DrillShares) -> KeyRecord:
-        """Refuse a drill file made for another key or share index; return the dealt key record."""
+        """Refuse a trustee's test decryption file made for another key or key share; return the key record."""
         if self.keys is None:
             raise StateError("No key has been dealt here yet.", check="KEY-8")
         position = position_of(self.keys, trustee)
@@ -160,7 +162,10 @@ class InboxValidator:
         return self.keys
 
     def _verify_share(self, trustee: str, name: str, share: DecryptionShare) -> None:
-        """Verify a decryption share's sum, signature and, once the sums are published, proof."""
+        """Verify a trustee's decryption share: the sum it names, its signature and its proof.
+
+        The proof is verified only once the sums are published.
+        """
         election = self.sealed_election()
         self._verify_owner(trustee, share.trustee)
         if share.election != election.id or share_name(share.unit) != name:
@@ -174,7 +179,7 @@ class InboxValidator:
     def should_replace(
         self, new: Document, old: Document, contributions: Mapping[str, DrillContribution]
     ) -> bool:
-        """Tell whether a valid incoming file should replace the valid one already posted under its name.
+        """Tell whether a trustee's valid incoming file should replace their valid earlier file of the same name.
 
         Spec: EXC-3
         """
@@ -191,7 +196,7 @@ class InboxValidator:
 
 
 def read_share_availability(directory: Location) -> tuple[PublicElection, Availability]:
-    """Return the election and the availability of its shares, according to the trustees' valid statements.
+    """Return the election, and which key shares are confirmed usable or destroyed by trustees' valid statements.
 
     Raises:
         StateError: The election is not sealed (ACT-1).

@@ -42,7 +42,10 @@ def require_posix(folder: object = None) -> None:
 
 
 def lock_path(path: Path) -> AbstractContextManager[AcquireLock]:
-    """Implement `Storage.lock` for a file: with `flock` where it exists, and otherwise with SQLite."""
+    """Return a context manager that yields a function to lock a file, with `flock` or, failing that, SQLite.
+
+    It implements `Storage.lock`.
+    """
     return _flock(path) if _HAS_FLOCK else _sqlite_lock(path)
 
 

@@ -40,7 +40,7 @@ _MAX_FILE_BYTES: Final = 1 << 30
 
 
 class FolderEntry(NamedTuple, Generic[AnyLocation]):
-    """Something in a folder. A link is not followed: its kind is "link"."""
+    """The path, name and kind of one item in a folder. A symbolic link is not followed: its kind is "link"."""
 
     path: AnyLocation
     name: str
@@ -125,14 +125,20 @@ def entries_of(
 
 
 def paths_in(folder: AnyLocation, pattern: str = "*", *, leftovers: bool = False) -> list[AnyLocation]:
-    """Return the paths in a folder whose names match a shell pattern; see `entries_of`."""
+    """Return the sorted paths in a folder whose names match a shell pattern; none if the folder is missing.
+
+    Stray files of operating systems and editors are skipped with a notice, unless `leftovers` is set.
+    """
     return [
         entry.path for entry in entries_of(folder, leftovers=leftovers) if fnmatchcase(entry.name, pattern)
     ]
 
 
 def walk_files(folder: AnyLocation, *, leftovers: bool = False) -> Iterator[FolderEntry[AnyLocation]]:
-    """Yield everything under a folder that is not a folder itself; see `entries_of`."""
+    """Yield every file, link or special file under a folder, recursively, without following links.
+
+    Stray files of operating systems and editors are skipped with a notice, unless `leftovers` is set.
+    """
     waiting = [folder]
     while waiting:
         for entry in entries_of(waiting.pop(), leftovers=leftovers):
@@ -176,7 +182,7 @@ def read_bounded(path: Location | str, limit: int) -> bytes:
 
 
 def _read_up_to(file: BinaryIO, most: int) -> bytes:
-    """Read at most `most` bytes without allocating that many, as `read(most)` would."""
+    """Read at most `most` bytes from a file, avoiding the full-size buffer that `file.read(most)` would allocate."""
     # The files that a cast reads end here, without a call for their size.
     data = file.read(min(most, _SMALL_FILE))
     if len(data) < _SMALL_FILE:
@@ -190,7 +196,10 @@ def _read_up_to(file: BinaryIO, most: int) -> bytes:
 
 
 def read_document(path: Location, kind: type[AnyDocument]) -> AnyDocument:
-    """Read a document; raise `EncodingError`, with the file as subject, if it is not canonical (ENC)."""
+    """Read and parse a JSON document of class `kind`; raise `EncodingError` if it is not canonical (ENC).
+
+    The error has the file as its subject.
+    """
     with concerning(printable(path), EncodingError):
         return kind.from_bytes(read_bounded(path, kind.max_bytes))
 
@@ -227,7 +236,10 @@ def write_durably(path: LocationLike, data: bytes, *, mode: int = 0o644) -> None
 
 
 def overwrite(path: Location, data: bytes, *, sync: bool) -> None:
-    """Replace a secret file in place; see `Storage.overwrite`."""
+    """Create or overwrite a secret file in place, leaving no old copy; with `sync`, durably.
+
+    `Storage.overwrite` gives the conditions.
+    """
     storage, name = locate(path)
     with storing(path):
         storage.overwrite(name, data, sync=sync)
@@ -249,7 +261,7 @@ def move(source: Location, target: Location) -> None:
 
 @contextmanager
 def _removing(path: Location) -> Iterator[tuple[Storage, str]]:
-    """Yield a path's storage and name, and convert a failure to remove it into a `StorageError`."""
+    """Yield a path's storage and its name there, turning an `OSError` while removing it into a `StorageError`."""
     try:
         yield locate(path)
     except OSError as error:
@@ -291,7 +303,7 @@ def remove_temporary_files(folder: Location) -> None:
 
 @contextmanager
 def lock_file(path: Location) -> Iterator[AcquireLock]:
-    """Yield the function that acquires a lock; see `Storage.lock`."""
+    """Yield a function that acquires a shared or exclusive lock on a file; leaving the block releases the lock."""
 
     def acquire(*, shared: bool = False, wait: bool = True) -> bool:
         with storing(path):
@@ -323,7 +335,7 @@ def try_lock(path: Location) -> Iterator[bool]:
 
 @contextmanager
 def checkpoint_lock(private: Location) -> Iterator[None]:
-    """Hold the lock for replacing a record's checkpoint, waiting for it if necessary.
+    """Hold the lock for replacing the public log's checkpoint (its signed size and root), waiting if necessary.
 
     Args:
         private: The private folder next to the record. Without one nobody writes the log, so no lock is taken.
@@ -338,7 +350,7 @@ def checkpoint_lock(private: Location) -> Iterator[None]:
 
 
 def is_leftover(name: str) -> bool:
-    """Tell whether any part of a relative path is a leftover of an operating system or editor."""
+    """Tell whether any part of a relative path names a stray file of an operating system or editor."""
     return any(map(_LEFTOVER.fullmatch, name.split("/")))
 
 

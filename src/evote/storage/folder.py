@@ -27,7 +27,7 @@ _READING: Final = os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | getattr(os, "O_BI
 
 
 class FolderStorage(Storage):
-    """A folder on a local disk. Wherever a storage is accepted, a path means this.
+    """A `Storage` backed by a folder on a local disk. A plain path given in place of a storage stands for one.
 
     A subclass counts as a storage of your own: it needs database URLs, and its permissions are not checked (ANS-5).
 
@@ -46,7 +46,7 @@ class FolderStorage(Storage):
         return os.path.join(self._prefix, name)  # noqa: PTH118 - several times faster, and every cast comes here
 
     def read(self, name: str) -> BinaryIO:
-        """Open a regular file; a pipe or device is refused like a folder."""
+        """Open a regular file for reading; a folder, pipe or device raises `OSError`."""
         try:
             descriptor = os.open(self._path(name), _READING)
         except OSError as error:  # sockets cannot be opened at all, nor can folders on Windows
@@ -61,7 +61,10 @@ class FolderStorage(Storage):
         raise OSError(EISDIR, "Not a regular file")
 
     def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
-        """Write and sync a temporary file, rename it, then sync the folder. A crash can leave the temporary file."""
+        """Replace a file atomically: write and sync a temporary file, rename it, then sync the folder.
+
+        A crash can leave the temporary file.
+        """
         path = Path(self._path(name))
         temporary = path.with_name(f".{path.name}.{secrets.token_hex(8)}.tmp")
         _make_folders(path.parent, 0o755)
@@ -94,7 +97,7 @@ class FolderStorage(Storage):
         _make_folders(Path(self._path(name)), mode)
 
     def move(self, source: str, target: str) -> None:
-        """Rename, then sync both folders."""
+        """Rename a file or folder, then sync its old and new parent folders to disk."""
         old, new = Path(self._path(source)), Path(self._path(target))
         old.replace(new)
         for folder in {old.parent, new.parent}:
@@ -105,15 +108,18 @@ class FolderStorage(Storage):
         Path(self._path(name)).unlink()
 
     def remove_folder(self, name: str, *, recursive: bool = False) -> None:
-        """Remove a folder. `rmtree` works by descriptors, so a link swapped in meanwhile cannot lead it elsewhere."""
+        """Remove a folder, with its contents if `recursive` is set.
+
+        `rmtree` works by descriptors, so a link swapped in meanwhile cannot lead it elsewhere.
+        """
         (shutil.rmtree if recursive else os.rmdir)(self._path(name))
 
     def lock(self, name: str) -> AbstractContextManager[AcquireLock]:
-        """Lock a file among the threads and processes of this machine."""
+        """Return a context manager for locking a file against the other threads and processes of this machine."""
         return lock_path(Path(self._path(name)))
 
     def overwrite(self, name: str, data: bytes, *, sync: bool) -> None:
-        """Write in place, which reaches the old blocks as far as the file system allows."""
+        """Overwrite a secret file in place, so that its old disk blocks are erased as far as the file system allows."""
         with os.fdopen(open_owned(Path(self._path(name))), "r+b", DEFAULT_BUFFER_SIZE) as file:
             file.write(data)
             file.flush()

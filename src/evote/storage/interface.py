@@ -23,7 +23,7 @@ class FileInfo(NamedTuple):
 
 
 class AcquireLock(Protocol):
-    """The function that `Storage.lock` yields."""
+    """A function that acquires a shared or exclusive file lock and tells whether it did; `Storage.lock` yields it."""
 
     def __call__(self, *, shared: bool = False, wait: bool = True) -> bool:
         """Acquire the lock; without `wait`, return False at once if somebody else holds it."""
@@ -39,7 +39,7 @@ class Storage(ABC):
     """
 
     def __str__(self) -> str:
-        """Name the storage in messages; the name must hold no secret."""
+        """Return the storage's name for use in messages; it must hold no secret."""
         return f"<{type(self).__name__}>"
 
     @abstractmethod

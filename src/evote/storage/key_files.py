@@ -50,7 +50,7 @@ def save_key(path: Location, signer: NamedSigner) -> None:
 
 
 def load_key(path: Location, kind: type[AnySigner]) -> AnySigner:
-    """Read a key file, for example as a `NoteSigner`.
+    """Read a secret signing key from a file, as an instance of `kind`, such as `NoteSigner`.
 
     Raises:
         StorageError: The file cannot be read (BRD-5).

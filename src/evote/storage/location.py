@@ -25,7 +25,7 @@ _FILE_SYSTEM: Final = FolderStorage("")  # an empty root leaves paths as they ar
 
 @dataclass(frozen=True, slots=True, order=True)
 class StoragePath:
-    """A name in a storage. It is joined with `/` like a `Path`, but the operating system cannot open it.
+    """The path of a file or folder inside a `Storage`; it joins with `/`, but the operating system cannot open it.
 
     Paths in the same storage sort as `Path` objects do.
 
@@ -57,7 +57,7 @@ class StoragePath:
         return StoragePath(self.storage, self.key.parent)
 
     def with_name(self, name: str) -> StoragePath:
-        """Return the path of another name in the same folder."""
+        """Return the path of the file called `name` in the same folder as this one."""
         return self.parent / name
 
 
@@ -76,7 +76,10 @@ def as_location(where: Path | str) -> Path: ...
 @overload
 def as_location(where: RecordSource) -> Location: ...
 def as_location(where: RecordSource) -> Location:
-    """Convert an argument to a location. A mapping of names to contents is copied into memory."""
+    """Convert a string, path, storage or mapping to a `Path` or `StoragePath`.
+
+    A mapping of file names to contents is copied into memory.
+    """
     if isinstance(where, Path | StoragePath):
         return where
     if type(where) is FolderStorage:
@@ -90,7 +93,7 @@ def as_location(where: RecordSource) -> Location:
 
 
 def locate(path: Location) -> tuple[Storage, str]:
-    """Return a location's storage and its name there; raises `ValueError` for a name outside the storage."""
+    """Return the `Storage` that holds a path, and the path's name in it; raise `ValueError` if it leads outside."""
     if not isinstance(path, StoragePath):
         return _FILE_SYSTEM, os.fspath(path)
     if path.key.is_absolute() or ".." in path.key.parts:
@@ -110,7 +113,10 @@ def suffix_of(path: Location) -> str:
 
 
 def is_within(inner: Location, outer: Location) -> bool:
-    """Tell whether a location is an existing folder or lies under it, whatever links or mounts lead there."""
+    """Tell whether `inner` is the folder `outer` or lies under it, whatever links or mounts lead there.
+
+    On a disk, `outer` must exist.
+    """
     if isinstance(inner, Path) and isinstance(outer, Path):
         resolved = inner.resolve()
         for folder in (resolved, *resolved.parents):
@@ -123,7 +129,7 @@ def is_within(inner: Location, outer: Location) -> bool:
 
 
 def local_path(where: LocationLike) -> Path:
-    """Return a path on this machine, for what only a file system can do; raise `ParameterError` otherwise."""
+    """Return a location as a `Path` on the local disk; raise `ParameterError` if it lies in another storage."""
     if not isinstance(path := as_location(where), Path):
         raise ParameterError("This needs a folder on a disk, and {path} is not one.", path=str(path))
     return path

@@ -31,13 +31,13 @@ def _error(number: int) -> OSError:
 
 
 class MemoryStorage(Storage):
-    """Files that last as long as this object. Threads can share it, processes cannot.
+    """A `Storage` that keeps its files in memory, as long as it lives. Threads can share it; processes cannot.
 
     An election in it, or in a subclass, keeps its register and ballots in memory too, unless it is given databases.
     """
 
     def __init__(self, files: Mapping[str, bytes] | None = None) -> None:
-        """Start empty, or with a copy of `files`: name -> contents.
+        """Create an in-memory storage, either empty or with a copy of `files` (name -> contents).
 
         Raises:
             ParameterError: A value is not bytes, or no folder could hold the names: one is not a plain relative path
@@ -83,7 +83,7 @@ class MemoryStorage(Storage):
         return self._folder(parent, create=create), leaf
 
     def read(self, name: str) -> BinaryIO:
-        """Open a file."""
+        """Open an in-memory file for reading."""
         with self._guard:
             if isinstance(found := self._find(name), dict):
                 raise _error(EISDIR)
@@ -149,7 +149,7 @@ class MemoryStorage(Storage):
 
     @contextmanager
     def lock(self, name: str) -> Iterator[AcquireLock]:
-        """Lock a name among the threads of this process."""
+        """Yield a function that locks a file name against the other threads of this process."""
 
         def acquire(*, shared: bool = False, wait: bool = True) -> bool:
             def is_free() -> bool:

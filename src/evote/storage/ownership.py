@@ -25,7 +25,7 @@ _UNSUPPORTED: Final = (EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS)
 
 @contextmanager
 def if_supported(path: Path) -> Iterator[None]:
-    """Ignore a change of owner or permissions that is unsupported or not permitted."""
+    """Ignore the error if changing a file's owner or permissions in the block is unsupported or not permitted."""
     try:
         yield
     except OSError as error:
@@ -34,7 +34,10 @@ def if_supported(path: Path) -> Iterator[None]:
 
 
 def other_owner(folder: Path) -> os.stat_result | None:
-    """Return the folder's `stat` if root is working in another user's election, witness or spare folder."""
+    """Return a folder's `stat` if root is writing there for another user, who should own new files; else None.
+
+    This applies only within an election's folder, a witness's folder or the folder for a spare key.
+    """
     if os.name != "posix" or os.geteuid():
         return None
     found = folder.stat()
@@ -68,7 +71,10 @@ def create_owned(path: Path, mode: int) -> int:
 
 
 def open_owned(path: Path) -> int:
-    """Open or create a private file for writing in place. An existing one keeps its owner, as it may be a link."""
+    """Open or create a private file for writing in place, and return its descriptor.
+
+    An existing file keeps its owner, as it may be a link.
+    """
     with suppress(FileNotFoundError):
         return os.open(path, _READ_WRITE)
     with suppress(FileExistsError):  # another process was quicker

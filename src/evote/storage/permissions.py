@@ -39,7 +39,10 @@ def _is_open_to_others(path: Path) -> bool:
 
 
 def _restrict(path: Path) -> None:
-    """Remove other users' permissions by path: opening a database would drop this process's locks on it."""
+    """Remove other users' permissions on a file or folder, without opening it.
+
+    Opening a database would drop this process's locks on it.
+    """
     with if_supported(path), suppress(FileNotFoundError):
         found = path.lstat()
         if found.st_mode & _OTHERS and (stat.S_ISDIR(found.st_mode) or found.st_nlink == 1):
@@ -48,7 +51,7 @@ def _restrict(path: Path) -> None:
 
 
 def protect(private: Location) -> None:
-    """Restrict an exposed private folder to its owner, and tell the user."""
+    """If other users can access a folder of secrets, restrict it to its owner, and tell the user."""
     if not isinstance(private, Path) or not is_exposed(private):
         return
     if not is_link(private):  # a link in an untrusted folder may point anywhere

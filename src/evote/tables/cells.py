@@ -23,13 +23,13 @@ _WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[
 
 
 class Verbatim(str):
-    """A cell explicitly marked as text, to be taken literally."""
+    """The content of a spreadsheet cell that was explicitly marked as text, to be taken literally."""
 
     __slots__ = ()
 
 
 def clean_cell(cell: str) -> str:
-    """Return a cell's text without stray spaces and marks, or "" for a placeholder such as N/A.
+    """Return a spreadsheet cell's text without extra spaces or invisible marks; "" for a placeholder such as N/A.
 
     Raises:
         BadLine: The cell has garbled accents, hidden characters or a spreadsheet error such as #REF!.
@@ -59,7 +59,7 @@ def verify_not_rounded(text: str, column: str) -> None:
 
 
 def read_id(text: str, column: str, most: int) -> str:
-    """Return an id of at most `most` characters.
+    """Check and return an identifier from a spreadsheet cell, such as a voter id, of at most `most` characters.
 
     Raises:
         BadLine: The id is missing or too long, or a spreadsheet has reformatted it.
@@ -82,6 +82,6 @@ def read_id(text: str, column: str, most: int) -> str:
 
 
 def whole_number(text: str) -> int | None:
-    """Parse «2», «2,00» or «1 000». Return None for anything else, including the ambiguous «1,000»."""
+    """Parse an integer as spreadsheets write it ("2", "2,00", "1 000"); else None, even for the ambiguous "1,000"."""
     found = _WHOLE.fullmatch(text)
     return int(found[1].replace(" ", "")) if found else None

@@ -50,7 +50,7 @@ def contains_date(text: str, clock: Clock = system_clock) -> bool:
 
 
 def _interpretations(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
-    """Yield the possible (year, month, day) readings, most likely first."""
+    """Yield the possible (year, month, day) readings of a date written as text, most likely first."""
     if (number := whole_number(text) or 0) in _DAY_NUMBERS and text[0] != "0":
         text = (_DAY_ZERO + timedelta(number)).isoformat()
     words = re.findall(r"[0-9]+|[^0-9 ]+", " ".join(plain_words(text)))

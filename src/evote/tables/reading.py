@@ -133,7 +133,7 @@ class Header:
 def read_rows(
     data: bytes, columns: Sequence[Column], faults: Faults, limit: int, *, least: int = 2
 ) -> Iterator[tuple[int, dict[str, str]]]:
-    """Yield the line number and the cells, by column name, of every well-formed row.
+    """Read a CSV or `.xlsx` table; yield the line number and the cells, by column name, of each well-formed row.
 
     Args:
         data: CSV or `.xlsx`; untrusted.
@@ -177,7 +177,7 @@ def _match_score(header: Header) -> tuple[int, int]:
 
 
 def _find_header(rows: Rows, columns: Sequence[Column]) -> Header:
-    """Read up to the header; if there is none, return the closest match."""
+    """Read a table's first rows until one has all required column headings; return it, or else the closest match."""
     best = Header(1, [], columns)
     for line, cells in islice(rows, _TITLE_LINES):
         best = max(best, Header(line, cells, columns), key=_match_score)
@@ -240,7 +240,10 @@ def _decode(data: bytes, faults: Faults) -> str:
 
 
 def _read_csv(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Header, Rows]:
-    """Find the header and separator. Parsing restarts at each line, since a title may have an unclosed quote."""
+    """Detect a CSV text's separator and header, and return the header and the rows below it.
+
+    Parsing restarts at each line, since a title may have an unclosed quote.
+    """
     lines = io.StringIO(text)
     top = [line[:_LONGEST_HEADER] for line in islice(lines, _TITLE_LINES)]
 

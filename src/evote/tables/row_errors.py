@@ -29,12 +29,14 @@ class BadLine(Exception):
 
     @property
     def phrase(self) -> Phrase:
-        """The message, built on demand because a file may have a million bad lines."""
+        """The error message for this line of a table, built on demand because a file may have a million bad lines."""
         return Phrase(self._template, **self._values)
 
 
 class UnknownName(BadLine):
-    """An unknown name. The closest known name is looked up only when the message is read.
+    """An error for a table cell that names something unknown, such as a contest; it suggests the closest name.
+
+    That name is looked up only when the message is read.
 
     Args:
         kind: The kind of thing named.
@@ -48,7 +50,7 @@ class UnknownName(BadLine):
 
     @property
     def phrase(self) -> Phrase:
-        """The message, with a suggestion if there is one."""
+        """The error message for an unknown name, suggesting the closest known name if there is one."""
         kind, name = self._kind, self._name
         near = get_close_matches(name, self._known, 1, 0.75)
         if near:
@@ -77,7 +79,7 @@ class Faults:
     count: int = 0
 
     def add(self, line: int, fault: BadLine) -> None:
-        """Record a bad line. The thousandth ends the import.
+        """Record an error on one line of an imported table; the thousandth error aborts the import.
 
         Raises:
             ParameterError: As `refuse_if_any`.
@@ -89,11 +91,11 @@ class Faults:
             self.refuse_if_any()
 
     def error(self, reason: Phrase) -> ParameterError:
-        """Return an error that rejects the whole file."""
+        """Return the error that rejects a whole imported table for this reason."""
         return ParameterError(self.refusal, reason=reason, check=self.check, subject=self.subject)
 
     def refuse_if_any(self) -> None:
-        """Reject the file if it has any bad line.
+        """Reject an imported table if an error was recorded for any of its lines.
 
         Raises:
             ParameterError: One sentence that names up to ten bad lines (BOX-1, MAN-16).

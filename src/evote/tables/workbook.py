@@ -31,7 +31,10 @@ UNREADABLE: Final = Phrase(
 
 
 def read_sheets(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
-    """Return the visible sheets by name; raise `ParameterError` if the workbook is invalid or unpacks too large."""
+    """Return the rows of each visible sheet of an `.xlsx` workbook, by sheet name.
+
+    Raises `ParameterError` if the workbook is invalid, or too large once unpacked.
+    """
     from openpyxl import load_workbook
 
     with _parse_errors_as_unreadable(faults), ZipFile(io.BytesIO(data)) as archive:
@@ -55,7 +58,10 @@ def read_sheets(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
 
 @contextmanager
 def _parse_errors_as_unreadable(faults: Faults) -> Iterator[None]:
-    """Blame any parsing error on the file: it is read from memory, so no I/O can fail."""
+    """Turn any error in parsing a workbook into a `ParameterError` that calls the file unreadable.
+
+    The file is read from memory, so no I/O can fail.
+    """
     try:
         with warnings.catch_warnings(action="ignore"):  # about unsupported styles and extensions
             yield
@@ -93,7 +99,7 @@ def _cell_text(cell: Any) -> str:
 
 
 def _apply_number_format(number: int, form: str) -> str:
-    """Apply a zero-padded format, as used for postcodes, phone numbers and ids; ignore other formats."""
+    """Format a cell's integer with its zero-padded spreadsheet format, as for postcodes; ignore other formats."""
     parts = _FORMAT.findall(form.partition(";")[0]) if form != "General" else []
     if not re.fullmatch("0[0#]+", places := "".join(part[3] for part in parts)):
         return str(number)

@@ -47,7 +47,7 @@ _UNREADABLE: Final = (
 
 
 class _Found(IntEnum):
-    """The result of searching one file; a higher value takes precedence."""
+    """The result of searching one file for copies of ballots; a higher value takes precedence."""
 
     NOTHING = 0
     UNREAD = 1
@@ -55,8 +55,9 @@ class _Found(IntEnum):
 
 
 def find_ballots(places: Iterable[Path], election: bytes) -> Iterator[tuple[Path, bool]]:
-    """Yield (path, True) for files with this election's ballots, and (path, False) for those not fully read.
+    """Search folders for stray copies of an election's ballots.
 
+    Yield (path, True) for each file that holds some, and (path, False) for each that could not be fully read.
     Tar, zip, gzip, bzip2 and xz files are searched. Nested compression, zstd, lz4, 7z, rar and links leading out of
     `places` are reported as unread. Data that is encrypted, or compressed by a database, is not detected.
 
@@ -85,7 +86,7 @@ def _search_entry(path: Path, needles: Iterable[bytes], roots: Iterable[str]) ->
 
 
 def _search_file(path: Path, needles: Iterable[bytes]) -> _Found:
-    """Search a file, or each file packed in it, for all the byte strings that mark a ballot."""
+    """Search a file, or each file packed in it, for the byte strings that together identify a ballot."""
     with open_plain(path) as file:
         start = file.read(6)
         file.seek(0)
@@ -102,7 +103,10 @@ def _search_file(path: Path, needles: Iterable[bytes]) -> _Found:
 
 
 def _search_stream(stream: _Stream, needles: Iterable[bytes]) -> _Found:
-    """Search a stream for all the byte strings, and for nested compressed data at every tar block boundary."""
+    """Search a stream for the byte strings that together identify a ballot; nested compression counts as unread.
+
+    Compressed data is looked for at every tar block boundary.
+    """
     missing, end, found = set(needles), b"", _Found.NOTHING
     while missing and (data := stream.read(_CHUNK)):
         if any(_COMPRESSED_MAGIC.match(data, at) for at in range(0, len(data), _TAR_BLOCK)):

@@ -140,7 +140,9 @@ def two_years_after(moment: int) -> int:
 
 
 def read_purge(folder: Location) -> Purge:
-    """Read the purge schedule and history; raise `StateError` unless `folder` is a bundle or a closed election.
+    """Read when an election's data must be destroyed, and what has been destroyed so far.
+
+    Raises `StateError` unless `folder` is an archive or a closed election.
 
     Spec: ARC-5
     """
@@ -164,7 +166,7 @@ def read_purge(folder: Location) -> Purge:
 
 
 def items_left(folder: Location, purge: Purge) -> tuple[PurgeItem, ...]:
-    """Return the categories of data still to be destroyed, whether in this folder or elsewhere.
+    """Return the categories of election data still to be destroyed, whether in this folder or elsewhere.
 
     Spec: ARC-5
     """
@@ -174,7 +176,7 @@ def items_left(folder: Location, purge: Purge) -> tuple[PurgeItem, ...]:
 
 
 def unknown_files(folder: Location, purge: Purge) -> list[str]:
-    """Return the names of stray files, which are neither kept nor part of a purge item.
+    """Return the names of stray files in an election folder: those neither to be kept nor listed for destruction.
 
     Spec: ARC-5
     """
@@ -210,7 +212,7 @@ def record_destruction(folder: Location, item: str, *, by: str, now: float, rema
 
 
 def hold_purge(folder: Location, reason: str) -> Purge:
-    """Put the purge on hold while the election is contested; an empty `reason` lifts the hold.
+    """Suspend the destruction of an election's data while it is contested; an empty `reason` lifts the hold.
 
     Spec: ARC-5
     """
@@ -218,7 +220,9 @@ def hold_purge(folder: Location, reason: str) -> Purge:
 
 
 def verify_due(folder: Location, now: float) -> Purge:
-    """Return the purge record; raise `StateError` if deletion is not yet due, is on hold, or `folder` is a tar file.
+    """Check that an election's data may now be destroyed, and return the schedule and history of its destruction.
+
+    Raises `StateError` if deletion is not yet due, is on hold, or `folder` is a tar file.
 
     Spec: ARC-5
     """
@@ -232,7 +236,9 @@ def verify_due(folder: Location, now: float) -> Purge:
 
 
 def delete_due(folder: Location, *, by: str, now: float) -> Purge:
-    """Delete the local items, if `verify_due` allows, and record each deletion. Safe to repeat after a crash.
+    """Delete the election data in this folder once its retention period has ended, and record each deletion.
+
+    `verify_due` must allow it. Safe to repeat after a crash.
 
     Spec: ARC-5
     """
@@ -247,7 +253,7 @@ def delete_due(folder: Location, *, by: str, now: float) -> Purge:
 
 
 def _read_for_update(folder: Location) -> Purge:
-    """Read the purge record in order to change it; raise `StateError` for a tar file, which cannot be changed."""
+    """Read the schedule and history of data destruction in order to change it; a tar file raises `StateError`."""
     if is_file(folder):
         raise StateError(
             "A tar file is destroyed as a whole; to keep minutes and lists, unpack it first.", check="ARC-5"
@@ -261,7 +267,7 @@ def _save(folder: Location, purge: Purge) -> Purge:
 
 
 def _item_folders(folder: Location, item: PurgeItem, purge: Purge) -> list[Location]:
-    """Return the existing folders that hold a category of data."""
+    """Return the existing folders that hold one category of election data to be destroyed."""
     tops = [folder / top for top in item.folders]
     if item.id == "superseded":
         tops += paths_in(folder, "record-????????")
@@ -272,7 +278,7 @@ def _item_folders(folder: Location, item: PurgeItem, purge: Purge) -> list[Locat
 
 
 def _item_files(folder: Location, item: PurgeItem, purge: Purge) -> Iterator[Location]:
-    """Yield the remaining files of a category of data, except those that must be kept."""
+    """Yield the remaining files of one category of election data to be destroyed, except those that must be kept."""
     for top in _item_folders(folder, item, purge):
         for entry in walk_files(top, leftovers=True):
             if item.id == _CERTIFICATES or not name_below(folder, entry.path).startswith(_KEPT):
@@ -280,7 +286,7 @@ def _item_files(folder: Location, item: PurgeItem, purge: Purge) -> Iterator[Loc
 
 
 def _delete_item(folder: Location, item: PurgeItem, purge: Purge) -> None:
-    """Remove the files of a category of data, then any folders left empty."""
+    """Delete the files of one category of expired election data, then any folders left empty."""
     with storing(folder):
         for path in list(_item_files(folder, item, purge)):
             remove_file(path)

@@ -33,13 +33,13 @@ _MAX_MEMBER_BYTES: Final = 8**11
 
 
 class _FolderBundle:
-    """An `ArchiveBundle` in a folder."""
+    """Read access to an election archive that is stored as a folder."""
 
     def __init__(self, path: Location) -> None:
         self._path = path
 
     def names(self) -> set[str]:
-        """Return the paths of all files; raise `VerificationError` for one that is not regular (ARC-1)."""
+        """Return the paths of the archive's files; raise `VerificationError` for a link or special file (ARC-1)."""
         found = set()
         for entry in walk_files(self._path, leftovers=True):
             name = name_below(self._path, entry.path)
@@ -55,7 +55,7 @@ class _FolderBundle:
 
 
 class _UstarMember(tarfile.TarInfo):
-    """A plain ustar member. Extensions are refused because parsing them can use unbounded memory."""
+    """A tar entry in plain ustar format. Extended headers are refused: parsing them can use unbounded memory."""
 
     def _proc_member(self, tar: tarfile.TarFile) -> tarfile.TarInfo:
         if self.type not in _USTAR_TYPES or not 0 <= self.size < _MAX_MEMBER_BYTES:
@@ -65,7 +65,7 @@ class _UstarMember(tarfile.TarInfo):
 
 
 class _TarBundle:
-    """An `ArchiveBundle` in a tar file, read in place without extracting it."""
+    """Read access to an election archive that is stored as a tar file, without extracting it."""
 
     def __init__(self, tar: tarfile.TarFile) -> None:
         self._tar = tar
@@ -96,7 +96,7 @@ def _bad_file(sentence: LiteralString, name: str) -> VerificationError:
 
 @contextmanager
 def open_bundle(path: Location) -> Iterator[ArchiveBundle]:
-    """Open an untrusted archive, a folder or an uncompressed tar file, for reading.
+    """Open an untrusted election archive (a folder or an uncompressed tar file) for reading.
 
     Raises:
         StorageError: The path is missing or is not a bundle.
@@ -169,7 +169,7 @@ def audit_bundle(bundle: ArchiveBundle) -> tuple[Archive, list[EvoteError]]:
 
 
 def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
-    """Return a file's digest, or b"" if its size is not as listed."""
+    """Return an archived file's SHA-256 digest, or b"" if its size differs from that in the list of contents."""
     digest, size = hashlib.sha256(), 0
     with bundle.open(listed.path) as file:
         while size <= listed.size and (data := file.read(_CHUNK)):
@@ -179,7 +179,7 @@ def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
 
 
 def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
-    """Check that the list of contents names the archived election and, if signed, has a valid signature (ARC-3)."""
+    """Check that an archive's list of contents names the archived election, and that any signature is valid (ARC-3)."""
     seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{paths.SEAL}", Seal.max_bytes))
     if seal.digest() != archive.election:
         raise VerificationError("The bundle and its record are from different elections.", check="ARC-3")
@@ -191,7 +191,7 @@ def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
 
 
 def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
-    """Decrypt the attendance list (ATT-7) in an untrusted archive with a keeper's secret code.
+    """Decrypt the list of who voted (ATT-7) in an untrusted archive, with one of the secret codes that unlock it.
 
     Raises:
         StateError: The code is wrong (KEY-9), or the list was altered (ARC-2).
@@ -209,7 +209,7 @@ def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
 
 
 def _decrypt_roll_key(roll: SealedRoll, code: str) -> bytes:
-    """Return the archived roll's key, trying the code against each keeper's encrypted copy."""
+    """Return the key that decrypts the archived electoral roll, trying a secret code on each encrypted copy of it."""
     associated = SealedRoll.associated(roll.election, "key")
     for lock in roll.locks:
         with suppress(StateError):  # another keeper's code

@@ -165,7 +165,10 @@ def _regular_files(top: Location) -> Iterator[tuple[str, Location]]:
 
 
 def _encrypt_roll(context: BoxContext, settings: ArchiveSettings) -> dict[str, bytes]:
-    """Encrypt the attendance list under a new key, and that key under each keeper's code; return both files."""
+    """Encrypt the list of who voted for the archive; return the data file and its header file, by name.
+
+    The list is encrypted under a new key, and that key under each keeper's secret code.
+    """
     election, key = context.election.id, secrets.token_bytes(_KEY_BYTES)
     locks = []
     for keeper in settings.locks:
@@ -203,7 +206,10 @@ def _unencrypted_files(context: BoxContext, settings: ArchiveSettings) -> dict[s
 
 
 def _contents_signer(context: BoxContext) -> tuple[str, NoteSigner | None]:
-    """Return the key that signs the contents list: the register's, else the log's, else none."""
+    """Return the name and key that sign an archive's list of contents: the voter register's, else the log's.
+
+    If both keys are lost, return ("nobody", None).
+    """
     origin = context.manifest.origin
     for name, file in (("register", REGISTER_KEY), ("log", LOG_KEY)):
         with suppress(*REFUSALS):  # lost with the server; the list is still usable unsigned

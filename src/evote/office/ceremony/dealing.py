@@ -53,7 +53,10 @@ _MAX_SUPERSEDED: Final = 1 << 20
 
 
 def read_verified_keys(directory: Location, draft: Draft) -> KeyRecord:
-    """Read the dealt key record (KEY-8) and verify it against the draft (KEY, MOD), with its circle (DKG-9)."""
+    """Read the election's public key record (KEY-8) and verify it against the draft manifest (KEY, MOD).
+
+    For a key from distributed key generation, the participants' signatures are verified too (DKG-9).
+    """
     keys = read_keys(directory)
     verify_same_trustees(directory, keys, draft)
     verify_key_record(keys, draft)
@@ -62,7 +65,7 @@ def read_verified_keys(directory: Location, draft: Draft) -> KeyRecord:
 
 
 def describe_trustee_change(keys: KeyRecord, plan: Election) -> Phrase | None:
-    """Return why a dealt key no longer fits an election's trustees and policy, or None if it still does."""
+    """Return why the generated key no longer fits an election's trustees and quorum rules, or None if it does."""
     before = {(trustee.id, trustee.name, trustee.role) for trustee in keys.trustees}
     now = {(trustee.id, trustee.name, trustee.role) for _, trustee in plan.policy.members}
     if before != now:
@@ -82,7 +85,10 @@ def describe_trustee_change(keys: KeyRecord, plan: Election) -> Phrase | None:
 
 
 def verify_same_trustees(directory: Location, keys: KeyRecord, plan: Election) -> None:
-    """Raise `VerificationError` if a key of this mode was dealt for other trustees (KEY-8)."""
+    """Raise `VerificationError` if the trustees or quorum rules have changed since the key was generated (KEY-8).
+
+    A key made for the other mode (TEST or REAL) is not checked here.
+    """
     if keys.mode == plan.mode and (change := describe_trustee_change(keys, plan)):
         raise VerificationError(
             "{change} Restore manifest.json, or deal a new key: evote ceremony deal {directory} --out SHARES --again",
@@ -93,7 +99,9 @@ def verify_same_trustees(directory: Location, keys: KeyRecord, plan: Election) -
 
 
 def read_circle(directory: Location, keys: KeyRecord) -> CircleRecord | None:
-    """Read and verify the participants' signatures of a distributed key; return None for a dealer's key.
+    """Read and verify the participants' signatures on a key made by distributed key generation.
+
+    Return None for a key that a single dealer made.
 
     Spec: DKG-9
     """
@@ -117,7 +125,7 @@ def verify_trustee_code(
     *,
     rehearsed: bool = False,
 ) -> None:
-    """Raise `ParameterError` if a trustee's new secret code is weak or already taken.
+    """Raise `ParameterError` if the code chosen to protect a trustee's key share is weak or already taken.
 
     Args:
         others: The codes chosen so far, by trustee id; secret.
@@ -141,7 +149,7 @@ def _names_of(draft: Draft) -> Iterator[str]:
 
 
 def verify_dealable(directory: Location, *, again: bool) -> None:
-    """Raise `StateError` if the vote was opened, or if a key exists and `again` is not set.
+    """Raise `StateError` if no election key may be generated: the vote was opened, or one exists without `again`.
 
     Spec: KEY-8
     """
@@ -153,7 +161,10 @@ def verify_dealable(directory: Location, *, again: bool) -> None:
 
 @contextmanager
 def dealing_lock(directory: Location, *, again: bool) -> Iterator[None]:
-    """Lock an election folder for dealing a key; raise `StateError` if that is under way or not allowed (KEY-8)."""
+    """Hold the lock for generating an election's key.
+
+    Raises `StateError` if the lock is taken, or if no key may be generated (KEY-8).
+    """
     verify_dealable(directory, again=again)  # before anything is written
     make_folder(ceremony_folder(directory))
     with try_lock(ceremony_folder(directory) / "deal.lock") as acquired:
@@ -166,14 +177,16 @@ def dealing_lock(directory: Location, *, again: bool) -> Iterator[None]:
 
 
 class RandomCodes(dict[str, str]):
-    """A random activation code for each trustee of a draft, by trustee id, for a bureau that a program plays."""
+    """Random codes that protect the trustees' key shares, by trustee id, for trustees simulated by a program."""
 
     def __init__(self, draft: Draft) -> None:
         super().__init__((member.id, random_code()) for _, member in draft.policy.members)
 
 
 def generate_share_files(draft: Draft, codes: Mapping[str, str]) -> tuple[KeyRecord, list[KeyShareFile]]:
-    """Generate and split a key; return its public record, and each share encrypted under its trustee's code.
+    """Generate and split the election key; return its public record and each trustee's encrypted key share.
+
+    Each share is encrypted under its trustee's activation code.
 
     Args:
         codes: Trustee id -> activation code; secret.
@@ -208,8 +221,9 @@ def save_deal(
     beside: Mapping[str, bytes] | None = None,
     clock: Clock = system_clock,
 ) -> None:
-    """Make a key record the election's current one, once its trustees have their shares. Safe to repeat.
+    """Save a newly generated key's public record as the election's key, once the trustees have their shares.
 
+    Safe to repeat.
     `beside` holds the extra files of a distributed key generation, by name. The previous key's drill and inbox are
     removed.
 
@@ -233,7 +247,7 @@ def save_deal(
 
 
 def superseded_keys(directory: Location) -> frozenset[str]:
-    """Return the hexadecimal digests of this folder's replaced keys."""
+    """Return the hexadecimal digests of the election keys that were generated for this folder and later replaced."""
     path = ceremony_folder(directory) / SUPERSEDED
     return frozenset(read_bounded(path, _MAX_SUPERSEDED).decode().split()) if is_file(path) else frozenset()
 
@@ -241,7 +255,9 @@ def superseded_keys(directory: Location) -> frozenset[str]:
 def record_key_operation(
     directory: Location, operation: Operation, keys: KeyRecord, actor: str, now: float
 ) -> None:
-    """Record the dealing or the drill of a key in the office's journal, once; do nothing in a trustee's copy.
+    """Record the generation or the test decryption of the election key in the log of operations, once.
+
+    Nothing is recorded in a trustee's copy of the folder.
 
     Spec: EVT-2
     """

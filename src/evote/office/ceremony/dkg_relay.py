@@ -34,7 +34,7 @@ _MAX_SHUTDOWN_SECONDS: Final = 60.0
 
 
 class Relay(Transport):
-    """The relay's in-memory store for the messages of one attempt at key generation.
+    """The relay server's in-memory store for the messages of one attempt at distributed key generation.
 
     It stores only validly signed messages, so that after round 1 nobody can block a participant by posting first.
     Participants do not rely on this, and verify everything themselves.
@@ -55,11 +55,14 @@ class Relay(Transport):
         self._delivered = Counter[tuple[int, int]]()
 
     def invitation(self) -> bytes:
-        """Return the attempt's encoded invitation."""
+        """Return the encoded invitation to this attempt at distributed key generation."""
         return self.session.to_bytes()
 
     def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:  # noqa: ARG002
-        """Store a message if it is signed for the current round, or as an opening, and is its sender's first."""
+        """Store a key generation message if it is validly signed and its sender's first for the round.
+
+        It must belong to the current round, or reveal the sender's secret after an abort.
+        """
         transcript, participants = self._transcript, self.session.access_structure.participants
         with self._lock:
             if stored := self._rounds.get(round_number, {}).get(sender):
@@ -80,11 +83,11 @@ class Relay(Transport):
                     transcript.add([posted[j] for j in participants])
 
     def senders(self, attempt: str, round_number: int) -> set[int]:  # noqa: ARG002
-        """Return the indices of the participants who have posted a message in a round."""
+        """Return the indices of the participants who have posted a message in a round of key generation."""
         return set(self._rounds.get(round_number, {}).copy())
 
     def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:  # noqa: ARG002
-        """Return the stored message of a sender in a round."""
+        """Return the message that a participant posted in a round of key generation."""
         return self._rounds[round_number][sender]
 
     def note_delivered(self, round_number: int, sender: int) -> None:
@@ -113,7 +116,7 @@ class Relay(Transport):
 
 
 class _RelayServer(ThreadingHTTPServer):
-    """The threaded HTTP server in front of a `Relay`."""
+    """The threaded HTTP server that relays messages between the participants in distributed key generation."""
 
     relay: Relay
     request_queue_size = 64
@@ -126,7 +129,7 @@ class _RelayServer(ThreadingHTTPServer):
 
 
 class _RelayHandler(BaseHTTPRequestHandler):
-    """Handles the relay's HTTP routes: `/invitation`, `/NAME/ROUND` and `/NAME/ROUND/SENDER`."""
+    """Handles the key generation relay's HTTP routes: `/invitation`, `/NAME/ROUND` and `/NAME/ROUND/SENDER`."""
 
     server: _RelayServer
     timeout = 30
@@ -162,7 +165,7 @@ class _RelayHandler(BaseHTTPRequestHandler):
                 self._respond(HTTPStatus.OK)
 
     def _parse_path(self) -> tuple[int, int] | None:
-        """Return the URL's round and sender (0 for none); or respond with 404 or 410, and return None."""
+        """Return the round number and sender index (0 if absent) in the URL, or send 404 or 410 and return None."""
         match = _PATH.fullmatch(self.path)
         if match and match[1] == self.server.relay.name:
             return int(match[2]), int(match[3] or 0)
@@ -183,7 +186,10 @@ class _RelayHandler(BaseHTTPRequestHandler):
 
 @contextmanager
 def serve_relay(relay: Relay, host: str, port: int) -> Iterator[str]:
-    """Serve a relay over HTTP in a thread, and yield its address; an empty `host` listens on every interface."""
+    """Serve the message relay for distributed key generation over HTTP in a thread, and yield its address.
+
+    An empty `host` listens on every interface.
+    """
     try:
         server = _RelayServer((host, port), _RelayHandler)
     except OSError as error:
@@ -198,7 +204,7 @@ def serve_relay(relay: Relay, host: str, port: int) -> Iterator[str]:
 
 
 def _own_address() -> str:
-    """Return this machine's address on its usual network, or else its name. Choosing a route sends nothing."""
+    """Return this machine's IP address on its default network, or else its host name. No packet is sent."""
     with suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as probe:  # no route
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
         probe.connect(("<broadcast>", 9))

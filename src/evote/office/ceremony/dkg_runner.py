@@ -60,7 +60,7 @@ class RoundRunner:
         self._openings: dict[int, bytes] = {}
 
     def run_round(self) -> None:
-        """Exchange and process the next round's messages; raise `AttemptAborted` if any machine rejects them."""
+        """Exchange and process one round of key generation messages; raise `AttemptAborted` if any is rejected."""
         try:
             if self._transcript.next_round > max_rounds(self._invitation):
                 raise round_limit_error()
@@ -76,7 +76,10 @@ class RoundRunner:
         return self._party.result
 
     def _exchange_messages(self) -> list[bytes]:
-        """Post this participant's message, and poll until every participant's has arrived or somebody has aborted."""
+        """Post this participant's key generation message for the round, and wait for and return everybody's.
+
+        Raises `ProtocolError` if somebody has aborted.
+        """
         round_number = self._transcript.next_round
         unposted, received = self._participant and self._participant.message, dict[int, bytes]()
         while True:
@@ -98,7 +101,7 @@ class RoundRunner:
                 self._wait(_NO_USB_DRIVE if self._transport.is_offline else _NO_RELAY)
 
     def _new_senders(self, round_number: int, known: Collection[int]) -> set[int]:
-        """Return the participants who have posted in a round, apart from those already `known`."""
+        """Return the indices of the participants who have posted in a key generation round, except those `known`."""
         return self._transport.senders(self._name, round_number).intersection(self._indices).difference(known)
 
     def _waiting_message(self, round_number: int, received: Collection[int]) -> Phrase:
@@ -113,7 +116,7 @@ class RoundRunner:
         return Phrase("Step {number}: waiting for {names}", number=round_number, names=names)
 
     def _read_openings(self) -> bool:
-        """Fetch newly revealed secrets from the transport, and tell whether any participant has aborted."""
+        """Fetch the secrets that participants reveal on aborting key generation; tell whether anybody has aborted."""
         for sender in self._new_senders(OPENING_ROUND, self._openings):
             message = self._transport.read(self._name, OPENING_ROUND, sender, self._limit)
             if read_opening(self._transcript, sender, message):
@@ -121,7 +124,10 @@ class RoundRunner:
         return bool(self._openings)
 
     def _exchange_openings(self) -> OpenedAttempt | None:
-        """After an abort, reveal this participant's secret and collect the others'; a USB drive is read only once."""
+        """After key generation aborts, reveal this participant's secret and collect the others', to assign blame.
+
+        Return None if round 1 was never completed. A USB drive is read only once.
+        """
         if not self._transcript.first_round:
             return None
         participant = self._participant
@@ -149,7 +155,7 @@ class RoundRunner:
 
 
 def read_opened_attempt(transport: Transport) -> OpenedAttempt:
-    """Collect the evidence of an aborted key generation from a transport; raise `StateError` if there is none."""
+    """Fetch the messages that show who is to blame for an aborted key generation; raise `StateError` if none."""
     with suppress(TransportUnavailable):
         invitation = Invitation.from_bytes(transport.invitation())
         name, limit = attempt_name(invitation), max_message_bytes(invitation)

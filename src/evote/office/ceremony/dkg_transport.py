@@ -38,11 +38,11 @@ _TIMEOUT_SECONDS: Final = 30
 
 
 class TransportUnavailable(Exception):
-    """The USB drive is not plugged in, or the relay does not answer; the caller should retry."""
+    """Key generation messages cannot be exchanged now (USB drive unplugged, or relay silent); retry later."""
 
 
 def duplicate_message_error() -> StateError:
-    """Return the error for a second, different message from one sender in one round."""
+    """Return the error for a second, different message from one participant in one round of key generation."""
     return StateError(
         "This place in the circle is taken. An attempt is never resumed: the office must begin a new one.",
         check="DKG-1",
@@ -50,7 +50,7 @@ def duplicate_message_error() -> StateError:
 
 
 def bad_signature_error() -> ProtocolError:
-    """Return the error for a message that the relay rejects as not signed for its round and sender."""
+    """Return the error for a key generation message that the relay rejects as not signed for its round and sender."""
     return ProtocolError("This machine's message was replaced on its way.", check="DKG-1")
 
 
@@ -79,23 +79,26 @@ class Transport(ABC):
 
     @abstractmethod
     def invitation(self) -> bytes:
-        """Return the encoded invitation of the current attempt; untrusted."""
+        """Return the encoded invitation to the current attempt at key generation; it is untrusted."""
 
     @abstractmethod
     def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
-        """Publish a sender's message for a round. Repeating it is harmless; changing it raises `StateError`."""
+        """Publish a participant's message for a round of key generation.
+
+        Repeating it is harmless; changing it raises `StateError`.
+        """
 
     @abstractmethod
     def senders(self, attempt: str, round_number: int) -> set[int]:
-        """Return the indices of the participants who have posted a message in a round."""
+        """Return the indices of the participants who have posted a message in a round of key generation."""
 
     @abstractmethod
     def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
-        """Return a posted message, untrusted; empty if it is longer than `limit` bytes."""
+        """Return a participant's untrusted message for a round of key generation; empty if it exceeds `limit` bytes."""
 
 
 def attempt_name(invitation: Invitation) -> str:
-    """Return the name by which transports identify an attempt: 16 hexadecimal digits of the invitation's digest."""
+    """Return the id of an attempt at key generation: the first 16 hexadecimal digits of its invitation's digest."""
     return invitation.digest().hex()[:16]
 
 
@@ -109,7 +112,7 @@ class UsbTransport(Transport):
         self._invitation = self._folder / "invitation.json"
 
     def invite(self, invitation: Invitation) -> None:
-        """Write a new attempt's invitation to the drive, deleting the messages of any earlier attempt."""
+        """Write the invitation to a new attempt at key generation to the USB drive, deleting any earlier messages."""
         if not exists(self._folder.parent):
             raise WrongFile("{path}: the folder is missing.", path=printable(self._folder.parent))
         self._reject_symlink()
@@ -124,7 +127,7 @@ class UsbTransport(Transport):
 
     @contextmanager
     def _attempt_folder(self, attempt: str) -> Iterator[Location]:
-        """Yield the folder of messages, after checking that the drive is plugged in and holds this attempt."""
+        """Yield the USB drive's folder of messages, if it is plugged in and holds this attempt at key generation."""
         try:
             if hashlib.sha256(self.invitation()).hexdigest()[:16] != attempt:
                 raise superseded_attempt_error()
@@ -134,7 +137,7 @@ class UsbTransport(Transport):
             raise
 
     def invitation(self) -> bytes:
-        """Read the encoded invitation from the drive."""
+        """Read the encoded invitation to key generation from the USB drive."""
         self._reject_symlink()
         try:
             return read_bounded(self._invitation, Invitation.max_bytes)
@@ -142,7 +145,7 @@ class UsbTransport(Transport):
             raise TransportUnavailable from None
 
     def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
-        """Write a message to the drive atomically, unless its sender already has one for this round."""
+        """Write a key generation message to the USB drive atomically, unless its sender has one for this round."""
         with self._attempt_folder(attempt) as folder:
             path = folder / f"{round_number}-{sender}.message"
             if not exists(path):
@@ -151,13 +154,13 @@ class UsbTransport(Transport):
                 raise duplicate_message_error()
 
     def senders(self, attempt: str, round_number: int) -> set[int]:
-        """Return the indices of the participants whose message for a round is on the drive."""
+        """Return the indices of the participants whose message for a round of key generation is on the USB drive."""
         with self._attempt_folder(attempt) as folder:
             paths = paths_in(folder, f"{round_number}-[1-9].message")
             return {int(path.name.removesuffix(".message")[-1]) for path in paths}
 
     def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
-        """Read a message from the drive; empty if it is longer than `limit` bytes."""
+        """Read a key generation message from the USB drive; empty if it is longer than `limit` bytes."""
         with self._attempt_folder(attempt) as folder:
             path = folder / f"{round_number}-{sender}.message"
             info = file_info(path)
@@ -197,17 +200,17 @@ class RelayClient(Transport):
         return b"" if len(data) > limit else data
 
     def invitation(self) -> bytes:
-        """Download the encoded invitation from the relay."""
+        """Download the encoded invitation to key generation from the relay server."""
         return self._request("GET", "/invitation", Invitation.max_bytes)
 
     def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
-        """Upload a sender's message for a round to the relay."""
+        """Upload a participant's message for a round of key generation to the relay server."""
         self._request("PUT", f"/{attempt}/{round_number}/{sender}", 0, message)
 
     def senders(self, attempt: str, round_number: int) -> set[int]:
-        """Ask the relay for the indices of the participants who have posted in a round."""
+        """Ask the relay server for the indices of the participants who have posted in a round of key generation."""
         return set(self._request("GET", f"/{attempt}/{round_number}", 9))
 
     def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
-        """Download a sender's message for a round; empty if it is longer than `limit` bytes."""
+        """Download a participant's message for a round of key generation; empty if it exceeds `limit` bytes."""
         return self._request("GET", f"/{attempt}/{round_number}/{sender}", limit)

@@ -52,8 +52,9 @@ DrillDocument = TypeVar("DrillDocument", DrillContribution, DrillShares)
 
 @dataclass(frozen=True, slots=True)
 class DrillProgress:
-    """The contributions and shares posted for a drill, in order of position.
+    """What trustees have posted so far for the test decryption (drill): random contributions and decryption shares.
 
+    Both are ordered by the index of the trustee's key share.
     Damaged files, files for another key and shares for another seed are left out.
     """
 
@@ -63,28 +64,33 @@ class DrillProgress:
 
     @property
     def without_contribution(self) -> tuple[PositionIndex, ...]:
-        """The share indices (group, member) whose trustee has not posted a drill contribution."""
+        """The key share indices (group, member) whose trustee has not posted randomness for the test decryption."""
         return tuple(sorted(set(self.keys.positions) - set(self.contributions)))
 
     @property
     def without_shares(self) -> tuple[PositionIndex, ...]:
-        """The share indices (group, member) whose trustee has not posted their drill shares."""
+        """The key share indices (group, member) whose trustee has not posted their shares of the test decryption."""
         return tuple(sorted(set(self.keys.positions) - set(self.shares)))
 
     @property
     def ordered(self) -> tuple[DrillContribution, ...]:
-        """The drill contributions, sorted by share index."""
+        """The trustees' random contributions to the test decryption, sorted by key share index."""
         return tuple(self.contributions[index] for index in sorted(self.contributions))
 
 
 def position_of(keys: KeyRecord, trustee: str) -> PositionIndex:
-    """Return a trustee's group and member numbers; a substitute has those of the trustee they stand in for."""
+    """Return the index (group number, member number) of a trustee's key share.
+
+    A substitute has the index of the trustee they stand in for.
+    """
     position, _ = keys.trustee(trustee)
     return position.group, position.member
 
 
 def read_drill_progress(directory: Location, keys: KeyRecord, out: Location | None = None) -> DrillProgress:
-    """Read the drill files posted for a verified key, including those in `out` if the copy is read-only.
+    """Read what trustees have posted so far for the test decryption of a verified key.
+
+    `out` is also read: trustees post there if their copy of the folder is read-only.
 
     Spec: DRL-P1, DRL-P2
     """
@@ -105,7 +111,7 @@ def read_drill_progress(directory: Location, keys: KeyRecord, out: Location | No
 
 
 def has_valid_proofs(keys: KeyRecord, shares: DrillShares) -> bool:
-    """Tell whether the proofs of these drill shares verify."""
+    """Tell whether the proofs of a trustee's decryption shares for the test decryption are valid."""
     try:
         verify_drill_shares(keys, shares.seed, drill_contexts(keys, shares.seed), [shares])
     except REFUSALS:
@@ -116,7 +122,10 @@ def has_valid_proofs(keys: KeyRecord, shares: DrillShares) -> bool:
 def _read_posted(
     folders: Sequence[Location], keys: KeyRecord, name: str, kind: type[DrillDocument]
 ) -> dict[PositionIndex, list[DrillDocument]]:
-    """Read the trustees' drill files of one name for this key, by share index, in the order of `folders`."""
+    """Read the trustees' files of one name for this key's test decryption, grouped by key share index.
+
+    Each group follows the order of `folders`.
+    """
     found: dict[PositionIndex, list[DrillDocument]] = {}
     for folder, trustee in product(folders, keys.trustees):
         index = position_of(keys, trustee.id)
@@ -136,7 +145,7 @@ def take_part_in_drill(
     progress: DrillProgress,
     out: Location | None = None,
 ) -> tuple[bool, bool]:
-    """Post a trustee's drill contribution, then their shares once everyone has contributed.
+    """Post a trustee's part of the test decryption: randomness first, then decryption shares once all have posted it.
 
     Args:
         keys: Already verified.
@@ -166,7 +175,7 @@ def take_part_in_drill(
 def complete_drill(
     directory: Location, keys: KeyRecord, *, actor: str = SERVICE, clock: Clock = system_clock
 ) -> Drill:
-    """Decrypt the drill's test values with every required quorum of a verified key, and save the transcript.
+    """Finish the test decryption of a verified key with every required quorum, and save its transcript.
 
     Raises:
         StateError: A position has not posted (DRL-1, DRL-3), or the log of operations is damaged or full (EVT-1).
@@ -196,7 +205,7 @@ def complete_drill(
 
 
 def remove_drill_shares(directory: Location, keys: KeyRecord, position: str) -> None:
-    """Remove the drill shares of a position ("group.member") so that its trustee posts them again.
+    """Delete the test decryption shares made with one key share ("group.member"), so that they are posted again.
 
     Spec: DRL-P2
     """
@@ -207,7 +216,7 @@ def remove_drill_shares(directory: Location, keys: KeyRecord, position: str) -> 
 
 
 def is_drilled(directory: Location, keys: KeyRecord) -> bool:
-    """Tell whether the folder holds a valid drill transcript for this key."""
+    """Tell whether the election folder holds a valid transcript of this key's test decryption."""
     path = ceremony_folder(directory) / DRILL_FILE
     if not is_file(path):
         return False

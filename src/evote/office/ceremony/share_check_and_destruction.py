@@ -35,7 +35,9 @@ from evote.verify.options_and_state import VerifyOptions
 
 
 def sign_share_check(election: PublicElection, share: KeyShare, now: float) -> ShareCheck:
-    """Sign a statement that a share, just opened and checked, works. It must belong to this election (KEY-8).
+    """Sign a trustee's statement that their key share, just decrypted and checked, still works.
+
+    The share must belong to this election (KEY-8).
 
     Spec: KEY-10
     """
@@ -51,7 +53,7 @@ def verify_share_not_needed(
     progress: Progress,
     means: VerifyOptions | None = None,
 ) -> None:
-    """Raise `StateError` if a share may still be needed, or belongs to another election (KEY-8).
+    """Raise `StateError` if a key share to be destroyed may still be needed, or belongs to another election (KEY-8).
 
     It is needed until its trustee or a lawful quorum has signed the minutes, or the record has ended and verifies.
     `directory` is the trustee's untrusted copy.
@@ -83,7 +85,7 @@ def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: Ke
 
 
 def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> Iterator[str]:
-    """Yield the trustees whose valid signature is on the act or in the inbox."""
+    """Yield the ids of the trustees who validly signed the minutes, whether in the act itself or in their inbox."""
     message = act.signed_bytes()
     for signature in act.signatures:
         with suppress(*REFUSALS):
@@ -96,7 +98,7 @@ def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> I
 
 
 def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
-    """Yield the recorded and the pending act adopting the minutes, where readable."""
+    """Yield the bureau's acts that adopt the minutes: the published one, then the proposed one, where readable."""
     with suppress(*REFUSALS):
         if folder.record.has(paths.MINUTES):
             yield folder.record.read(paths.MINUTES, MinutesAct)
@@ -108,7 +110,9 @@ def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
 def sign_destruction_statement(
     election: PublicElection, share: KeyShare, now: float, method: Literal["overwritten", "by-hand"]
 ) -> ShareDestruction:
-    """Sign the statement of destruction, after `verify_share_not_needed` and before the share is destroyed.
+    """Sign a trustee's statement that their key share is destroyed.
+
+    Call it after `verify_share_not_needed` and before the share is destroyed.
 
     Spec: KEY-12
     """
@@ -121,7 +125,9 @@ def sign_destruction_statement(
 def read_destructions(
     directory: Location, election: PublicElection
 ) -> tuple[list[ShareDestruction], list[Phrase]]:
-    """Return the valid statements of destruction in the untrusted inbox, and a message for each invalid one.
+    """Return the trustees' valid statements that their key shares are destroyed, and a message per invalid one.
+
+    They are read from the untrusted inbox.
 
     Spec: KEY-12
     """

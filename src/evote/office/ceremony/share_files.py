@@ -50,7 +50,7 @@ _OVERWRITES: Final = 2
 
 
 def create_share_file(path: Location, file: KeyShareFile) -> None:
-    """Write a new share file that only its owner can read; raises a plain `OSError`."""
+    """Write a trustee's encrypted key share to a new file that only its owner can read; may raise `OSError`."""
     if isinstance(path, Path):  # on a disk: never replace a file, and leave no temporary copy of a share
         create_file(path, file.to_bytes(), mode=0o600)
     else:
@@ -58,7 +58,7 @@ def create_share_file(path: Location, file: KeyShareFile) -> None:
 
 
 def recode_share_file(path: Location, file: KeyShareFile, old: str, new: str) -> None:
-    """Encrypt a share file under a new activation code, keeping the old file until the new one has been opened.
+    """Re-encrypt a key share file under a new activation code, keeping the old file until the new one decrypts.
 
     Raises:
         StateError: The old code is wrong, or the file was altered (KEY-9).
@@ -85,7 +85,7 @@ def recode_share_file(path: Location, file: KeyShareFile, old: str, new: str) ->
 
 
 def verify_can_destroy(path: Location) -> None:
-    """Raise `StorageError` unless the file can be overwritten in place (KEY-12)."""
+    """Raise `StorageError` unless a key share file can be overwritten in place to destroy it (KEY-12)."""
     if not isinstance(path, Path):  # only a disk has permissions and read-only mounts
         return
     try:
@@ -106,12 +106,15 @@ def verify_can_destroy(path: Location) -> None:
 
 
 def _is_writable(path: Path) -> bool:
-    """Tell whether permissions allow writing a file and its folder; if so, a refusal is a fault of the machine."""
+    """Tell whether permissions allow writing both a file and its folder.
+
+    If they do, a failed write is a fault of the machine.
+    """
     return os.access(path, os.W_OK) and os.access(path.parent, os.W_OK)
 
 
 def destroy_share_file(path: Location) -> int:
-    """Overwrite and remove a share file and its companion files; return how many were destroyed.
+    """Overwrite and remove a key share file, its usage history and any temporary copies; return how many files.
 
     Each file is first renamed, so that a crash leaves nothing that looks like a share and the next run can finish.
 
@@ -139,7 +142,9 @@ def destroy_share_file(path: Location) -> int:
 
 
 def begin_destruction(path: Location, statement: ShareDestruction, directory: Location) -> None:
-    """Check that a share file can be destroyed, and save the signed statement beside it for `finish_destruction`.
+    """Check that a key share file can be destroyed, and save the trustee's statement of destruction beside it.
+
+    `finish_destruction` does the rest.
 
     Raises:
         CouldNotCheck: The medium is missing or unwritable.
@@ -156,12 +161,12 @@ def begin_destruction(path: Location, statement: ShareDestruction, directory: Lo
 
 
 def _pending_statement_path(path: Location) -> Location:
-    """Return where the statement of destruction is saved while the share file is still intact."""
+    """Return where a trustee's statement that their key share is destroyed waits while the share is still intact."""
     return path.with_name(f".{path.name}.pending")
 
 
 def finish_destruction(path: Location, directory: Location) -> Location:
-    """Destroy a share file, and only then post its saved statement; return the posted path.
+    """Destroy a key share file, then post the trustee's saved statement of destruction; return the posted path.
 
     Raises:
         CouldNotCheck: The medium is missing or unwritable.
@@ -187,7 +192,7 @@ def finish_destruction(path: Location, directory: Location) -> Location:
 
 
 def _medium_missing_error(path: Location) -> CouldNotCheck:
-    """Return the error for a share file whose drive was unplugged during its destruction."""
+    """Return the error for a key share file whose drive was unplugged during its destruction."""
     return CouldNotCheck(
         "The medium holding {path} is gone, so no statement was made; reinsert it and run the command again.",
         path=printable(path),
@@ -196,12 +201,12 @@ def _medium_missing_error(path: Location) -> CouldNotCheck:
 
 
 def _anonymous_path(path: Location) -> Location:
-    """Return the last name of a destroyed file, so that the deleted directory entry does not name its trustee."""
+    """Return the name given to a key share file just before deletion, so that no trace on disk names its trustee."""
     return path.with_name(f".{hashlib.sha256(os.fsencode(path.name)).hexdigest()[:16]}{_DESTROYED}")
 
 
 def _files_of_share(path: Location) -> Sequence[Location]:
-    """Return the share file, its usage history, and any leftovers of interrupted commands."""
+    """Return the paths of a key share file, its usage history, and any temporary files left by interruptions."""
 
     def belongs(file: Location) -> bool:
         is_history = file.name.startswith(f"{path.name}.") and file.name.endswith((".served", ".served.lock"))
@@ -213,12 +218,12 @@ def _files_of_share(path: Location) -> Sequence[Location]:
 
 
 def staged_statement_path(path: Location) -> Location:
-    """Return where the statement of destruction is kept from when the share file is gone until it is posted."""
+    """Return where a trustee's statement of destruction waits between erasing the key share and being posted."""
     return path.with_name(f".{path.name}.statement")
 
 
 def is_half_destroyed(path: Location) -> bool:
-    """Tell whether the destruction of a share file has begun and was interrupted."""
+    """Tell whether the destruction of a key share file has begun and was interrupted."""
     if exists(path):
         return False
     return is_file(staged_statement_path(path)) or any(
@@ -242,7 +247,7 @@ def _overwrite(path: Location) -> None:
 
 
 def _write_error(path: Location, error: OSError) -> StorageError:
-    """Return the error for a share file that cannot be written."""
+    """Return the error for a key share file that cannot be written."""
     return storage_error(
         error,
         "{path} cannot be written ({reason}); insert a writable medium and run the command again.",
@@ -252,7 +257,7 @@ def _write_error(path: Location, error: OSError) -> StorageError:
 
 
 def read_share_file(path: Location) -> KeyShareFile:
-    """Read a share file; raise `ParameterError` if it is malformed (KEY-9)."""
+    """Read a trustee's encrypted key share file; raise `ParameterError` if it is malformed (KEY-9)."""
     try:
         return read_document(path, KeyShareFile)
     except EncodingError:

@@ -37,7 +37,7 @@ ShareWriter = Callable[[KeyShareFile], Location]
 
 
 def record_common_folder(directory: Location, folder: Location) -> None:
-    """Remember a folder that is about to receive every trustee's share file, to warn while they stay together."""
+    """Remember a folder that will receive all trustees' key share files, so as to warn while they stay together."""
     if not isinstance(folder, Path):  # only a path can be found again by a later process
         return
     folders = {*common_folders(directory), folder.absolute()}
@@ -45,21 +45,24 @@ def record_common_folder(directory: Location, folder: Location) -> None:
 
 
 def common_folders(directory: Location) -> list[Path]:
-    """Return the folders that `record_common_folder` has recorded, for any key of this election."""
+    """Return the folders into which all trustees' key share files were written together, for any key of an election."""
     path = ceremony_folder(directory) / _FOLDER_LIST
     names = read_bounded(path, _MAX_LIST_BYTES).split(b"\0") if is_file(path) else []
     return [Path(os.fsdecode(name)) for name in names if name]
 
 
 def read_share_files(folder: AnyLocation) -> Iterator[tuple[AnyLocation, KeyShareFile]]:
-    """Read the share files in a folder, skipping other files."""
+    """Yield the path and contents of each key share file in a folder, skipping other files."""
     for path in paths_in(folder, "*.share", leftovers=True):
         with suppress(*REFUSALS):
             yield path, read_document(path, KeyShareFile)
 
 
 def unclaimed_share_files(directory: Location) -> dict[Path, KeyShareFile]:
-    """Return the current key's share files that are still in a common folder this user can read."""
+    """Return the current key's share files that trustees have not yet taken from the folder they were written to.
+
+    Folders that this user cannot read are skipped.
+    """
     found: dict[Path, KeyShareFile] = {}
     for folder in common_folders(directory) if is_key_dealt(directory) else ():
         try:
@@ -71,7 +74,10 @@ def unclaimed_share_files(directory: Location) -> dict[Path, KeyShareFile]:
 
 
 def write_share(file: KeyShareFile, folder: AnyLocation) -> AnyLocation:
-    """Write a share file into a folder and read it back (KEY-9); another key's share file there is kept."""
+    """Write a trustee's key share file into a folder, check it by reading it back (KEY-9), and return its path.
+
+    A share file of another key in that folder is kept.
+    """
     data, path = file.to_bytes(), folder / f"{file.header.trustee}.share"
     if exists(path) and not holds(path, data):
         path = folder / f"{file.header.trustee}-{file.header.keys.hex()[:8]}.share"
@@ -89,7 +95,7 @@ def hand_over(
     folder: AnyLocation,
     on_written: Callable[[AnyLocation], object] = str,
 ) -> AnyLocation:
-    """Move a share file from the common folder to its trustee's folder, and return the new path.
+    """Move a key share file from the folder that holds everybody's to its trustee's own; return the new path.
 
     The original is overwritten only after `on_written` has been called with that path and has returned.
 
@@ -108,7 +114,9 @@ def hand_over(
 
 @contextmanager
 def common_folder_writer(directory: Location, draft: Draft, folder: Location) -> Iterator[ShareWriter]:
-    """Yield a function that writes share files into one folder; they are removed again unless their key is saved.
+    """Yield a function that writes all trustees' key share files into one folder.
+
+    If the block fails before their key is saved as the election's, the files are removed again.
 
     Raises:
         WrongFile: The folder already holds a trustee's share file, which may be needed for another key (KEY-9).

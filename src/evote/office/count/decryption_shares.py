@@ -28,7 +28,7 @@ PostedShares = tuple[list[DecryptionShare], list[Phrase]]
 
 
 def machine_in_use(directory: Location, mode: str, *, common: bool) -> Machine:
-    """Return the kind of machine to declare in a decryption share.
+    """Return whether a trustee is decrypting on their "own" machine or a "common" one, as their share must declare.
 
     `common` means that the bureau lets several trustees decrypt here. Without it, the office's machine (the one with
     `private/`) raises `StateError` in REAL mode.
@@ -55,7 +55,9 @@ def post_decryption_shares(
     common: bool = False,
     out: Location | None = None,
 ) -> tuple[DecryptionShare, ...]:
-    """Compute a trustee's decryption shares and post them; see `decrypt_sums` and `machine_in_use` for errors.
+    """Compute a trustee's decryption share of each encrypted sum, write them to the inbox, and return them.
+
+    It raises the errors of `decrypt_sums` and `machine_in_use`.
 
     Args:
         directory: The election folder, or a copy with `record/` only.
@@ -85,7 +87,7 @@ def posted_trustees(directory: Location, closing: VerifiedClosing) -> list[str]:
 def trustees_with_valid_shares(
     directory: Location, closing: VerifiedClosing
 ) -> tuple[tuple[str, ...], list[Phrase]]:
-    """Return the trustees who posted a valid share of every sum, and a message for each invalid file.
+    """Return the trustees with a valid decryption share of every encrypted sum, and a message per invalid file.
 
     Spec: SHR-2 to SHR-4
     """
@@ -126,7 +128,10 @@ def _refusal_message(name: str, unit: str, error: EvoteError) -> Phrase:
 def verify_quorum(
     closing: VerifiedClosing, shares: Sequence[DecryptionShare], refused: Sequence[Phrase]
 ) -> None:
-    """Raise `StateError` unless every sum has the shares of a quorum; the message lists those `refused` (RES-3)."""
+    """Raise `StateError` unless a quorum of trustees has given decryption shares for every sum to decrypt (RES-3).
+
+    The message includes `refused`, the reasons why other shares were rejected.
+    """
     keys = closing.election.keys
     for unit, total in closing.sums.items():
         given = [share.trustee for share in shares if share.unit == unit]

@@ -28,7 +28,10 @@ from evote.storage.files import remove_tree
 
 
 class UnwritableLog(Exception):
-    """The log's key, state or journal is lost, damaged or restored from a backup; `reason` says which (RES-5)."""
+    """The public log cannot be appended to: its key, state or journal is lost, damaged or out of date (RES-5).
+
+    They are out of date when restored from a backup. `reason` gives the cause.
+    """
 
     def __init__(self, reason: EvoteError) -> None:
         self.reason = reason
@@ -36,7 +39,7 @@ class UnwritableLog(Exception):
 
 @contextmanager
 def recovered_log(folder: ElectionFolder) -> Iterator[LogWriter]:
-    """Open the log's writer, and complete or discard any write that a crash interrupted.
+    """Yield a writer for the public log, after completing or discarding any write that a crash interrupted.
 
     Raises:
         UnwritableLog: The count can only be made outside the record.
@@ -63,7 +66,7 @@ def recovered_log(folder: ElectionFolder) -> Iterator[LogWriter]:
 
 @dataclass(frozen=True, slots=True)
 class CountLog:
-    """The part of an open log that follows the closing.
+    """Reads and appends the count's entries in the public log, which follow the closing of the vote.
 
     Attributes:
         closing_size: The number of entries up to the closing.
@@ -78,12 +81,14 @@ class CountLog:
     clock: Clock
 
     def logged(self, kind: Kind) -> set[bytes]:
-        """Return the digests that a stage has logged; none if the count has not reached that stage."""
+        """Return the digests in the count's log entries of one kind (sums, shares, results); empty if it has none."""
         entries = self.writer.entries(self.closing_size, self.writer.size)
         return {entry.digest for entry in entries if entry.kind == kind}
 
     def publish(self, kind: Kind, documents: Mapping[str, Document]) -> None:
-        """Write a stage's files and log them in one append; if they are already logged, repair the files.
+        """Write the files of one stage of the count (sums, shares or results) and add them to the public log at once.
+
+        If they are already logged, only repair the files.
 
         Spec: ANS-4
         """
@@ -99,7 +104,7 @@ class CountLog:
         self.writer.append([(Entry.of(kind, data), b"") for data in files])
 
     def record_operation(self, operation: Operation, detail: str) -> None:
-        """Record an operation in the private journal and in the log, unless an earlier run did."""
+        """Record an event of the count in the private journal and in the public log, unless an earlier run did."""
         journal = Journal(self.folder.private)
         journal.record(operation, actor=self.actor, now=self.clock(), detail=detail, once=True)
         publish_events(self.folder.record, journal, self.writer)

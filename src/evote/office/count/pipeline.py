@@ -52,7 +52,7 @@ from evote.verify.tally_checks import committed_files, expected_minutes, verify_
 
 @dataclass(slots=True)
 class Outcome(Generic[LocationT_co]):
-    """The result of a count; true only once it has `ended`.
+    """The result of counting an election; it is truthy only once the minutes are adopted and the log has `ended`.
 
     Attributes:
         seats: Votes, seats and elected candidates, by contest id; see their `questions`.
@@ -84,7 +84,9 @@ def start_tally(
     actor: str = SERVICE,
     clock: Clock = system_clock,
 ) -> VerifiedClosing:
-    """Verify the record up to its closing and publish the sums that the sealed plan opens.
+    """Start the count: verify the public record up to the closing of the vote, and publish the encrypted sums.
+
+    The sealed counting plan determines which sums are made.
 
     Raises:
         VerificationError: The record is invalid, or the vote is not closed.
@@ -117,8 +119,9 @@ def finish_tally(
     remarks: str | None = None,
     clock: Clock = system_clock,
 ) -> Outcome[Location]:
-    """Check the shares in the inbox, open the sums, write the outcome; once the minutes are adopted, end the log.
+    """Finish the count: verify the trustees' decryption shares, decrypt the sums, and publish the outcome.
 
+    Once the minutes are adopted, the public log is ended.
     In REAL mode, or with `signed`, the results are published but the log ends only on a later run, after a lawful
     quorum has signed the minutes. If the log is unwritable, the results go to `opened/` and the log is not ended.
 
@@ -193,7 +196,7 @@ def finish_tally(
 def _verify_closing(
     folder: ElectionFolder, progress: Progress, means: VerifyOptions | None
 ) -> VerifiedClosing:
-    """Verify the office's record up to its closing, recovering from a crash if that is why it fails."""
+    """Verify the public record up to the closing of the vote; on failure, repair any interrupted write and retry."""
     protect(folder.private)
     verify = partial(verify_closing, folder.record.path, progress=progress, means=means)
     try:
@@ -232,14 +235,14 @@ def _result_files(results: Mapping[str, Result]) -> dict[str, Document]:
 
 
 def _publish_sums(log: CountLog, closing: VerifiedClosing) -> None:
-    """Log the start of the count and the encrypted sums; if they are logged, repair the sums' files."""
+    """Publish the start of the count and the encrypted sums in the log; if already logged, repair the sums' files."""
     if not log.logged(Kind.SUM):
         log.record_operation("tally-started", election_detail(closing.election.id))
     log.publish(Kind.SUM, _sum_files(closing))
 
 
 def _end_log(log: CountLog, closing: VerifiedClosing, minutes: Document) -> list[Phrase]:
-    """Publish the adopted minutes, the trustees' statements of destruction and the log's last entry.
+    """Publish the adopted minutes, the statements that key shares were destroyed, and the public log's last entry.
 
     Return a message for each statement that was refused.
     """
@@ -259,7 +262,7 @@ def _end_log(log: CountLog, closing: VerifiedClosing, minutes: Document) -> list
 
 
 def _repair_ended_count(log: CountLog, closing: VerifiedClosing) -> None:
-    """Rewrite any damaged sums, shares and results of an ended record.
+    """Rewrite any damaged files of encrypted sums, decryption shares and results in a finished election's record.
 
     Spec: ANS-4
     """
@@ -278,7 +281,10 @@ def _derive(
     shares: Sequence[DecryptionShare],
     outcome: Outcome[Location],
 ) -> dict[str, Document]:
-    """Open every sum, fill the outcome, and return drawings of lots, seats and minutes by file name."""
+    """Decrypt every sum and allocate the seats into `outcome`; return the documents to publish, by file name.
+
+    They are the tie-break drawings, the seat allocations and the minutes.
+    """
     election = closing.election
     tally = open_with_verified_shares(closing, shares)
     outcome.results = dict(tally.openings)
@@ -294,7 +300,7 @@ def _derive(
 
 
 def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome[Location]:
-    """Read the results and seats of an ended record."""
+    """Read the decrypted results and the seat allocations from a finished election's public record."""
     return Outcome(
         record.path,
         ended=True,
@@ -309,7 +315,9 @@ def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome[Loc
 def _count_outside_record(
     directory: Location, closing: VerifiedClosing, posted: PostedShares | None, unlogged: EvoteError
 ) -> Outcome[Location]:
-    """Write the count to `opened/` because the log is unwritable; if the log has ended, read the record instead.
+    """Count the votes when the public log is unwritable, writing the results to `opened/` instead of the record.
+
+    If the log has already ended, read the results from the record.
 
     Spec: RES-5
     """
@@ -334,7 +342,9 @@ def adopt_minutes(
     signed: bool = False,
     remarks: str | None = None,
 ) -> MinutesAct:
-    """Return the act adopting the published minutes, once a lawful quorum has signed it.
+    """Propose that the bureau adopt the published minutes; return that act once a lawful quorum has signed it.
+
+    In TEST mode without `signed`, it is returned unsigned unless a proposal is pending.
 
     Args:
         signed: Require signatures in TEST mode too.

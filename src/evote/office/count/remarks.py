@@ -45,7 +45,7 @@ def tidy_remarks(text: str) -> tuple[str, list[int]]:
 
 
 def publishable_remarks(text: str) -> str:
-    """Tidy remarks for publication; raise `EncodingError` for excess length or a control character (ENC-5)."""
+    """Tidy the remarks for the minutes; raise `EncodingError` if too long or with a control character (ENC-5)."""
     tidy, faulty = tidy_remarks(text)
     if faulty:
         raise EncodingError(
@@ -77,7 +77,7 @@ class Remarks:
         self._withdrawn = self._folder / "withdrawn.txt"
 
     def proposed(self) -> str:
-        """Return the remarks of the adopted or pending minutes, or else of those last withdrawn."""
+        """Return the remarks in the adopted or proposed minutes, or else in the minutes that were last withdrawn."""
         if self._acts.is_in_force(MINUTES):
             return self._acts.record.read(paths.MINUTES, MinutesAct).remarks
         if self._acts.has(MINUTES):
@@ -92,7 +92,10 @@ class Remarks:
         )
 
     def validated_change(self, text: str | None) -> str | None:
-        """Return the tidied remarks, or None if unchanged; raise `StateError` for a change to final minutes (ACT-8)."""
+        """Return new remarks for the minutes, tidied, or None if `text` is None or changes nothing.
+
+        Raises `StateError` for a change to final minutes (ACT-8).
+        """
         if text is None or publishable_remarks(text) == publishable_remarks(self.proposed()):
             return None
         if self.are_final():
@@ -104,7 +107,7 @@ class Remarks:
         return publishable_remarks(text)
 
     def save_for_next_proposal(self) -> None:
-        """Save the remarks of the pending minutes for the next proposal."""
+        """Save the remarks of minutes that are being withdrawn, so that the next proposed minutes include them."""
         _write(self._withdrawn, self.proposed())
 
     def has_draft(self) -> bool:
@@ -122,7 +125,7 @@ class Remarks:
 
     @contextmanager
     def editing(self) -> Iterator[None]:
-        """Lock the remarks for editing; raise `StateError` if somebody else is editing them (MIN-2)."""
+        """Lock the minutes' remarks for editing; raise `StateError` if somebody else is editing them (MIN-2)."""
         make_folder(self._folder, mode=0o700)
         with try_lock(self._folder / "writing.lock") as acquired:
             if not acquired:
@@ -133,7 +136,7 @@ class Remarks:
             yield
 
     def load_draft(self) -> str:
-        """Return the bureau's draft, merged with any remarks added to the minutes from elsewhere."""
+        """Return the bureau's draft remarks for the minutes, merged with any added to the minutes from elsewhere."""
         text = proposed = self.proposed()
         if self.has_draft():
             lines = _read(self.file).splitlines()
@@ -144,7 +147,7 @@ class Remarks:
         return text
 
     def save_draft(self, text: str) -> None:
-        """Save the bureau's draft of the remarks."""
+        """Save the bureau's draft remarks for the minutes."""
         _write(self.file, text)
 
     def move_draft_to_annex(self) -> None:
@@ -161,12 +164,12 @@ class Remarks:
 
 
 def _read(path: Location) -> str:
-    """Read a file of remarks; a missing one is empty."""
+    """Read a text file of remarks for the minutes; return "" if it is missing."""
     return decode_text_file(read_bounded(path, _MAX_BYTES), printable(path), "MIN-2") if is_file(path) else ""
 
 
 def _write(path: Location, text: str) -> None:
-    """Write a private file of remarks, unless it is unchanged."""
+    """Write remarks for the minutes to a private file, unless it already holds them."""
     if not holds(path, text.encode()):
         make_folder(path.parent, mode=0o700)
         write_durably(path, text.encode(), mode=0o600)

@@ -19,7 +19,7 @@ from evote.verify.parallel.cache import state_folder
 
 
 class ShareUsage(Document):
-    """The contents of a usage file: the election and closing root for which a key has been used."""
+    """A record of which ballots a key share has decrypted: the election, and the log's root hash at the closing."""
 
     type: Literal["evote/served"] = "evote/served"
     version: Literal[1] = 1
@@ -29,14 +29,20 @@ class ShareUsage(Document):
 
 
 class FileShareUsageLog:
-    """A `ShareUsageLog` kept in redundant files. All are checked, and one successful write is enough."""
+    """Remembers in redundant files which set of ballots a key share has decrypted, so that it decrypts no other.
+
+    It implements `ShareUsageLog`. All files are checked, and one successful write is enough.
+    """
 
     def __init__(self, files: Sequence[Location]) -> None:
         self._files = tuple(files)
 
     @classmethod
     def of_share_file(cls, share_file: Location, trustee: str, keys_digest: bytes) -> FileShareUsageLog:
-        """Return a share's usage log: a file beside the share and, for a share on a disk, one in the state folder."""
+        """Return the usage history of a key share file, which is kept in a file beside it.
+
+        For a share on a disk, a second copy is kept in the user's state folder.
+        """
         key = keys_digest.hex()[:16]
         beside = share_file.with_name(f"{share_file.name}.{key}.served")
         if not isinstance(share_file, Path):  # a share in another storage leaves nothing on this machine
@@ -44,7 +50,9 @@ class FileShareUsageLog:
         return cls((state_folder() / "served" / f"{key}-{trustee}.json", beside))
 
     def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
-        """Durably bind the share to this closing root, before it computes anything.
+        """Durably restrict a key share to one set of ballots, before it decrypts anything.
+
+        The set is identified by `closing_root`, the public log's root hash at the closing of the vote.
 
         Raises:
             StateError: The share was used for another election or closing root.
@@ -61,7 +69,10 @@ class FileShareUsageLog:
             self._bind(wanted)
 
     def _bind(self, wanted: ShareUsage) -> None:
-        """Check every usage file against the wanted use, then record that use; the caller holds the locks."""
+        """Record which ballots a key share decrypts, or raise `StateError` if its history shows another set.
+
+        The caller holds the locks.
+        """
         for path in self._files:
             known = _read_usage(path)
             if known is not None and known != wanted:
@@ -80,7 +91,7 @@ class FileShareUsageLog:
             )
 
     def _verify_readable(self) -> None:
-        """Raise `StateError` if history files exist but all are damaged."""
+        """Raise `StateError` if files of a key share's usage history exist but all are damaged."""
         existing = [path for path in self._files if exists(path)]
         if existing and not any(map(_read_usage, existing)):
             raise StateError(
@@ -92,7 +103,7 @@ class FileShareUsageLog:
 
 
 def _read_usage(path: Location) -> ShareUsage | None:
-    """Read a history file; return None if it is missing or damaged."""
+    """Read the file that says which ballots a key share has decrypted; return None if it is missing or damaged."""
     try:
         return read_document(path, ShareUsage)
     except (WrongFile, EncodingError):
@@ -100,7 +111,7 @@ def _read_usage(path: Location) -> ShareUsage | None:
 
 
 def _try_write(path: Location, data: bytes) -> bool:
-    """Write a usage file, and tell whether that succeeded."""
+    """Write a file of a key share's usage history, and tell whether that succeeded."""
     try:
         write_durably(path, data)
     except OSError:  # the other folder may be writable

@@ -23,8 +23,9 @@ from evote.storage.location import Location
 def decide_contests(
     directory: Location, election: PublicElection, counts: Sequence[ContestCount]
 ) -> tuple[dict[str, AnyOutcome], dict[str, Drawing]]:
-    """Return each contest's outcome and each tied question's drawing, and record which ties still need one.
+    """Decide every contest from its vote counts; return the outcomes, and the drawings of lots that broke ties.
 
+    Ties that still need a drawing are recorded.
     A tie among substitutes is only known once their full members are.
 
     Raises:
@@ -54,7 +55,7 @@ def decide_contests(
 
 
 def open_ties(directory: Location, election: PublicElection) -> tuple[DrawingTable, ...]:
-    """Return the unfinished drawings that block the count.
+    """Return the unfinished drawings of lots that must break ties before the count can finish.
 
     Spec: SEA-12, BOX-18
     """
@@ -63,7 +64,7 @@ def open_ties(directory: Location, election: PublicElection) -> tuple[DrawingTab
 
 
 def tie_subjects(directory: Location, election: PublicElection) -> dict[str, DrawingSubject]:
-    """Return the subjects of the tie-break drawings, by the name of their question.
+    """Return what each tie-breaking drawing of lots must decide (the tied lists), by question name.
 
     Spec: SEA-12
     """

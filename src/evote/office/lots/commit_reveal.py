@@ -46,7 +46,7 @@ class DrawingTable:
         self._files = DrawingFiles(directory, subject, own)
 
     def state(self) -> AttemptStatus:
-        """Return who has committed and who has revealed in the current attempt."""
+        """Return who has committed to a secret, and who has revealed it, in the current attempt at drawing lots."""
         number = self._files.attempt()
         announced = self._files.announcement(number)
         committed = announced.participants if announced else self._files.commitments(number)
@@ -58,19 +58,20 @@ class DrawingTable:
         )
 
     def drawn(self) -> Drawing | None:
-        """Return the finished drawing after verifying it (LOT), or None if the lots are not drawn yet."""
+        """Return the finished drawing of lots after verifying it (LOT), or None if the lots are not drawn yet."""
         found = self._files.drawing()
         if found is not None:
             verify_drawing(found, self.subject)
         return found
 
     def verify_open(self, name: str) -> None:
-        """Raise `StateError` unless the named person can still commit to a secret in this drawing (LOT-6)."""
+        """Raise `StateError` unless the named person can still commit to a secret in this drawing of lots (LOT-6)."""
         self._verify_open(self._files.attempt(), tidy_name(name))
 
     def commit(self, name: str, phrase: str) -> Location:
-        """Commit to a fresh salt and a phrase, if `verify_open` allows, and return the commitment's path.
+        """Commit a participant in a drawing of lots to a secret (a fresh salt and a phrase); return the file's path.
 
+        `verify_open` must allow it.
         The phrase is secret, may be empty, and must be typed again to reveal.
 
         Spec: LOT-2, LOT-6
@@ -87,11 +88,14 @@ class DrawingTable:
             )
 
     def announced(self) -> Announcement:
-        """Return the announced list of commitments; raise `StateError` if it is missing (LOT-6) or changed (LOT-7)."""
+        """Return the final list of commitments announced for this drawing of lots.
+
+        Raises `StateError` if it is missing (LOT-6) or has changed (LOT-7).
+        """
         return self._announced(self._files.attempt())
 
     def announce(self) -> tuple[Announcement, Location]:
-        """Close the commitments so that participants can reveal; return the announcement and its path.
+        """Fix the list of commitments in a drawing of lots, so that secrets can be revealed; return it and its path.
 
         Raises:
             StateError: Fewer than two have committed, or the lots are drawn (LOT-6).
@@ -106,7 +110,7 @@ class DrawingTable:
             return made, self._files.announce(made)
 
     def reveal(self, name: str, phrase: str, heard: bytes = b"") -> Location:
-        """Reveal a participant's secret and return the path of its file.
+        """Reveal the secret that a participant committed to in a drawing of lots, and return the path of its file.
 
         Args:
             phrase: The words they committed to, or "".
@@ -145,7 +149,9 @@ class DrawingTable:
             return self._files.write_step(step)
 
     def accept(self, data: bytes) -> Commitment | Announcement | Revelation:
-        """Import a participant's commitment or revealed secret or, on a participant's machine, the announcement.
+        """Import a file of a drawing of lots from another machine: a commitment, revealed secret or announcement.
+
+        Only a participant's machine accepts a new announcement.
 
         Raises:
             ParameterError: The untrusted data is malformed, from another drawing, or opens no commitment (LOT-3).
@@ -173,7 +179,7 @@ class DrawingTable:
         return step
 
     def finish(self) -> Drawing:
-        """Derive the order from the revealed secrets, and save and return the drawing.
+        """Finish a drawing of lots: derive the order from the revealed secrets, then save and return the drawing.
 
         Raises:
             StateError: Somebody has not revealed (LOT-6); `subject` names them.
@@ -206,7 +212,9 @@ class DrawingTable:
             )
 
     def declare_void(self) -> tuple[str, ...]:
-        """Cancel an attempt in which some participants do not reveal; return their names, which are published.
+        """Cancel an attempt at drawing lots in which some withhold their secret, and return their names.
+
+        The names are published.
 
         Raises:
             StateError: Nothing is announced, all have revealed, or the lots are drawn (LOT-6).
@@ -225,7 +233,7 @@ class DrawingTable:
             return missing
 
     def draw_by_hand(self, order: Sequence[str], witnesses: Sequence[str], remark: str) -> Drawing:
-        """Record a drawing that the bureau made by hand, along with any void commit-reveal attempts.
+        """Record lots that the bureau drew physically, along with any cancelled commit-reveal attempts.
 
         Raises:
             StateError: A different drawing exists, or commitments are announced (LOT-6).
@@ -257,13 +265,13 @@ class DrawingTable:
         return Announcement.make(subject=self.subject, attempt=number, participants=people)
 
     def _save_drawing(self, drawing: Drawing) -> Drawing:
-        """Verify and save a finished drawing."""
+        """Verify, save and return a finished drawing of lots."""
         verify_drawing(drawing, self.subject)
         self._files.finish(drawing)
         return drawing
 
     def _attempt_so_far(self, number: int) -> Attempt:
-        """Return an attempt's announced participants, with the secrets revealed so far."""
+        """Return the announced participants of an attempt at drawing lots, with the secrets revealed so far."""
         announced = self._announced(number)
         found = self._files.revelations(number)
         return Attempt.make(
@@ -280,7 +288,10 @@ class DrawingTable:
         return announced
 
     def _accept_announcement(self, step: Announcement) -> None:
-        """Accept the bureau's announcement if it is the only one and includes the local commitments (LOT-6)."""
+        """Save the bureau's announced list of commitments for a drawing of lots (LOT-6).
+
+        Raises `StateError` if another list was announced, or if it omits a commitment made on this machine.
+        """
         if self._files.at_office:  # the bureau never imports a new announcement
             self._announced(step.attempt)
         known = self._files.announcement(step.attempt)
@@ -296,7 +307,7 @@ class DrawingTable:
         self._files.announce(step)
 
     def _verify_revelation(self, step: Revelation) -> None:
-        """Check a secret against its participant's announced commitment (LOT-3)."""
+        """Check a secret revealed in a drawing of lots against its participant's announced commitment (LOT-3)."""
         announced = self._announced(step.attempt).commitments
         if step.name not in announced:
             raise StateError("{name} has not committed in this attempt.", name=step.name, check="LOT-6")
@@ -333,7 +344,7 @@ class DrawingTable:
             raise StateError("{contest} is already drawn.", contest=self.subject.contest, check="LOT-6")
 
     def _ensure_salt(self, number: int, name: str) -> bytes:
-        """Return a participant's salt: the one saved by an interrupted run, or a new one after saving it."""
+        """Return a participant's secret salt for a drawing of lots, creating and saving it if there is none."""
         kept = self._saved_salt(number, name)
         if kept is None:
             salt = secrets.token_bytes(SALT_BYTES)
@@ -370,5 +381,5 @@ def next_step(directory: Location, table: DrawingTable, drawings: int = 1) -> Ph
 
 
 def _not_revealed(attempt: Attempt) -> tuple[str, ...]:
-    """Return the names of the participants who have not revealed their secret."""
+    """Return the names of the participants in a drawing of lots who have not revealed their secret."""
     return tuple(participant.name for participant in attempt.participants if not participant.revealed)

@@ -33,8 +33,9 @@ def correct_drawing(
     actor: str,
     language: Language,
 ) -> Drawing:
-    """Correct the order of a drawing by hand, withdrawing pending minutes or reordering the draft's lists.
+    """Correct the order that was recorded for lots drawn by hand, and return the corrected drawing.
 
+    For a tie-break, any proposed minutes are withdrawn; for a ballot order, the draft's lists are reordered.
     A note in `language` publishes `reason` and the previous order.
 
     Raises:

@@ -60,16 +60,16 @@ class Announcement(Document):
 
     @property
     def commitments(self) -> dict[str, bytes]:
-        """Each participant's commitment, by name."""
+        """Each participant's commitment to their secret in the drawing of lots, by name."""
         return {participant.name: participant.commitment for participant in self.participants}
 
     def announced_digest(self) -> bytes:
-        """Return the digest of the commitments, which is read aloud so that everybody can compare it."""
+        """Return the digest of all commitments in a drawing of lots, which is read aloud for everybody to compare."""
         return self.subject.commitments_digest(self.attempt, self.participants)
 
 
 class Revelation(Document):
-    """A participant's secret, revealed after the announcement."""
+    """A participant's secret in a drawing of lots, revealed once all commitments have been announced."""
 
     type: Literal["evote/drawing-revelation"] = "evote/drawing-revelation"
     version: Literal[1] = 1
@@ -80,7 +80,7 @@ class Revelation(Document):
 
 
 class SavedSalt(Document):
-    """A participant's salt, kept secret until they reveal it."""
+    """A participant's random salt in a drawing of lots, kept secret until they reveal it."""
 
     type: Literal["evote/drawing-salt"] = "evote/drawing-salt"
     version: Literal[1] = 1
@@ -91,7 +91,7 @@ class SavedSalt(Document):
 
 
 class TieCall(Document):
-    """`draws/tie-<contest>.json`: the drawing needed to break a tie in the count."""
+    """A note that lots must be drawn to break a tie in the count, stored as `draws/tie-<contest>.json`."""
 
     type: Literal["evote/drawing-call"] = "evote/drawing-call"
     version: Literal[1] = 1
@@ -109,13 +109,14 @@ class AttemptStatus:
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """The participants who have committed but not yet revealed."""
+        """The participants in a drawing of lots who have committed to a secret but not yet revealed it."""
         return tuple(name for name in self.committed if name not in self.revealed)
 
 
 class DrawingFiles:
-    """The folder of a drawing, `draws/<purpose>-<contest>-<digest of the subject>/`, with a subfolder per attempt.
+    """Reads and writes the files of one drawing of lots.
 
+    Its folder is `draws/<purpose>-<contest>-<digest of the subject>/`, with a subfolder per attempt.
     Secrets are kept in a second folder that nobody else writes to: the participant's own, or one in `private/`.
 
     Attributes:
@@ -132,7 +133,7 @@ class DrawingFiles:
 
     @contextmanager
     def lock(self) -> Iterator[None]:
-        """Hold this drawing's exclusive lock, creating its folder if needed."""
+        """Hold the exclusive lock on this drawing of lots, creating its folder if needed."""
         try:
             make_folder(self._folder)
         except OSError as error:
@@ -143,22 +144,24 @@ class DrawingFiles:
             yield
 
     def attempt(self) -> int:
-        """Return the current attempt's number; all earlier ones are void."""
+        """Return the number of the current attempt at drawing lots; all earlier attempts were cancelled."""
         numbers = range(1, MAX_ATTEMPTS + 1)
         return 1 + sum(is_file(self._folder / str(number) / _VOID) for number in numbers)
 
     def void_attempts(self) -> Iterator[Attempt]:
-        """Yield the attempts that are void, in order."""
+        """Yield the cancelled attempts at this drawing of lots, in order."""
         for number in range(1, self.attempt()):
             if void := _read_if_present(self._folder / str(number) / _VOID, Announcement):
                 yield Attempt.make(participants=void.participants)
 
     def drawing(self) -> Drawing | None:
-        """Read the finished drawing without verifying it; None if there is none."""
+        """Read the finished drawing of lots without verifying it; None if there is none."""
         return _read_if_present(self._folder / _DRAWING, Drawing)
 
     def announcement(self, number: int) -> Announcement | None:
-        """Return an attempt's announcement from the private or else the shared copy; raise `StateError` if they differ.
+        """Return the list of commitments announced in an attempt at drawing lots, or None if there is none yet.
+
+        The private copy is preferred to the shared one; `StateError` is raised if they differ.
 
         Spec: LOT-7
         """
@@ -174,47 +177,52 @@ class DrawingFiles:
         return kept or shown
 
     def commitments(self, number: int) -> list[Commitment]:
-        """Return the commitments of an attempt, ascending by name."""
+        """Return the participants' commitments in one attempt at drawing lots, sorted by name."""
         return self._read_all(number, "commitment", Commitment)
 
     def revelations(self, number: int) -> dict[str, DrawingSecret]:
-        """Return an attempt's revealed secrets by participant."""
+        """Return the secrets revealed in one attempt at drawing lots, by participant's name."""
         return {step.name: step.secret for step in self._read_all(number, "revelation", Revelation)}
 
     def salt(self, number: int, name: str) -> SavedSalt | None:
-        """Return a participant's saved salt for an attempt, or None."""
+        """Return a participant's saved secret salt for one attempt at drawing lots, or None if there is none."""
         return _read_if_present(self._salt_path(number, name), SavedSalt)
 
     def keep_salt(self, salt: SavedSalt) -> None:
-        """Save a salt privately; raise `StateError` if `own` is unset outside the bureau's machine (LOT-6)."""
+        """Save a participant's secret salt for a drawing of lots in a private folder.
+
+        Away from the bureau's machine, raises `StateError` unless the participant's `own` folder is set (LOT-6).
+        """
         self._write_private(self._salt_path(salt.attempt, salt.name), salt)
 
     def write_step(self, document: Commitment | Revelation) -> Location:
-        """Write a participant's commitment or revealed secret, and return the file's path."""
+        """Write a participant's commitment or revealed secret in a drawing of lots, and return the file's path."""
         kind = "commitment" if isinstance(document, Commitment) else "revelation"
         return self._write(f"{document.attempt}/{_file_name(kind, document.name)}", document)
 
     def keep_announcement(self, announcement: Announcement) -> None:
-        """Save an announcement privately, like `keep_salt`, so that no other is accepted for this attempt.
+        """Keep a private copy of the commitments announced in a drawing of lots, so that no other list is accepted.
+
+        It holds for one attempt, and goes to the same folder as the salt of `keep_salt`.
 
         Spec: LOT-7
         """
         self._write_private(self._private_folder / str(announcement.attempt) / _ANNOUNCED, announcement)
 
     def announce(self, announcement: Announcement) -> Location:
-        """Write an attempt's announcement to the shared folder, and return the file's path."""
+        """Write the final list of commitments of an attempt at drawing lots to the shared folder; return its path."""
         return self._write(f"{announcement.attempt}/{_ANNOUNCED}", announcement)
 
     def declare_void(self, void: Announcement) -> None:
-        """Record an attempt as void, with the secrets revealed so far."""
+        """Record an attempt at drawing lots as cancelled, with the secrets revealed so far."""
         self._write(f"{void.attempt}/{_VOID}", void)
 
     def finish(self, drawing: Drawing) -> None:
-        """Write the finished drawing to `drawing.json`."""
+        """Write the finished drawing of lots to `drawing.json`."""
         self._write(_DRAWING, drawing)
 
     def _write_private(self, path: Location, document: Document) -> None:
-        """Write a file to the participant's or the office's private folder."""
+        """Write a file of a drawing of lots to the participant's or the office's private folder."""
         if self.own is None and not self.at_office:
             raise StateError(
                 "This is a copy of the election folder; choose your own folder for the secret with --secret.",
@@ -231,7 +239,10 @@ class DrawingFiles:
         return self._private_folder / str(number) / _file_name("salt", name)
 
     def _read_all(self, number: int, prefix: str, kind: type[AnyDocument]) -> list[AnyDocument]:
-        """Read an attempt's files of one kind, sorted by participant; skip misnamed files with a notice."""
+        """Read all commitments, or all revealed secrets, of an attempt at drawing lots, sorted by participant.
+
+        Misnamed files are skipped with a notice.
+        """
         paths = paths_in(self._folder / str(number), f"{prefix}-*.json")
         others = {path for path in paths if not re.fullmatch(rf"{prefix}-[0-9a-f]{{16}}\.json", path.name)}
         leave_alone(map(printable, others))
@@ -249,13 +260,16 @@ def call_for_tie(directory: Location, subject: DrawingSubject) -> None:
 
 
 def called_tie(directory: Location, contest: str) -> DrawingSubject | None:
-    """Return the subject of a contest's tie-break drawing, if any."""
+    """Return the tie that the count has asked to break by lot in a contest, or None if there is none."""
     call = _read_if_present(directory / FOLDER / f"tie-{contest}.json", TieCall)
     return call.subject if call else None
 
 
 def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
-    """Parse an untrusted commitment, announcement or revealed secret, or raise `ParameterError` (LOT-6)."""
+    """Parse an untrusted file of a drawing of lots: a commitment, an announcement or a revealed secret.
+
+    Raises `ParameterError` for anything else (LOT-6).
+    """
     for kind in (Commitment, Announcement, Revelation):
         with suppress(EncodingError):
             return kind.from_bytes(data)
@@ -265,7 +279,10 @@ def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
 
 
 def _file_name(kind: str, name: str) -> str:
-    """Return the file name for a participant's step; their name is hashed, since it can hold any character."""
+    """Return the file name for a participant's commitment, revealed secret or salt in a drawing of lots.
+
+    Their name is hashed, since it can hold any character.
+    """
     return f"{kind}-{hashlib.sha256(name.encode()).hexdigest()[:16]}.json"
 
 

@@ -17,18 +17,21 @@ from evote.verify.lot_drawing_summary import SAME_ORDER
 
 
 def _lists(election: Election, subject: DrawingSubject) -> set[tuple[str, str]]:
-    """Return the id and case-folded name of each list in a drawing's contest."""
+    """Return the id and case-folded name of each candidate list in the contest for which lots are drawn."""
     return {(option.id, option.name.casefold()) for option in election.question(subject.contest)[1].options}
 
 
 def is_untouched(table: DrawingTable) -> bool:
-    """Tell whether a drawing has not begun. One that has must be finished, or people could choose between orders."""
+    """Tell whether a drawing of lots has not begun.
+
+    One that has begun must be finished, or people could choose between orders.
+    """
     state = table.state()
     return state.attempt == 1 and not state.committed and table.drawn() is None
 
 
 def drawings_to_hold(election: Election, tables: Sequence[DrawingTable]) -> list[DrawingTable]:
-    """Return the drawings that must really be held; each of the others can copy its order from one of them."""
+    """Return the drawings of lots that must really be held; the others can copy their order of lists from these."""
     held = [table for table in tables if table.subject.purpose != "lists" or not is_untouched(table)]
     for table in sorted(tables, key=lambda table: -len(table.subject.items)):
         lists = _lists(election, table.subject)
@@ -38,7 +41,10 @@ def drawings_to_hold(election: Election, tables: Sequence[DrawingTable]) -> list
 
 
 def copy_drawn_order(directory: Location, drawings: Iterable[Drawing]) -> list[Drawing]:
-    """Copy finished drawings to every undrawn contest whose lists they cover, and return the copies."""
+    """Reuse the drawn order of candidate lists in other contests with the same lists; return the copied drawings.
+
+    A contest qualifies if its own drawing has not begun and all its lists are in one finished drawing.
+    """
     draft, copies = read_draft(directory), []
     sources = [drawing for drawing in drawings if drawing.subject.purpose == "lists"]
     for subject in lists_to_draw(directory, ()) if sources else ():

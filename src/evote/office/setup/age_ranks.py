@@ -22,7 +22,10 @@ Age = int | date | None
 
 
 class AgeColumn:
-    """The age column of an imported file, by line number. All its dates are read in the same format."""
+    """The candidates' ages in an imported file, as dates of birth or age ranks, by line number.
+
+    All the dates are read in the same format.
+    """
 
     def __init__(self, cells: Mapping[int, str], faults: Faults, clock: Clock = system_clock) -> None:
         self._faults = faults
@@ -57,11 +60,13 @@ class AgeColumn:
                 faults.add(line, fault)
 
     def given_ranks(self, lines: Iterable[int]) -> dict[int, int]:
-        """Return the age ranks written on these lines; lines with a date of birth are left out."""
+        """Return the candidates' age ranks (1 is the oldest) written on these lines, skipping dates of birth."""
         return {line: age for line in lines if isinstance(age := self._ages[line], int)}
 
     def ranks(self, name: str, question: Question, lines: Sequence[int], others: int = 0) -> dict[int, int]:
-        """Return the age ranks of one question's candidates in the file, by line; `others` counts those not in it.
+        """Rank one question's imported candidates by age, 1 being the oldest, and return the ranks by line number.
+
+        `others` is the number of its candidates who are not in the file.
 
         Raises:
             ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
@@ -104,7 +109,9 @@ def rank_together(
     ranks: Mapping[int, int],
     given: Mapping[int, int],
 ) -> tuple[dict[int, int], list[Option]]:
-    """Rank imported candidates by age among those of the lists that stay, whose dates of birth were not kept.
+    """Merge newly imported candidates into the age ranking of the candidates who stay on the ballot.
+
+    For those who stay, only ranks are known: their dates of birth were not kept.
 
     Args:
         people: The file's candidates, by line.
@@ -150,6 +157,6 @@ def rank_together(
 
 
 def _rank_by_age(ages: Mapping[int, Age]) -> dict[int, int]:
-    """Rank lines from oldest to youngest; equal ages keep their order in the file."""
+    """Map each candidate's line number to their age rank, 1 being the oldest; equal ages keep their file order."""
     days = {line: age.toordinal() if isinstance(age, date) else age or 0 for line, age in ages.items()}
     return {line: rank for rank, line in enumerate(sorted(days, key=days.__getitem__), 1)}

@@ -36,7 +36,9 @@ def verify_lists_editable(directory: Location) -> None:
 
 
 def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingSubject]:
-    """Return the drawings of list order for `contests` or, if none is given, for all contests that lack one.
+    """Return the drawings of lots needed to order the candidate lists on the ballots of `contests`.
+
+    If `contests` is empty, take all contests that still need such a drawing.
 
     Raises:
         StateError: The vote was opened (BOX-3).
@@ -61,7 +63,9 @@ def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingS
 
 
 def put_in_drawn_order(directory: Location, drawing: Drawing) -> AnyContest:
-    """Save a finished drawing in the draft and reorder its contest's lists.
+    """Put a contest's candidate lists in the order drawn by lot, save the draft manifest, and return the contest.
+
+    The drawing is saved in the draft too.
 
     Raises:
         StateError: The vote was opened (BOX-3).
@@ -79,13 +83,16 @@ def put_in_drawn_order(directory: Location, drawing: Drawing) -> AnyContest:
 
 
 def apply_drawing(directory: Location, drawing: Drawing) -> None:
-    """Reorder the draft's lists after a drawing of their order. A tie-break needs nothing: the count reads it."""
+    """Reorder the candidate lists in the draft manifest as drawn by lot; do nothing for a tie-break drawing.
+
+    The count reads a tie-break itself.
+    """
     if drawing.subject.purpose == "lists":
         put_in_drawn_order(directory, drawing)
 
 
 def in_drawn_order(question: Question, drawing: Drawing) -> Question:
-    """Return the question with its options in drawn order; the drawing must cover exactly these."""
+    """Return the question with its options in the order drawn by lot; the drawing must cover exactly these options."""
     by_id = {option.id: option for option in question.options}
     return question.replace(options=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
 
@@ -168,7 +175,7 @@ def _store_attachment(directory: Location, stem: str, file: Location) -> Profess
 
 
 def profession_files(directory: Location, draft: Draft) -> dict[str, bytes]:
-    """Read the campaign statements and attached texts that a draft names, and return them by file name."""
+    """Read the campaign statements and attached texts that a draft manifest names, and return them by file name."""
     folder = ElectionFolder(directory).professions
     return {
         attachment.file: read_bounded(folder / attachment.file, MAX_PROFESSION_BYTES)

@@ -52,7 +52,7 @@ from evote.verify.dkg import describe_circle
 
 @dataclass(frozen=True, slots=True)
 class CheckItem:
-    """The result of one check before sealing; true only if the check passed.
+    """The result of one check of an election's set-up before sealing; truthy only if the check passed.
 
     Attributes:
         name: The item checked.
@@ -76,7 +76,7 @@ class CheckItem:
 
 
 class CheckList(tuple[CheckItem, ...]):
-    """The results of the checks before sealing, in reading order; true only if every check passed."""
+    """The results of all checks of an election's set-up before sealing, in display order; truthy if all passed."""
 
     __slots__ = ()
 
@@ -87,7 +87,7 @@ class CheckList(tuple[CheckItem, ...]):
 def check_set_up(
     directory: Location, places: StoreLocations | None = None, *, clock: Clock = system_clock
 ) -> CheckList:
-    """Run every check before sealing without changing anything, and return the results in reading order.
+    """Check that an election is ready to be sealed, changing nothing; return each check's result in display order.
 
     Raises:
         StateError: This is not an election folder (BOX-12).
@@ -123,7 +123,7 @@ def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
 
 
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
-    """Run each check, and yield its summary and warnings, or the error that it raised."""
+    """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
     checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
         (Phrase("Lists and candidates"), _check_lists, candidate_warnings(context.directory, draft)),
         (Phrase("Order of the lists"), _check_order, ()),
@@ -144,7 +144,7 @@ def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
 
 
 def _verified_keys(context: BoxContext, draft: Draft) -> KeyRecord:
-    """Read the dealt key record, and verify it against the draft."""
+    """Read the election's public key record, and verify it against the draft manifest."""
     keys = read_ceremony(context.directory, KEYS_FILE, KeyRecord)
     verify_same_trustees(context.directory, keys, draft)
     verify_key_record(keys, draft)
@@ -164,7 +164,7 @@ def _check_key(context: BoxContext, draft: Draft) -> Phrase:
 
 
 def _check_drill(context: BoxContext, draft: Draft) -> Phrase:
-    """Check the drill, and say which quorums and share files it has tested."""
+    """Verify the key's test decryption; say how many quorums it tested, and whose key shares it did not test."""
     keys = _verified_keys(context, draft)
     verify_drill(keys, read_ceremony(context.directory, DRILL_FILE, Drill), trusting=True)
     quorums = sum(1 for _ in required_quorums(keys))
@@ -180,7 +180,7 @@ def _check_drill(context: BoxContext, draft: Draft) -> Phrase:
 
 
 def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
-    """Check the candidates and attachments, and say how many there are."""
+    """Check the candidates and attachments; say how many contests, lists and campaign statements there are."""
     verify_candidates(complete_draft(draft))
     verify_none_barred(context.directory, draft)
     read_attachments(context.directory, draft)
@@ -199,7 +199,7 @@ def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
 
 
 def _check_order(_context: BoxContext, draft: Draft) -> Phrase:
-    """Check that the lists were ordered by lot where required, and say in how many contests."""
+    """Check that the candidate lists were ordered by lot where required, and say in how many contests."""
     verify_drawn(draft)
     contests = [
         question for question in draft.questions.values() if question.needs_drawing or question.drawing
@@ -218,7 +218,7 @@ def _check_order(_context: BoxContext, draft: Draft) -> Phrase:
 
 
 def _check_roll(context: BoxContext, _draft: Draft) -> Phrase:
-    """Summarise the roll: the largest possible number of ballots, and its digest."""
+    """Summarise the electoral roll: the largest possible number of ballots, and the roll's digest."""
     manifest = build_manifest(context, check_candidates=False)
     most = ballots_to_cast(manifest, manifest.roll)
     return Phrase(
@@ -245,7 +245,7 @@ def _check_timetable(context: BoxContext, draft: Draft) -> Phrase:
 
 
 def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
-    """Summarise the counting plan: the fewest ballots in a result, and the contests decrypted even with fewer."""
+    """Describe the minimum number of ballots needed to decrypt a result, and the contests exempt from it."""
     units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
     least = ballots_in_words(draft.counting.minimum)
     small = [
@@ -271,7 +271,9 @@ def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
 
 
 def _describe_small_units(context: BoxContext, draft: Draft) -> Phrase:
-    """Describe the small counting units that sealing will merge, and the risks to secrecy that remain.
+    """Describe which groups of voters are too small to be counted alone, and the remaining risks to ballot secrecy.
+
+    Sealing merges these counting units with others.
 
     Spec: WGT
     """

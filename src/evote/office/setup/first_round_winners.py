@@ -26,7 +26,10 @@ NO_FURTHER_ROUND: Final = Phrase(
 
 
 class FirstRoundWinner(Part):
-    """A first-round winner who bears on a second-round question; `substitute` if they may still seek a full seat."""
+    """A person elected in the first round, whose seat restricts their candidacy in a second-round question.
+
+    `substitute` is true if they won only a substitute's seat and may still stand for a full one.
+    """
 
     question: Text
     name: Text
@@ -42,7 +45,10 @@ class FirstRound(Document):
 
 
 def follows_first_round(directory: Location, election: Election) -> bool:
-    """Tell whether an election is a second round; for folders of earlier releases, by its origin and title."""
+    """Tell whether an election is the second round of an earlier one.
+
+    Folders made by older releases lack `first-round.json`, and are recognised by their origin and title.
+    """
     has_title = " ".join(plain_words(election.title)).endswith(("second round", "second tour"))
     return is_file(directory / FIRST_ROUND_FILE) or (has_title and is_second_round(election))
 
@@ -53,7 +59,10 @@ def reelection_warnings(directory: Location, election: Election) -> list[Phrase]
 
 
 def reelection_errors(directory: Location, election: Election) -> list[Phrase]:
-    """Return an error message for each ineligible first-round winner; a substitute may seek a full seat."""
+    """Return an error message for each second-round candidate who is ineligible because they won in the first round.
+
+    Somebody elected as a substitute may still stand for a full seat.
+    """
     members = (winner for winner in _read_winners(directory) if not winner.substitute)
     return list(standing_again(members, election))
 

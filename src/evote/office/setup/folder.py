@@ -43,7 +43,7 @@ _SALT_BYTES: Final = 32
 def create_election_folder(
     directory: LocationLike, draft: Draft, professions: Mapping[str, bytes] | None = None
 ) -> None:
-    """Create an election folder with its draft, signing keys and attachments (`professions`, by file name).
+    """Create an election folder with its draft manifest, signing keys and attachments (`professions`, by name).
 
     Raises:
         StateError: The folder already holds an election (BOX-12).
@@ -148,8 +148,9 @@ def read_voters(directory: Location) -> list[RegisteredVoter]:
 def roll_commitments(
     directory: Location, *, places: StoreLocations | None = None
 ) -> tuple[RollCommitment, ...]:
-    """Return the roll's commitment for each counting unit: number of voters, total weight and Merkle root.
+    """Return the commitments to the electoral roll, one per group of voters counted together (counting unit).
 
+    Each gives the number of voters, their total weight and a Merkle root.
     Until the vote opens they follow the current draft; afterwards, the sealed manifest.
 
     Raises:
@@ -182,7 +183,7 @@ def table_bytes(table: Table, limit: int) -> bytes:
 
 
 def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
-    """Create a real election's folder from a rehearsal, and return its draft, whose times must still be set.
+    """Create a real election's folder from a test election; return its draft manifest, whose times must be set.
 
     The manifest and professions de foi are copied, in REAL mode, without drawings or `accept_small` (which a rehearsal
     needs for its few voters). The service keys are new, and the roll, key, drill, box and record are left behind, so

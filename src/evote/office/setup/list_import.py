@@ -79,7 +79,7 @@ class _ParsedList:
 
 @dataclass(frozen=True, slots=True)
 class ImportedLists:
-    """The result of `Office.import_lists`.
+    """The result of importing candidate lists: each contest's lists, what was removed or kept, and lots to draw.
 
     Attributes:
         contests: Contest id, or name of a question -> its lists, in their current order.
@@ -103,7 +103,7 @@ def import_lists(
     add: bool | None = None,
     clock: Clock = system_clock,
 ) -> ImportedLists:
-    """Import the lists of the contests that a file names.
+    """Import candidate lists from a spreadsheet into the draft manifest, for the contests that the file names.
 
     Lists keep their professions de foi and, if the list ids are unchanged, their drawn order.
 
@@ -169,7 +169,10 @@ def _merge_lists(
     ages: AgeColumn,
     faults: Faults,
 ) -> tuple[Question, tuple[str, ...]]:
-    """Merge a file's lists with those in `staying`; return the question and the names of the unchanged lists."""
+    """Merge imported candidate lists with the existing ones in `staying`.
+
+    Return the updated question, and the names of the lists that the import left unchanged.
+    """
     rows = {option.id: found for option in staying if (found := _id_in_file(option, lists))}
     growing = {
         option.id: rows[option.id]
@@ -229,7 +232,10 @@ def _save_draft(
     questions: Mapping[str, Question],
     removing: Removing | None,
 ) -> dict[str, tuple[str, ...]]:
-    """Write the changed draft unless `removing` refuses, and return the removed candidates by question name."""
+    """Save the changed draft manifest, and return the candidates that it removes, by question name.
+
+    If the callback `removing` declines their removal, raise `ParameterError` and save nothing.
+    """
     second_round = follows_first_round(directory, draft)
     removed = {
         name: gone
@@ -249,7 +255,7 @@ def _save_draft(
 
 
 def _id_in_file(option: Option, lists: Mapping[str, _ParsedList]) -> str:
-    """Return the id that an existing list has in the file, matching by id or name; "" if it is absent."""
+    """Return the id that an existing candidate list has in the imported file, by id or name; "" if it is absent."""
     named = (
         key for key, entered in lists.items() if entered.texts["name"].casefold() == option.name.casefold()
     )
@@ -257,7 +263,10 @@ def _id_in_file(option: Option, lists: Mapping[str, _ParsedList]) -> str:
 
 
 def _extends_list(question: Question, option: Option, entered: _ParsedList) -> bool:
-    """Tell whether the file's lines extend an existing list. If they repeat one of its names, they replace it."""
+    """Tell whether imported candidates are to be appended to an existing candidate list, rather than replace it.
+
+    They replace it if they repeat one of its names.
+    """
     standing = {name_key(candidate.name) for candidate in option.candidates}
     return isinstance(question.result, SeatsRule) and standing.isdisjoint(
         map(name_key, entered.people.values())
@@ -265,7 +274,7 @@ def _extends_list(question: Question, option: Option, entered: _ParsedList) -> b
 
 
 def _append_candidates(option: Option, more: Option, entered: _ParsedList) -> Option:
-    """Return a list with the file's candidates appended, and with any affiliation or unions that the file gives."""
+    """Return a candidate list with the imported candidates appended, and any imported affiliation or unions."""
     given = {field: getattr(more, field) for field in ("affiliation", "unions") if entered.texts[field]}
     return option.replace(candidates=[*option.candidates, *more.candidates], **given)
 
@@ -273,7 +282,10 @@ def _append_candidates(option: Option, more: Option, entered: _ParsedList) -> Op
 def _parse_lists(
     data: bytes, draft: Draft, faults: Faults, clock: Clock
 ) -> tuple[dict[str, dict[str, _ParsedList]], AgeColumn]:
-    """Parse the file into lists, by question name and list id in file order, and the candidates' ages."""
+    """Parse a spreadsheet of candidates; return its lists, by question name and list id, and the candidates' ages.
+
+    The lists keep their order in the file.
+    """
     found: dict[str, dict[str, _ParsedList]] = {}
     cells = {}
     without_lists = {
@@ -302,7 +314,10 @@ def _parse_lists(
 
 
 def _find_question(draft: Draft, cell: str) -> str:
-    """Return the name of the question that a cell means: `contest.question`, or a contest that has only one."""
+    """Return the name of the question that a spreadsheet cell refers to, or raise `BadLine`.
+
+    The cell holds `contest.question`, or the name of a contest that has only one question.
+    """
     prefix, dot, question = cell.rpartition(".")
     if dot and (name := f"{id_from_cell(prefix)}.{id_from_cell(question)}") in draft.questions:
         return name
@@ -319,7 +334,7 @@ def _find_question(draft: Draft, cell: str) -> str:
 
 
 def _add_row(lists: dict[str, _ParsedList], line: int, row: dict[str, str], clock: Clock) -> None:
-    """Add one row's candidate to their list, or raise `BadLine`."""
+    """Add the candidate in one spreadsheet row to their candidate list, or raise `BadLine`."""
     row.setdefault("name", row["list"])
     list_id, name = id_from_cell(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
     entered = lists.setdefault(list_id, _ParsedList(line, {column: row[column] for column in _LIST_COLUMNS}))
@@ -348,7 +363,10 @@ def _add_row(lists: dict[str, _ParsedList], line: int, row: dict[str, str], cloc
 def _build_lists(
     question: Question, lists: Mapping[str, _ParsedList], ranks: Mapping[int, int], faults: Faults
 ) -> Iterator[CandidateList]:
-    """Yield the file's lists as manifest objects, keeping their campaign statements; add errors to `faults`."""
+    """Yield the imported candidate lists as manifest objects, keeping their campaign statements.
+
+    Errors are added to `faults`.
+    """
     professions = {option.id: option.professions for option in question.options}
     for list_id, entered in lists.items():
         _, name, affiliation, unions = entered.texts.values()
@@ -370,7 +388,10 @@ def _build_lists(
 
 
 def _parse_unions(text: str) -> tuple[Partner, ...]:
-    """Parse a list's trade unions, written `name[:parts]` between semicolons; the default is one part each."""
+    """Parse the trade unions behind a candidate list, written `name[:parts]` and separated by semicolons.
+
+    `parts` is a union's relative share of the list's votes, by default 1.
+    """
     if not text:
         return ()
     found = []
@@ -386,7 +407,7 @@ def _parse_unions(text: str) -> tuple[Partner, ...]:
 
 
 def _replace_lists(question: Question, lists: Sequence[Option]) -> Question:
-    """Return the question with these lists, keeping the drawn order if their ids are unchanged."""
+    """Return the question with these candidate lists, keeping the order drawn by lot if their ids are unchanged."""
     changed = with_options(question, tuple(lists))
     for drawing in question.drawing:
         if sorted(option.id for option in lists) == list(drawing.subject.items):

@@ -61,7 +61,10 @@ PROPOSED_KEYS: Final = "proposed"
 
 
 class Resealing(Document):
-    """`private/resealing.json`: marks a seal as being replaced until the new one is logged."""
+    """A marker file, `private/resealing.json`, present while an election is being sealed again after a change.
+
+    It stays until the new seal is logged.
+    """
 
     type: Literal["evote/resealing"] = "evote/resealing"
     version: Literal[1] = 1
@@ -70,7 +73,10 @@ class Resealing(Document):
 
 
 def pending_resealing(private: Location, record: RecordFolder) -> Resealing | None:
-    """Return the interrupted resealing, if any; remove its marker if the new seal is already logged."""
+    """Return the marker left by an interrupted attempt to seal an election again, or None if there is none.
+
+    If the new seal is already logged, the marker is removed and None is returned.
+    """
     path = private / RESEALING_FILE
     if not exists(path):
         return None
@@ -84,7 +90,9 @@ def pending_resealing(private: Location, record: RecordFolder) -> Resealing | No
 
 
 def set_aside_record(directory: Location, election: bytes) -> None:
-    """Move a superseded record, its log state and its signing keys to folders named after its election id.
+    """Move the old public record, log state and signing keys aside when an election is sealed again.
+
+    The folders that receive them are named after the old election id.
 
     Spec: BOX-12
     """
@@ -103,7 +111,7 @@ def set_aside_record(directory: Location, election: bytes) -> None:
 
 
 def install_proposed_keys(private: Location) -> None:
-    """Install the signing keys that a new seal names. Safe to repeat after an interruption.
+    """Put the new signing keys in place when an election is sealed again. Safe to repeat after an interruption.
 
     Spec: BOX-12
     """
@@ -122,7 +130,10 @@ def install_proposed_keys(private: Location) -> None:
 
 @dataclass(frozen=True, slots=True)
 class _VerifiedSetup:
-    """The verified documents that a seal will cover; `professions` holds the attachments by path in the record."""
+    """The verified documents that sealing an election will freeze: manifest, keys, test decryption, attachments.
+
+    `professions` holds the attachments by path in the record.
+    """
 
     manifest: Manifest
     keys: KeyRecord
@@ -132,14 +143,14 @@ class _VerifiedSetup:
 
     @property
     def documents(self) -> dict[str, Document]:
-        """The documents whose digests go into the seal, by file name."""
+        """The set-up documents whose digests go into the election's seal, by file name."""
         documents = (self.manifest, self.keys, self.drill)
         found = dict[str, Document](zip(paths.SET_UP_FILES, documents, strict=True))
         return found | ({paths.CIRCLE: self.circle} if self.circle else {})
 
     @property
     def digests(self) -> dict[str, bytes]:
-        """The digests of the sealed documents, by field name in `Seal`."""
+        """The digests of the set-up documents that sealing freezes, by field name in `Seal`."""
         return {name.removesuffix(".json"): document.digest() for name, document in self.documents.items()}
 
 
@@ -152,7 +163,7 @@ def seal_election(
     signed: bool = False,
     clock: Clock = system_clock,
 ) -> PublicElection:
-    """Check the set-up and the empty box, and seal the election.
+    """Seal an election: check its set-up and that the ballot box is empty, then freeze its manifest and keys.
 
     In REAL mode, or with `signed`, the seal is only proposed: call again once a lawful quorum has signed it. An
     unchanged proposal keeps its signatures.
@@ -187,14 +198,14 @@ def seal_election(
 
 
 def verify_not_opened(context: BoxContext) -> None:
-    """Raise `StateError` if the vote was opened, which makes the seal final (ACT-1)."""
+    """Raise `StateError` if the vote was opened, after which the election cannot be sealed again (ACT-1)."""
     opened = log_phase(context.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
     if opened or context.record.has(paths.OPEN):
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
 
 
 def _verify_setup(context: BoxContext) -> _VerifiedSetup:
-    """Build the manifest, and verify the keys, drill, attachments, databases and closing time."""
+    """Build the manifest to seal, and verify the key, its test decryption, attachments, databases and closing time."""
     directory, manifest = context.directory, build_manifest(context)
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)
@@ -209,7 +220,10 @@ def _verify_setup(context: BoxContext) -> _VerifiedSetup:
 
 
 def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> PublicElection:
-    """Write the record and start the log, superseding an earlier seal if needed. The caller holds the lock."""
+    """Seal the election: write its public record and start its log, superseding an earlier seal if needed.
+
+    The caller holds the lock.
+    """
     directory, private, record = context.directory, context.private, context.record
     prepared, folder = _verify_setup(context), ActsFolder(directory)
     resealing, key_folder = pending_resealing(private, record), private
@@ -241,20 +255,23 @@ def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> Publ
 
 
 def _supersede_record(context: BoxContext, resealing: Resealing) -> None:
-    """Move the superseded record and its signing keys aside, and install the new keys."""
+    """When an election is sealed again, move its old record and signing keys aside, and install the new keys."""
     set_aside_record(context.directory, resealing.election)
     install_proposed_keys(context.private)
 
 
 def _finish_interrupted_sealing(context: BoxContext) -> None:
-    """Finish a sealing that was interrupted after its seal came into force."""
+    """Finish the clean-up of an election's sealing that was interrupted after the seal had taken effect."""
     context.publish_operations()
     if not context.acts.has(SEAL) or context.acts.is_in_force(SEAL):
         context.acts.clear(SEAL)
 
 
 def _resealing_marker(current: PublicElection, folder: ActsFolder, reason: str) -> Resealing:
-    """Return the marker of a resealing, with the given reason or else that of the proposed seal."""
+    """Return the marker that says why an election is being sealed again: `reason`, or else the proposed seal's.
+
+    Raises `StateError` if neither gives a reason.
+    """
     if not reason and folder.has(SEAL):
         waiting = folder.read(SEAL, Seal)
         if waiting.supersedes == (current.id,):
@@ -269,7 +286,7 @@ def _resealing_marker(current: PublicElection, folder: ActsFolder, reason: str) 
 
 
 def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepared: _VerifiedSetup) -> Seal:
-    """Propose a seal unless it is already pending, and return it once a lawful quorum has signed it.
+    """Propose the election's seal to the bureau, unless already proposed; return it once a quorum has signed it.
 
     Spec: ACT-8
     """
@@ -281,7 +298,7 @@ def _signed_by_bureau(context: BoxContext, folder: ActsFolder, seal: Seal, prepa
 
 
 def _write_setup(record: RecordFolder, prepared: _VerifiedSetup) -> None:
-    """Write the manifest, keys, drill and attachments to the record; the seal follows separately."""
+    """Write the manifest, keys, test decryption and attachments to the public record; the seal follows separately."""
     for name in record.names_in("professions") if is_folder(record.path / "professions") else ():
         if name not in prepared.professions:  # left by an interrupted sealing
             remove_file(record.path / name)
@@ -295,12 +312,12 @@ def _write_setup(record: RecordFolder, prepared: _VerifiedSetup) -> None:
 
 
 def _seal_matches(seal: Seal, prepared: _VerifiedSetup) -> bool:
-    """Tell whether a seal covers exactly the prepared documents."""
+    """Tell whether an election's seal holds the digests of exactly these set-up documents."""
     return all(getattr(seal, name) == digest for name, digest in prepared.digests.items())
 
 
 def _start_log(context: BoxContext, signers: ServiceKeys, seal: bytes, actor: str = SERVICE) -> None:
-    """Create the public log, with the seal as its first entry and then the journal's pending events."""
+    """Create the public log: first the election's seal, then the operations recorded privately so far."""
     journal, document = Journal(context.private), Seal.from_bytes(seal)
     detail, reason = election_detail(document.digest()), document.reason
     journal.record("sealed", actor=actor, now=context.clock(), reason=reason, detail=detail, once=True)

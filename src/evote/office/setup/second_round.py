@@ -110,7 +110,7 @@ def plan_second_round(first: Location) -> SecondRound:
 
 
 def create_second_round(directory: Location, first: Location) -> Draft:
-    """Create the second round's election folder, with the first round's roll, and return its draft.
+    """Create the second round's election folder, with the first round's roll, and return its draft manifest.
 
     The plan's remarks are given as notices. The second round needs its own key, drawings and seal.
 
@@ -135,7 +135,10 @@ def create_second_round(directory: Location, first: Location) -> Draft:
 
 
 def _lacks_roll(directory: Location, origin: str) -> bool:
-    """Tell whether a folder holds this second round without a roll: interrupted, or moved to other databases."""
+    """Tell whether a folder already holds this second round, but without an electoral roll.
+
+    That happens if its creation was interrupted, or if it was moved to other databases.
+    """
     return (
         exists(directory / DRAFT_FILE)
         and read_draft(directory).origin == origin
@@ -144,7 +147,10 @@ def _lacks_roll(directory: Location, origin: str) -> bool:
 
 
 def _relevant_winners(sealed: Election, filled: Mapping[str, FilledSeats]) -> Iterator[FirstRoundWinner]:
-    """Yield the winners of each question that has vacant seats, and of its paired full or substitute contest."""
+    """Yield the first-round winners whose seats restrict their candidacy in a question with vacant seats.
+
+    They won in that question, or in the contest of full members or of substitutes that is paired with it.
+    """
     related = [(name, name, False) for name in filled]
     for pair in sealed.pairs.items():
         substitutes, full = (sealed.question(contest_id)[0] for contest_id in pair)
@@ -161,7 +167,7 @@ def second_draft(
     *,
     further: bool = False,
 ) -> Draft | None:
-    """Return the draft of the second round, or None if no seat is vacant.
+    """Return the draft manifest of the second round, or None if the first round left no seat vacant.
 
     Args:
         outcomes: The first round's outcomes, by contest id.
@@ -200,7 +206,7 @@ def second_draft(
 
 
 def _round_title(title: str, *, further: bool) -> Phrase:
-    """Return the title with the new round's name in place of the previous round's."""
+    """Return an election's title ending in "second round" or "further round", in place of any earlier such ending."""
     title = (_ROUND_SUFFIX.sub("", title) or title)[:900]
     return Phrase("{title}, further round" if further else "{title}, second round", title=title)
 
@@ -208,7 +214,7 @@ def _round_title(title: str, *, further: bool) -> Phrase:
 def _second_round_contest(
     contest: AnyContest, filled: Mapping[str, FilledSeats], to_fill_in: str
 ) -> AnyContest | None:
-    """Return a contest reduced to its questions with vacant seats, or None if it has none."""
+    """Return a contest for the second round, reduced to its questions with vacant seats, or None if it has none."""
     again = [
         _second_round_question(filled[name], to_fill_in) for name in contest.by_name if filled[name].vacant
     ]
@@ -261,7 +267,7 @@ def _roll_rows(first: Location, draft: Draft) -> Iterator[dict[str, str]]:
 
 @dataclass(frozen=True, slots=True)
 class FilledSeats:
-    """The seats of one first-round question, allocated so that nobody holds two.
+    """Who won the seats of one first-round question, corrected so that nobody is both full member and substitute.
 
     Attributes:
         elected: The names of the winners.
@@ -314,7 +320,7 @@ def _fill_question(
 def double_seat_warnings(
     sealed: Election, outcomes: Mapping[str, AnyOutcome], filled: Mapping[str, FilledSeats]
 ) -> Iterator[Phrase]:
-    """Yield a warning for each person whom the record gives two seats, and for each who gains one as a result."""
+    """Yield a warning for each person proclaimed elected to two seats, and for each who inherits the freed seat."""
     pairs = sealed.pairs
     for contest in map(sealed.contest, pairs):
         lawful = filled[sealed.question(contest.id)[0]].elected

@@ -38,7 +38,9 @@ def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Man
 
 
 def plan_with_roll(context: BoxContext) -> tuple[Draft, tuple[RollCommitment, ...]]:
-    """Return the draft with its final counting plan, and the roll's commitments. Requires a roll (BOX-1).
+    """Return the draft manifest with its final grouping of voters for counting, and the commitments to the roll.
+
+    Raises `StateError` if no roll was imported (BOX-1).
 
     Spec: ATT-2, WGT-7
     """
