@@ -59,10 +59,10 @@ class SecureStaticFiles(StaticFiles):
     headers = HEADERS | {"Cache-Control": "max-age=120"}
 
     async def check_config(self) -> None:
-        """Skip Starlette's check that the folder exists: it may be created later."""
+        """Skip Starlette's check that the folder of static files exists, since it may be created later."""
 
     async def get_response(self, path: str, scope: Scope) -> Response:
-        """Return the file or a plain-text error, with security and caching headers."""
+        """Return the requested static file or a plain-text error, with security and caching headers."""
         try:
             response = await super().get_response(path, scope)
         except HTTPException as error:
@@ -76,7 +76,7 @@ class SecureStaticFiles(StaticFiles):
 
 
 class ResultDownloads(SecureStaticFiles):
-    """Serves the minutes, tables and record archive that are published after the count."""
+    """Serves the files published after the count: the minutes, result tables and archive of the public record."""
 
     headers = HEADERS | {
         "Cache-Control": "no-cache",
@@ -85,7 +85,10 @@ class ResultDownloads(SecureStaticFiles):
 
 
 class NoIndexMiddleware:
-    """Marks all but a few paths `noindex`, because pages, PDFs and the record name candidates (R211-535)."""
+    """ASGI middleware that tells search engines not to index the site, except for a few paths.
+
+    Pages, PDFs and the public election record name candidates (R211-535).
+    """
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app

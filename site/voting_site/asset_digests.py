@@ -35,7 +35,7 @@ def script_names() -> tuple[str, ...]:
 
 @cache
 def sha256_of(name: str) -> str:
-    """Return a served file's digest as `sha256sum` prints it."""
+    """Return the SHA-256 of a static file in hexadecimal, as `sha256sum` prints it."""
     return hashlib.sha256(static_file(name).read_bytes()).hexdigest()
 
 
@@ -58,7 +58,7 @@ def grouped_hex(digest: bytes) -> str:
 
 @cache
 def style_sheet(accent: str) -> str:
-    """Return the style sheet in an organiser's colour, without comments and indentation."""
+    """Return the site's CSS with the organiser's accent colour filled in, without comments and indentation."""
     parts = (static_file(f"site/{name}.css").read_text(encoding="utf-8") for name in ("site", "questions"))
     sheet = "".join(parts).replace(colours.DEFAULT, accent)
     for name in colours.TINTS:

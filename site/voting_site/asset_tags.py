@@ -22,7 +22,7 @@ register.filter(grouped_hex)
 
 @cache
 def integrity(name: str) -> str:
-    """Return the digest of a file such as `site/vote.js`, for its `integrity` attribute."""
+    """Return the Subresource Integrity digest of a static file such as `site/vote.js`."""
     return sri_digest(static_file(name).read_bytes())
 
 

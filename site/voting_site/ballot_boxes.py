@@ -42,21 +42,21 @@ class ServedElection:
 
     @cached_property
     def box(self) -> BallotBox:
-        """The election's ballot box, opened once per process."""
+        """The election's `BallotBox` object, which is loaded once per process."""
         return BallotBox.open(self.folder, proofs=proof_pool(), on_alert=self.alert)
 
     def alert(self, alert: Alert) -> None:
-        """Log an alert of the ballot box and report it to the bureau in the background."""
+        """Log an integrity alert from the ballot box, and report it to the election bureau in the background."""
         log_alert(alert)
         raise_alert(self.name, finding_from_alert(alert))
 
     @property
     def record(self) -> RecordFolder:
-        """The election's public record."""
+        """The folder of the election's public record, from which anybody can verify the election."""
         return RecordFolder(self.folder / "record")
 
     def wait_for_stores(self) -> None:
-        """Open the ballot box, retrying until its databases answer: a failover may be under way at start-up."""
+        """Connect to the ballot box's databases, retrying until they answer: a failover may be under way."""
         while True:
             try:
                 _ = self.box
@@ -83,17 +83,17 @@ class ServedElection:
 
     @property
     def is_published(self) -> bool:
-        """Whether the result files have all been written."""
+        """Whether the election's downloadable result files have all been written."""
         return is_published(self.folder)
 
     def contest(self, contest_id: str) -> AnyContest:
-        """Return a contest; raises ParameterError if there is none."""
+        """Return the election's contest with this id; raise ParameterError if there is none."""
         return self.box.public.manifest.contest(contest_id)
 
 
 @cache
 def served_elections() -> tuple[ServedElection, ...]:
-    """Return all elections that this site serves; voters see them as one event."""
+    """Return all elections that this site serves; its pages present them to voters as a single vote."""
     return tuple(ServedElection(folder) for folder in settings.ELECTIONS)
 
 
@@ -112,7 +112,7 @@ def proof_pool() -> ProofProcesses:
 
 
 def session_user(request: Request) -> User | AnonymousUser:
-    """Return the Django user of a web API request's session cookie. Runs in a worker thread of the API."""
+    """Return the Django user whom a web API request's session cookie identifies. Runs in a worker thread of the API."""
     key = request.cookies.get(settings.SESSION_COOKIE_NAME)
     close_old_connections()
     try:
@@ -124,7 +124,7 @@ def session_user(request: Request) -> User | AnonymousUser:
 
 
 def authenticate_voter(request: Request) -> str:
-    """Return the signed-in voter's id on the roll, or raise NotSignedIn."""
+    """Return the signed-in voter's id on the electoral roll; raise NotSignedIn if no voter is signed in."""
     user = session_user(request)
     if not user.is_authenticated or user.is_staff:
         raise NotSignedIn
@@ -132,7 +132,7 @@ def authenticate_voter(request: Request) -> str:
 
 
 def authenticate_bureau(request: Request) -> str:
-    """Return the name of the signed-in member of the bureau, or raise BureauOnly."""
+    """Return the user name of the signed-in member of the election bureau; raise BureauOnly for anybody else."""
     user = session_user(request)
     if not user.has_perm("voting_site.see_turnout"):
         raise BureauOnly

@@ -14,7 +14,10 @@ _DARKEST_BACKGROUND: Final = "#fbeae8"
 
 
 def parse_accent(text: str) -> str:
-    """Return a colour as `#rrggbb`; raise ValueError, naming a darker one, if it is too pale for links and buttons."""
+    """Parse the organiser's accent colour and return it as `#rrggbb`; raise ValueError if it is invalid or too pale.
+
+    For a colour that is too pale for links and buttons, the message suggests a darker one.
+    """
     found = re.fullmatch("#?([0-9a-f]{3}|[0-9a-f]{6})", text.strip().lower())
     if not found:
         raise ValueError(f"{text} is not a colour; write it like {DEFAULT}")
@@ -29,7 +32,7 @@ def parse_accent(text: str) -> str:
 
 
 def tint(colour: str, name: str) -> str:
-    """Return one of the `TINTS` of a colour."""
+    """Return a colour mixed with white, in the proportion that `TINTS` gives for `name`."""
     return _mix(colour, "#ffffff", TINTS[name])
 
 

@@ -43,7 +43,7 @@ class Configuration:
             self._values |= _read_settings(self.folder)
 
     def text(self, name: str, default: str = "") -> str:
-        """Return a setting, or its default if it is missing or empty."""
+        """Return a setting as text, or `default` if it is missing or empty."""
         value = self._values.get(name, "")
         if isinstance(value, bool) or not isinstance(value, str | int):
             raise SettingError(f"The setting {name} must be text between quotation marks.")
@@ -56,7 +56,7 @@ class Configuration:
         raise SettingError(f"The setting {name} is missing: docs/how-to/voting-site.md describes it.")
 
     def number(self, name: str, default: int, least: int = 1) -> int:
-        """Return an integer setting of at least `least`, or its default."""
+        """Return an integer setting, or `default` if it is missing; raise SettingError if invalid or below `least`."""
         value = str(self._values.get(name, "")).strip() or str(default)
         if not value.isdecimal() or len(value) > 9 or int(value) < least:
             raise SettingError(f"The setting {name} must be a whole number, {least} or more.")
@@ -80,7 +80,10 @@ class Configuration:
         return [str(part).strip() for part in parts if str(part).strip()]
 
     def online(self) -> dict[str, str]:
-        """Return the desk's description of the election that it put online, or an empty dict if there is none."""
+        """Return the folder and settings of the election that an organiser put online from the admin app (the desk).
+
+        The dict is empty if no election was put online that way.
+        """
         file = self.path(self.text("DESK")) / ONLINE_FILE
         try:
             return dict(json.loads(file.read_bytes())) if self.text("DESK") and file.exists() else {}

@@ -28,11 +28,11 @@ from voting_site.security_headers import CSP_HEADER, page_policy
 
 
 class SiteAltered(Exception):
-    """The site serves something other than the sealed software."""
+    """The live voting site serves something other than the software or election that was approved before voting."""
 
 
 class CheckInconclusive(Exception):
-    """The comparison could not be made, which says nothing about the site."""
+    """A live voting site could not be compared with the approved software, which says nothing about its honesty."""
 
 
 class PageResources(HTMLParser):
@@ -50,7 +50,7 @@ class PageResources(HTMLParser):
             raise SiteAltered("The page hides a program.")
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Collect the URLs that a tag loads; flag inline scripts and event handlers."""
+        """Collect the URLs that an HTML tag loads and note inline scripts; raise SiteAltered for an event handler."""
         attributes = dict(attrs)
         if len(attributes) != len(attrs):  # browsers heed the first, and this parser the last
             raise SiteAltered("The page hides a program.")
@@ -83,7 +83,7 @@ class PageResources(HTMLParser):
 
 
 def verify_served(address: str, election: str, session: str = "") -> int:
-    """Compare every script that a site serves with this installation's; return the number of files compared.
+    """Compare every script that a live voting site serves with the local copy; return the number of files compared.
 
     Raises:
         SiteAltered: The site serves something that was not sealed; the message says what.
@@ -152,7 +152,10 @@ def verify_served(address: str, election: str, session: str = "") -> int:
 
 
 def _approved_software(fetch: Callable[[str], bytes], election: str) -> Software:
-    """Return the software that the bureau sealed, or has approved since."""
+    """Return the software release and digest that the election bureau approved for an election.
+
+    That is the one in the seal, which froze the election before voting, unless an amendment has replaced it.
+    """
     seal, manifest = fetch("seal.json"), fetch("manifest.json")
     if hashlib.sha256(seal).hexdigest() != election:
         raise SiteAltered("The seal is not that of the election.")
@@ -165,7 +168,10 @@ def _approved_software(fetch: Callable[[str], bytes], election: str) -> Software
 
 
 def main(address: str, election: str, session: str = "") -> None:
-    """Print the verdict and exit with 0 (identical), 1 (altered) or 3 (inconclusive). Session `-` is prompted for."""
+    """Check that a live site serves the approved software, print the verdict, and exit with its status.
+
+    The status is 0 (identical), 1 (altered) or 3 (inconclusive). If `session` is `-`, the cookie is prompted for.
+    """
     try:
         count = verify_served(address, election, getpass("Session cookie: ") if session == "-" else session)
     except SiteAltered as error:

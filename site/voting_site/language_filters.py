@@ -14,7 +14,7 @@ register = template.Library()
 
 @register.filter
 def as_written(title: str) -> str:
-    """Wrap a title in `<span lang>` for screen readers if the election's language is not the page's."""
+    """Wrap an untranslated title in `<span lang>` for screen readers if the election's language is not the page's."""
     if not title or not getattr(settings, "ELECTIONS", None):  # the desk shows ballots without an election
         return title
     from voting_site.ballot_boxes import served_elections  # needs the site's database, which a laptop lacks

@@ -7,7 +7,7 @@ import logging
 
 
 class BareFormatter(logging.Formatter):
-    """Formats a record as level, logger and message, or only the exception's class if it has one."""
+    """Formats a log record as level, logger and message; an exception's class name replaces the message, if any."""
 
     def format(self, record: logging.LogRecord) -> str:
         """Format a log record as one line, without exception text or traceback."""

@@ -19,7 +19,10 @@ TEXT_SIZES = ("1", "2", "3")
 def headers_and_preferences(
     get_response: Callable[[HttpRequest], HttpResponse],
 ) -> Callable[[HttpRequest], HttpResponse]:
-    """Add default security headers, store `?lang=` and `?text=` in cookies, and drop the session on check pages."""
+    """Django middleware that adds the default security headers and stores `?lang=` and `?text=` (size) in cookies.
+
+    On the pages for checking a ballot it also hides the session cookie, so that the visitor stays anonymous.
+    """
     default_headers = HEADERS | {CSP_HEADER: page_policy(settings.ACCENT)}
     preferences = {
         "lang": (settings.LANGUAGE_COOKIE_NAME, tuple(dict(settings.LANGUAGES))),

@@ -13,7 +13,10 @@ from voting_site.office.integrity_worker import UNCHECKED
 
 
 class HelpDeskAction(models.Model):
-    """An audit log entry: which officer did what to a voter's account, and when. Never holds the identifier."""
+    """An audit log entry: which help desk officer did what to a voter's account, and when.
+
+    It never holds the voter's secret sign-in identifier.
+    """
 
     class Kind(models.TextChoices):
         """The actions that the help desk can take on an account."""
@@ -58,7 +61,10 @@ class AttendanceLookup(models.Model):
 
 
 class IntegrityReport(models.Model):
-    """The findings of an integrity check or, without an actor, an alert raised while a ballot was cast."""
+    """The stored findings of an election's integrity check, or an alert that the ballot box raised during voting.
+
+    `actor` names who ran the check, and is empty for an alert.
+    """
 
     election = models.CharField(max_length=12)
     actor = models.CharField(max_length=150, blank=True)
@@ -77,5 +83,5 @@ class IntegrityReport(models.Model):
 
     @property
     def unchecked(self) -> bool:
-        """Whether the check could not be made."""
+        """Whether the integrity check could not be completed, so that it says nothing about the election."""
         return any(finding["kind"] == UNCHECKED for finding in self.findings)

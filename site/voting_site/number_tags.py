@@ -32,7 +32,10 @@ def hundredths(value: Fraction) -> str:
 
 @register.filter
 def percent_of(part: int, whole: int, thresholds: Iterable[Fraction] = ()) -> str:
-    """Format a percentage to one decimal, or more where rounding would reach or cross a threshold (SEA-21)."""
+    """Format `part / whole` as a percentage with one decimal, or more if rounding would be misleading.
+
+    That is where rounding would reach or cross one of `thresholds`, such as a majority or a quorum (SEA-21).
+    """
     share = f"{rounded_percent(Fraction(part, whole) if whole else Fraction(0), thresholds, places=1):f}"
     return f"{share.replace('.', ',')}\u202f%" if language() == "fr" else f"{share}%"
 

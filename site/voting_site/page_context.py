@@ -45,7 +45,7 @@ class VoteStatus:
 
     @property
     def until(self) -> datetime | None:
-        """When the current phase ends, or None if the timetable does not say."""
+        """When the election's current phase (before voting, open, grace period) ends; None in the later phases."""
         return {"before": self.opens, "open": self.closes, "grace": self.grace_ends}.get(self.phase)
 
     @property
@@ -67,7 +67,10 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
 
 
 def overall_status() -> VoteStatus:
-    """Return the status of the whole event: that of an open election if there is one, and of the earliest."""
+    """Return the phase and timetable that stand for all served elections together.
+
+    An open election is preferred, and among elections in the same phase the one that opens first.
+    """
     return min(
         map(vote_status_of, served_elections()),
         key=lambda contest: (PHASES.index(contest.phase), contest.opens, contest.closes),
@@ -75,7 +78,7 @@ def overall_status() -> VoteStatus:
 
 
 def overall_phase() -> str:
-    """Return the phase of the vote as a whole; it is "counted" once every result is there."""
+    """Return the phase of all served elections taken together; it is "counted" only once each of them is counted."""
     return overall_status().phase
 
 
@@ -97,7 +100,9 @@ class VoterContest:
     voter: str
 
     def storage_secret(self, purpose: str) -> str:
-        """Derive the name ("place") or encryption key ("key") of this voter's ballots in browser storage.
+        """Derive the storage name or the encryption key under which the browser keeps this voter's ballots.
+
+        `purpose` is "place" for the name and "key" for the key. Neither reveals who the voter is.
 
         Neither reveals who the voter is.
         """
@@ -127,7 +132,7 @@ class VoterContest:
 
 
 def voter_contests(request: HttpRequest) -> Iterator[VoterContest]:
-    """Yield the signed-in voter's contests, in the order of the manifests."""
+    """Yield the contests in which the signed-in voter may vote, in the order that the elections list them."""
     if not isinstance(request.user, User) or request.user.is_staff:
         return
     voter = request.user.get_username()
@@ -148,7 +153,10 @@ def voter_contests(request: HttpRequest) -> Iterator[VoterContest]:
 def mark_connected(
     served: ServedElection, voter: str, states: dict[str, VoterStatus]
 ) -> dict[str, VoterStatus]:
-    """Mark a voter's remaining contests as in progress, so that they may finish in the grace period (BOX-8)."""
+    """Mark the contests in which a voter has not voted yet as in progress, and return their updated states.
+
+    This lets the voter finish during the grace period after the closing time (BOX-8).
+    """
     waiting = [contest for contest, state in states.items() if state == "not voted"]
     for contest in waiting:
         with suppress(NotOpen):  # it is suspended
@@ -158,7 +166,7 @@ def mark_connected(
 
 @cache
 def event_subject() -> Subject:
-    """Return whether the served elections are about lists, candidates, questions or a mix."""
+    """Return what the served elections ask voters to choose: "lists", "candidates", "questions" or "both" (a mix)."""
     return subject_of(
         contest for served in served_elections() for contest in served.box.public.manifest.contests
     )

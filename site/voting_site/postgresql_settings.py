@@ -26,7 +26,10 @@ def database_settings(service: str) -> dict[str, Any]:
 
 
 def _service_options(service: str) -> dict[str, str]:
-    """Return the hosts, ports and timeouts of a service; psycopg needs them explicitly to try the next host."""
+    """Return the hosts, ports and timeouts of a PostgreSQL service in `pg_service.conf`.
+
+    psycopg needs them explicitly in order to try the next host.
+    """
     before = os.environ.get("PGSERVICE")
     os.environ["PGSERVICE"] = service
     try:

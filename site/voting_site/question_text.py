@@ -38,7 +38,7 @@ class QuestionText:
 
     @cached_property
     def kind(self) -> Kind:
-        """What the question's options are: lists, names, pairs, answers, grades or other choices."""
+        """What voters choose among in this question: "lists", "names", "pairs", "answers", "grades" or "choices"."""
         rule, sizes = self.question.result, {len(option.candidates) for option in self.question.options}
         if isinstance(rule, CountsRule) and rule.grades:
             return "grades"
@@ -76,7 +76,7 @@ class QuestionText:
 
     @property
     def counts(self) -> list[str]:
-        """The counter text ("2 names ticked out of 3") for each number of ticks, from 0."""
+        """The texts of the ballot page's counter ("2 names ticked out of 3"), one for each number of ticks from 0."""
         most = self.question.most
         return [
             ngettext("%(some)s ticked out of %(most)s", "%(some)s ticked out of %(most)s", ticks)
@@ -107,7 +107,7 @@ def question_texts(contest: AnyContest) -> list[QuestionText]:
 
 @register.filter
 def at_stake(contest: AnyContest) -> str:
-    """Say how many seats or pairs a contest fills, or else how many questions it asks."""
+    """Return a phrase saying how many seats (or pairs of seats) a contest fills, or else how many questions it asks."""
     number = len(contest.questions)
     if number == 1 and contest.questions[0].seats:
         return translate(language(), describe_seats(contest.questions[0]))
@@ -116,7 +116,7 @@ def at_stake(contest: AnyContest) -> str:
 
 @register.filter
 def backed_by(option: Option) -> str:
-    """Say an option's affiliation, and how the votes for a joint list are divided."""
+    """Return sentences stating which organisation backs a list or candidate, and how a joint list's votes are split."""
     return translate(language(), join_sentences(describe_affiliation(option)))
 
 
@@ -134,13 +134,13 @@ def file_kind(file: str) -> str:
 
 @register.filter
 def candidate_names(option: Option) -> str:
-    """Return an option's candidates joined by commas, or an empty string if its name already lists them all."""
+    """Return the names of a ballot option's candidates joined by commas; "" if the option's name already has them."""
     names = [candidate.name for candidate in option.candidates]
     return "" if all(name in option.name for name in names) else ", ".join(names)
 
 
 def subject_of(contests: Iterable[AnyContest]) -> Subject:
-    """Classify some contests as being about "lists", "candidates", "questions" or "both"."""
+    """Return what some contests ask voters to choose: "lists", "candidates", "questions" or "both" (a mix)."""
     questions = [text for contest in contests for text in question_texts(contest)]
     if all(text.kind == "lists" for text in questions):
         return "lists"

@@ -17,12 +17,15 @@ def results_folder(election: Path) -> Path:
 
 
 def is_published(election: Path) -> bool:
-    """Tell whether an election's result files are complete; the archive is written last."""
+    """Tell whether all of an election's result files exist, by looking for the archive that is written last."""
     return (results_folder(election) / "record.tar").is_file()
 
 
 def publish(election: Path, progress: Progress = no_progress) -> bool:
-    """Verify the record and, if it verifies, write the minutes, tables and archive. Return whether it verified."""
+    """Verify an election's public record and, if it is valid, write the minutes, result tables and archive.
+
+    Return whether it was valid.
+    """
     documents, verified = render_documents(election, None, progress)
     if verified:
         for name, data in documents.items():

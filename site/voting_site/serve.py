@@ -40,7 +40,10 @@ def raise_open_file_limit() -> None:
 
 
 def restart() -> bool:
-    """From a worker, ask the supervisor for a rolling restart. Return False if the site has no such supervisor."""
+    """From a worker process, ask the parent server process to restart all workers one after another.
+
+    Return False if the site does not run under such a parent.
+    """
     if supervised := os.environ.get(SUPERVISOR) == str(os.getppid()):
         os.kill(os.getppid(), signal.SIGHUP)
     return supervised

@@ -15,5 +15,5 @@ def support_contact() -> str:
 
 
 def provider_name() -> str:
-    """Return the display name of the OpenID provider, or its host if none is configured."""
+    """Return the configured display name of the OpenID provider, or its host name if no name is configured."""
     return str(settings.OPENID_NAME or urlsplit(settings.OPENID).hostname)

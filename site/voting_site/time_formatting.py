@@ -29,7 +29,10 @@ def language() -> Language:
 
 
 def in_language(setting: str) -> str:
-    """Return the reader's half of a setting written as «French | English», or all of it."""
+    """Pick the text in the reader's language from a bilingual setting, written as «French | English».
+
+    A setting without the `|` is returned whole.
+    """
     french, _, english = setting.partition("|")
     return (english if english and language() == "en" else french).strip()
 

@@ -39,7 +39,7 @@ Fields = Mapping[str, str | None]
 
 
 class ImportRefused(Exception):
-    """The table of accounts was refused as a whole; the message says why."""
+    """An imported spreadsheet of voter accounts was refused as a whole; the message says why."""
 
 
 class RollIndex:
@@ -50,7 +50,7 @@ class RollIndex:
         self._by_normal_form = {self._normal_form(voter): voter for voter in self.voters}
 
     def find(self, cell: str) -> str:
-        """Return the voter id that a cell holds.
+        """Return the voter id in a spreadsheet cell, after checking that it is on an electoral roll.
 
         Raises:
             BadLine: The id is on no roll; the message suggests a similar one.
@@ -73,7 +73,7 @@ class RollIndex:
 
 
 def read_table(file: Path, roll: RollIndex) -> dict[str, Fields]:
-    """Return the fields of each voter's account, by voter id.
+    """Read a spreadsheet of voter accounts and return the fields of each account, by voter id.
 
     Raises:
         EvoteError: The file cannot be read, or has bad lines, which are named.
@@ -99,7 +99,7 @@ def read_table(file: Path, roll: RollIndex) -> dict[str, Fields]:
 
 
 def parse_account_row(row: dict[str, str]) -> Fields:
-    """Validate one row of the table and return the account's fields.
+    """Validate one row of the spreadsheet of voter accounts and return the account's fields.
 
     Raises:
         BadLine: A value is missing or invalid.
@@ -133,7 +133,9 @@ def parse_account_row(row: dict[str, str]) -> Fields:
 
 
 def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:
-    """Create, update and clear accounts to match a table, atomically; return the numbers changed and removed.
+    """Create, update and clear voter accounts to match an imported spreadsheet, atomically.
+
+    Return how many accounts were changed and how many were removed.
 
     Args:
         table: The result of `read_table`.
@@ -176,7 +178,7 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
 
 
 def _refuse_taken(table: Mapping[str, Fields], others: dict[str, Fields]) -> None:
-    """Raise ImportRefused if the table reuses an identifier or OpenID subject of one of the `others`."""
+    """Raise ImportRefused if an imported account has the sign-in identifier or OpenID subject of one in `others`."""
     for column, name in (("identifier", "identifier"), ("openid", "openid_subject")):
         owners = {fields[name]: voter for voter, fields in others.items() if fields[name]}
         for voter, fields in table.items():

@@ -16,7 +16,10 @@ _LONGEST_ADDRESS = 254
 
 
 def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str]) -> str:
-    """Parse an optional cell with `normal`, dropping a ".0" that a spreadsheet added; raise BadLine if invalid."""
+    """Parse an optional spreadsheet cell with the function `normal`; raise BadLine if its value is invalid.
+
+    A ".0" that the spreadsheet added to a number is dropped. An empty cell gives an empty string.
+    """
     verify_not_rounded(row[column], column)
     cell = re.sub(r"^([0-9][0-9 ]*)[.,]00?$", r"\1", row[column])
     try:

@@ -53,7 +53,10 @@ class Provider:
         )
 
     def authorize(self, request: Request) -> Response:
-        """Authorization endpoint: ask who the user is unless a session says so, then redirect with a code."""
+        """Serve the OpenID authorization endpoint, which redirects back with an authorization code.
+
+        It first asks who the user is, unless they are signed in already and the client does not demand a new sign-in.
+        """
         query = dict(request.query_params)
         browser = request.cookies.get(COOKIE, "")
         if subject := query.pop("subject", ""):
@@ -97,7 +100,7 @@ class Provider:
         return JSONResponse(token | {"id_token": jwt.encode(header, self.claims(grant), self.key)})
 
     def claims(self, grant: dict[str, Any]) -> dict[str, Any]:
-        """Return the ID token's claims for an authorization request."""
+        """Return the claims of the OpenID ID token that answers an authorization request."""
         now = int(time.time())
         return {
             "iss": self.issuer,
@@ -123,7 +126,7 @@ class Provider:
         return JSONResponse({"keys": [self.key.as_dict(private=False)]})
 
     def application(self) -> Starlette:
-        """Return the provider's ASGI application."""
+        """Return the ASGI application of the fake OpenID provider."""
         return Starlette(
             routes=[
                 Route("/.well-known/openid-configuration", self.configuration),

@@ -40,7 +40,10 @@ class Renderer(TemplatesSetting):
 
 
 class NumberForm(forms.Form):
-    """Asks for the voter's professional or staff number, labelled after the kinds of number that accounts have."""
+    """A form that asks for the voter's professional or staff number, as part of identifying them.
+
+    The field's label names the kinds of number that the site's accounts have.
+    """
 
     number = forms.CharField(
         label=_("RPPS or Ordre number"),
@@ -64,7 +67,7 @@ class NumberForm(forms.Form):
             field.label = LABELS[self.kinds[0]]
 
     def clean_number(self) -> str:
-        """Validate the typed number and return it normalised."""
+        """Validate the professional or staff number that the voter typed, and return it normalised."""
         try:
             number = read_number(self.cleaned_data["number"])
         except ValueError:
@@ -78,7 +81,7 @@ class NumberForm(forms.Form):
         return number
 
     def _advice(self, typed: str) -> str:
-        """Return the error message for an invalid doctor's number, saying what to change."""
+        """Return the error message for a mistyped professional number of a doctor, saying what to change."""
         if "professional_number" in self.kinds and begins_with_department(typed):
             return gettext("Leave out the département number: type only the 4 to 6 digits that follow it.")
         return gettext("This is not the kind of number described above. Check how many digits it has.")
@@ -97,7 +100,7 @@ class SignInForm(NumberForm):
     field_order = ("identifier", "number")
 
     def clean_identifier(self) -> str:
-        """Return the typed identifier normalised."""
+        """Return the sign-in identifier that the voter typed, in capitals and without spaces or hyphens."""
         return normal_identifier(self.cleaned_data["identifier"])
 
 
@@ -113,12 +116,15 @@ class CodeForm(forms.Form):
     )
 
     def __init__(self, *args: Any, long: bool = False, **kwargs: Any) -> None:
-        """`long` says that the last code sent was a long one. An earlier one of the other length is still good."""
+        """Set up the form for the one-time sign-in code; `long` says that the last code sent has the longer length.
+
+        That length only appears in the error message: an earlier code of the other length is still accepted.
+        """
         super().__init__(*args, **kwargs)
         self.digits = LONG_DIGITS if long else SHORT_DIGITS
 
     def clean_code(self) -> str:
-        """Extract the digits of the sign-in code, and refuse a tracking code or a wrong length."""
+        """Return the digits of the typed sign-in code; refuse a wrong length, or a ballot's tracking code."""
         if re.fullmatch("(?=.*[A-Z])[0-9A-Z]{4}(-[0-9A-Z]{4}){2}", self.cleaned_data["code"].upper()):
             raise forms.ValidationError(
                 _(

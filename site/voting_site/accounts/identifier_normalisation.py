@@ -36,7 +36,7 @@ def normal_number(typed: str) -> str:
 
 
 def begins_with_department(typed: str) -> bool:
-    """Tell whether a text reads as a department joined to a professional number, as «7545678».
+    """Tell whether a text looks like a French département's number followed by a doctor's number, as «7545678».
 
     Such a text is not stored without its department: it may as well be a longer number that was mistyped.
     """
@@ -58,12 +58,15 @@ def plain_number(typed: str) -> str:
 
 
 def number_field(number: str) -> str:
-    """Return the account field for a normalised number: "rpps" or "professional_number"; "" if it is empty."""
+    """Return which account field stores a voter's normalised number: "rpps" or "professional_number".
+
+    A number of 11 characters is an RPPS number (French register of health professionals). An empty one gives "".
+    """
     return number and ("rpps" if len(number) == 11 else "professional_number")
 
 
 def normal_identifier(typed: str) -> str:
-    """Return an identifier in capitals, without spaces and hyphens."""
+    """Return a voter's typed sign-in identifier in capitals, without spaces and hyphens."""
     return re.sub(r"[\s-]", "", _strip_invisible(typed)).upper()
 
 

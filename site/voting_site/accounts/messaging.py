@@ -41,13 +41,15 @@ class Delivery(NamedTuple):
 
 
 def to_console(phone: str, text: str) -> None:
-    """Print a text message instead of sending it: the `SEND_TEXT` function of demonstrations."""
+    """Print an SMS on standard output instead of sending it; demonstrations use this as the `SEND_TEXT` setting."""
     sys.stdout.write(f"Text message to {phone}: {text}\n")
     sys.stdout.flush()
 
 
 def send_code(account: Account, code: SignInCode, digits: str, limit_key: str) -> None:
-    """Send a sign-in code by SMS, or else by email, and record on `code` a fallback or a failure.
+    """Send a one-time sign-in code in the background by SMS, or by email if SMS is unavailable or fails.
+
+    A fallback to email, or a failure to send at all, is recorded on `code`.
 
     Args:
         code: The stored code.
@@ -80,7 +82,7 @@ def send_notice(account: Account, subject: str, text: str, *, phone_first: bool 
 
 
 def send_identifier(account: Account, limit_key: str = "") -> Future[bool]:
-    """Email a voter their identifier and notify their phone; without an email address, send it by SMS.
+    """Email a voter their sign-in identifier and tell them so by SMS; with no email address, send it by SMS.
 
     Returns:
         A future that tells whether the identifier was sent.
@@ -96,7 +98,7 @@ def send_identifier(account: Account, limit_key: str = "") -> Future[bool]:
 
 
 def send_mail(mail: EmailMessage, limit_key: str = "") -> Future[bool]:
-    """Send an email in the background; if that fails, refund the attempt counted under `limit_key`."""
+    """Send an email in the background; if that fails, it does not count against the rate limit `limit_key`."""
     return _notice_pool.submit(_send, [Delivery(_mails, mail.send)], limit_key, [])
 
 
@@ -106,7 +108,10 @@ def mail_now(mail: EmailMessage) -> bool:
 
 
 def _send(deliveries: list[Delivery], limit_key: str, follow_up: list[Delivery]) -> bool:
-    """Deliver a message and then its follow-up, or refund the rate limit if it fails. Return whether it was sent."""
+    """Send a message by the first delivery method that works, then its follow-up message; return whether it was sent.
+
+    A message that could not be sent does not count against the rate limit `limit_key`.
+    """
     if _first_that_works(deliveries):
         _first_that_works(follow_up)
         return True
@@ -148,7 +153,10 @@ def _is_unresponsive(delivery: Delivery) -> bool:
 
 
 def _first_that_works(deliveries: Iterable[Delivery]) -> Delivery | None:
-    """Try each delivery, unresponsive services last, and return the first that succeeds. Logs no recipient."""
+    """Try each way of sending a message, and return the first that succeeds, or None if all fail.
+
+    Services that timed out recently are tried last. No recipient is logged.
+    """
     for delivery in sorted(deliveries, key=_is_unresponsive):
         try:
             delivery.service.call(delivery.send, *delivery.args)

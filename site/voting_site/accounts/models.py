@@ -34,23 +34,26 @@ class Account(models.Model):
 
 
 def accounts_with(number: str) -> QuerySet[Account]:
-    """Return the accounts that have this normalised professional or RPPS number."""
+    """Return the voter accounts that have this normalised professional, staff or RPPS (health register) number."""
     return Account.objects.filter(**{number_field(number): number}).select_related("user")
 
 
 def read_number(typed: str) -> str:
-    """Normalise a typed number: as a staff or membership number if NUMBER_NAME is set, otherwise as a doctor's."""
+    """Normalise the number that a voter signs in with: a staff or membership number, or a doctor's number.
+
+    It is read as a doctor's professional number unless the setting NUMBER_NAME is set.
+    """
     return plain_number(typed) if settings.NUMBER_NAME else normal_number(typed)
 
 
 def known_kinds() -> list[str]:
-    """Return which number fields at least one account has filled in; both if none has."""
+    """Return which of the fields "rpps" and "professional_number" any voter account uses; both if neither is used."""
     kinds = ["rpps", "professional_number"]
     return [kind for kind in kinds if Account.objects.filter(**{f"{kind}__gt": ""}).exists()] or kinds
 
 
 def sign_out_everywhere(user: AbstractBaseUser) -> None:
-    """End all sessions of a voter, and delete the pending codes and passkeys that an intruder could return with."""
+    """End all sessions of a voter, and delete their sign-in codes and passkeys so that an intruder cannot return."""
     user.set_unusable_password()  # a new one each time; sessions hold a digest of it
     user.save(update_fields=["password"])
     SignInCode.objects.filter(account__user=user).delete()
@@ -82,7 +85,7 @@ class SignInCode(models.Model):
     """
 
     class DeliveryStatus(models.TextChoices):
-        """How delivery departed from the plan: emailed instead of texted, or not sent at all."""
+        """What went wrong in sending a sign-in code: it was emailed because SMS failed, or it was not sent at all."""
 
         MAILED = "mailed"
         NOT_SENT = "not sent"

@@ -56,23 +56,23 @@ class IdentityNotConfirmed(Exception):
 
 
 class WrongAudience(IdentityNotConfirmed):
-    """The ID token was issued for another client."""
+    """The OpenID ID token was issued for another client than this site."""
 
 
 class WrongAssuranceLevel(IdentityNotConfirmed):
-    """The ID token's `acr` is not one of the levels in OPENID_ACR."""
+    """The OpenID ID token's authentication level (`acr`) is not one that the setting OPENID_ACR accepts."""
 
 
 class MissingClaim(IdentityNotConfirmed):
-    """The provider did not return the claim named by OPENID_CLAIM for this user."""
+    """The OpenID provider did not return the claim that identifies the user's account (the setting OPENID_CLAIM)."""
 
 
 class MissingAuthTime(IdentityNotConfirmed):
-    """The ID token has no `auth_time`."""
+    """The OpenID ID token does not say when the user authenticated: it has no `auth_time` claim."""
 
 
 class StaleAuthentication(IdentityNotConfirmed):
-    """The provider reused an earlier session instead of authenticating the user afresh."""
+    """The OpenID provider reused an earlier session instead of authenticating the user afresh."""
 
 
 @require_http_methods(["GET", "POST"])
@@ -100,7 +100,7 @@ def begin(request: HttpRequest) -> HttpResponse:
 
 @require_GET
 def callback(request: HttpRequest) -> HttpResponse:
-    """Handle the provider's redirect: verify the ID token, then ask for the voter's professional number."""
+    """Handle the redirect back from the OpenID provider: verify the ID token, then ask for the professional number."""
     auth_request = request.session.pop(f"openid {request.GET.get('state')}", None)
     if auth_request is None or "code" not in request.GET:
         return redirect(FAILED_URL)
@@ -141,7 +141,10 @@ def _authorization_request(callback_url: str) -> dict[str, Any]:
 
 
 def _subject(claims: dict[str, Any], token: dict[str, Any]) -> str:
-    """Check the assurance level and return the claim that identifies the account, from the token or UserInfo."""
+    """Return the OpenID claim that identifies the voter's account, after checking the authentication level.
+
+    The claim comes from the ID token, or else from the provider's UserInfo endpoint.
+    """
     if settings.OPENID_ACR and claims.get("acr") not in settings.OPENID_ACR.split():
         raise WrongAssuranceLevel
     user_claims = claims if settings.OPENID_CLAIM in claims else oauth.provider.userinfo(token=token)
@@ -151,7 +154,10 @@ def _subject(claims: dict[str, Any], token: dict[str, Any]) -> str:
 
 
 def _exchange_code(code: str, auth_request: dict[str, Any]) -> tuple[str, str]:
-    """Exchange an authorization code; return the user's subject and the provider's sign-out URL, if it has one."""
+    """Exchange an OpenID authorization code for a verified ID token; return the user's id and the sign-out URL.
+
+    The id is the claim named by the setting OPENID_CLAIM. The URL is the provider's, and empty if it has none.
+    """
     provider = oauth.provider
     token = provider.fetch_access_token(
         auth_request["back"], code=code, code_verifier=auth_request["code_verifier"]

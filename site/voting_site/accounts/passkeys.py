@@ -54,7 +54,7 @@ def _issue_challenge(request: HttpRequest, purpose: str, options: Any, state: An
 
 
 def _pop_challenge(request: HttpRequest, purpose: str) -> Any:
-    """Remove and return the session's challenge state; raise ValueError if it is missing or expired."""
+    """Remove and return the WebAuthn challenge state in the session; raise ValueError if it is missing or expired."""
     challenge = request.session.pop(purpose, None)
     if challenge is None or challenge["until"] < time.time():
         raise ValueError(purpose)
@@ -122,13 +122,13 @@ def remove(request: HttpRequest) -> HttpResponse:
 
 @require_POST
 def request_options(request: HttpRequest) -> HttpResponse:
-    """Return a WebAuthn challenge for signing in. It names no account, so it reveals none."""
+    """Return a WebAuthn challenge for signing in with a passkey. It names no account, so it reveals none."""
     return _issue_challenge(request, "passkey", *_server().authenticate_begin(user_verification=VERIFIED))
 
 
 @require_POST
 def sign_in(request: HttpRequest) -> HttpResponse:
-    """Verify a passkey's signature, then ask for the professional number."""
+    """Sign-in view: verify a passkey's signature, then ask the voter for their professional number."""
     server = _server()
     try:
         state = _pop_challenge(request, "passkey")

@@ -37,11 +37,11 @@ class ExternalService:
 
     @property
     def is_unresponsive(self) -> bool:
-        """Whether a call timed out within the cooldown period."""
+        """Whether a call to the external service timed out within the last `COOLDOWN_SECONDS`."""
         return time.monotonic() < self._last_timeout + COOLDOWN_SECONDS
 
     def call(self, function: Callable[..., Result], *args: object) -> Result:
-        """Run a function in its own thread and return its result, or raise its exception.
+        """Run a function that calls the external service in its own thread; return its result or raise its exception.
 
         Raises:
             TimeoutError: The call timed out, or too many are slow already. It may still take effect later.
@@ -72,7 +72,10 @@ class ExternalService:
 
     @contextmanager
     def _slot(self) -> Iterator[None]:
-        """Hold one of the concurrency slots while a call is awaited; a call that timed out holds none."""
+        """Count a call towards the limit on concurrent calls during the `with` block, first waiting for room.
+
+        Raise TimeoutError if the service is too slow to take another call. A call that timed out no longer counts.
+        """
         with self._condition:
             if self._timeouts >= MAX_TIMEOUTS and (self.is_unresponsive or self._start_times):
                 raise TimeoutError

@@ -27,7 +27,7 @@ MAX_ATTENDANCE_LOOKUPS = 30
 
 
 def within_limit(key: str, limit: int, *, count: int = 1) -> bool:
-    """Add `count` attempts to a key's counter, and tell whether it is still at most `limit` this hour.
+    """Count `count` more attempts under a rate-limit key, and tell whether this hour's total is at most `limit`.
 
     Only an HMAC of the key is stored, and only until the hour ends.
     """
@@ -41,7 +41,7 @@ def within_limit(key: str, limit: int, *, count: int = 1) -> bool:
 
 
 def refund_attempt(key: str) -> None:
-    """Decrement this key's rate-limit counter."""
+    """Take one attempt off this hour's counter for a rate-limit key, so that it does not count against the limit."""
     RateLimitCounter.objects.filter(**_counter_lookup(key), count__gt=0).update(count=F("count") - 1)
 
 

@@ -25,7 +25,7 @@ class SessionStore(DatabaseSessions):
 
     @classmethod
     def clear_expired(cls) -> None:
-        """Delete expired sessions, codes and counters, and truncate SQLite's write-ahead log."""
+        """Delete expired sessions, sign-in codes and rate-limit counters, and truncate SQLite's write-ahead log."""
         super().clear_expired()
         SignInCode.objects.filter(made__lt=timezone.now() - CODE_LIFETIME).delete()
         RateLimitCounter.objects.filter(hour__lt=this_hour()).delete()
@@ -37,7 +37,7 @@ class SessionStore(DatabaseSessions):
 
 @asynccontextmanager
 async def periodic_cleanup() -> AsyncIterator[None]:
-    """Run a background task that deletes expired sessions, codes and counters while the context is open."""
+    """Regularly delete expired sessions, sign-in codes and rate-limit counters while this context is open."""
     task = asyncio.create_task(_cleanup_loop())
     yield
     task.cancel()

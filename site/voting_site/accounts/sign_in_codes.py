@@ -26,7 +26,10 @@ SHORT_DIGITS, LONG_DIGITS = 8, 16
 
 
 def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tuple[SignInCode, str]:
-    """Create a code for this browser; return it with the digits to send, which are empty if a long code is reused."""
+    """Create a one-time sign-in code for this browser; return the stored code and the digits to send to the voter.
+
+    The digits are empty if a long code that was sent recently is reused, since nothing need be sent then.
+    """
     code = SignInCode(account=account, browser=_browser_id(request), long=long)
     sent = SignInCode.objects.filter(account=account, long=True, made__gt=code.made - CODE_LIFETIME * 2 / 3)
     last = (
@@ -43,13 +46,15 @@ def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tu
 
 
 def valid_codes(request: HttpRequest) -> QuerySet[SignInCode]:
-    """Return the unexpired codes that this browser requested and may still try, the newest last."""
+    """Return the unexpired sign-in codes that this browser requested and that have attempts left, the newest last."""
     alive = SignInCode.objects.filter(made__gt=timezone.now() - CODE_LIFETIME, trials__lte=MAX_ATTEMPTS)
     return alive.filter(browser=_browser_id(request)).order_by("pk")
 
 
 def use_code(request: HttpRequest, typed: str) -> SignInCode | None:
-    """Consume and return the code that matches `typed`, or None. Every attempt counts, concurrent ones too.
+    """Use up and return this browser's one-time sign-in code that matches `typed`; return None if none does.
+
+    Every attempt counts towards the limit, concurrent ones too.
 
     The same browser may submit it again for a minute, after a lost response or a double click. Once it has received
     the response its CSRF token has changed, so it cannot.
@@ -66,7 +71,7 @@ def use_code(request: HttpRequest, typed: str) -> SignInCode | None:
 
 
 def _browser_id(request: HttpRequest) -> str:
-    """Identify the browser by its CSRF token."""
+    """Return an id for the requesting browser: a keyed hash of its CSRF cookie."""
     return _digest(request.COOKIES.get(settings.CSRF_COOKIE_NAME, ""))
 
 

@@ -50,7 +50,7 @@ SIGNED_OUT_URLS = {
 
 @require_http_methods(["GET", "POST"])
 def sign_in(request: HttpRequest) -> HttpResponse:
-    """Ask for identifier and professional number; send a code if both are one voter's."""
+    """Ask for a voter's identifier and professional number; if both match one account, send it a sign-in code."""
     form = SignInForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
         sign_out_previous_user(request)
@@ -68,7 +68,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
 
 @require_http_methods(["GET", "POST"])
 def enter_code(request: HttpRequest) -> HttpResponse:
-    """Ask for the one-time code and sign the voter in; the page says if the last code could not be sent."""
+    """Ask for the one-time sign-in code and sign the voter in; the page says if the last code could not be sent."""
     last = valid_codes(request).last()
     form = CodeForm(request.POST or None, long=bool(last and last.long))
     if request.method == "GET" and last is None:
@@ -141,7 +141,7 @@ def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = F
 
 
 def sign_out_previous_user(request: HttpRequest) -> None:
-    """Sign out the browser's current user before a new sign-in, keeping the provider's sign-out URL."""
+    """Sign out the browser's current user before a new sign-in, keeping the OpenID provider's sign-out URL."""
     logout_url = request.session.get(LOGOUT_URL_KEY)
     if request.user.is_authenticated:
         logout(request)
@@ -151,7 +151,7 @@ def sign_out_previous_user(request: HttpRequest) -> None:
 
 @require_http_methods(["GET", "POST"])
 def recover(request: HttpRequest) -> HttpResponse:
-    """Ask for a professional number and resend the identifier to that voter's known address."""
+    """Recover a lost sign-in identifier: ask for the professional number, and resend it to the address on file."""
     form = NumberForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
         address = f"recoveries from {request.META.get('REMOTE_ADDR')}"
@@ -169,7 +169,10 @@ def recover(request: HttpRequest) -> HttpResponse:
 @require_POST
 @with_ballot_summary
 def sign_out(request: HttpRequest) -> HttpResponse:
-    """Sign out. A same-origin request needs no CSRF token, which a sign-in in another window may have changed."""
+    """Sign the user out, requiring a CSRF token only if the request does not come from the site's own origin.
+
+    A sign-in in another window may have changed the token.
+    """
     same_origin = request.headers.get("Origin") == f"{request.scheme}://{request.get_host()}"
     return (_sign_out if same_origin else csrf_protect(_sign_out))(request)
 
@@ -196,7 +199,7 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
 
 @require_GET
 def signed_out(request: HttpRequest) -> HttpResponse:
-    """Show the page after signing out: which ballots are recorded, and what to do next."""
+    """Show the page that follows signing out: which of the voter's ballots are recorded, and what to do next."""
     return redirect("home") if request.user.is_authenticated else render(request, "accounts/signed-out.html")
 
 

@@ -54,7 +54,10 @@ def as_click_errors() -> Iterator[None]:
 
 
 def _reach_postgresql() -> None:
-    """Connect once without the pool, which would wait a minute and then hide the reason for a refusal."""
+    """Test the connection to PostgreSQL, if the site uses it, by connecting once without the connection pool.
+
+    The pool would wait a minute and then hide the reason for a refusal.
+    """
     from django.db import connection
 
     if connection.vendor == "postgresql":
@@ -73,7 +76,10 @@ def manage(folder: Path, command: str, *args: object, **options: object) -> None
 
 
 def show_version(context: click.Context, _: click.Parameter, requested: bool) -> None:
-    """Print the digests that the page «Check the software» shows."""
+    """Handle `--version`: print the release and the SHA-256 digests of the library and the site, then exit.
+
+    These are the digests that the page «Check the software» shows.
+    """
     if requested:
         from evote.software import software
         from voting_site.asset_digests import grouped_hex, site_digest

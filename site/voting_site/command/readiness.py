@@ -22,7 +22,10 @@ TEST_MESSAGE = "This is a test message from your voting site."
 
 
 def report(email: str = "", phone: str = "") -> bool:
-    """Print what the site lacks, sending a test message to `email` and `phone` if given. Return True if it is ready."""
+    """Print what the site still lacks for a real election, and return True if it lacks nothing.
+
+    A test message is sent to `email` and to `phone`, if they are given.
+    """
     missing = [
         *_election_problems(),
         *_account_problems(),

@@ -45,7 +45,7 @@ class SetupOptions:
 
 
 def verify_sealed(election: Path) -> None:
-    """Refuse a folder that is not a sealed election."""
+    """Raise ClickException unless the folder holds an election that is sealed, that is, frozen before voting."""
     if not (election / "private").is_dir():
         raise click.ClickException(f"{election} is not an election folder. Make one with: evote new")
     if not RecordFolder(election / "record").has(paths.SEAL):
@@ -111,7 +111,10 @@ def _site_files(folder: Path, options: SetupOptions) -> dict[str, bytes]:
 
 
 def _owner_name() -> str:
-    """Return who owns the new files. `su` can leave another name in the environment, and a container none at all."""
+    """Return the name of the operating-system user who runs this process, or the numeric user id if it has no name.
+
+    The environment is not used: `su` can leave another name there, and a container none at all.
+    """
     try:
         return pwd.getpwuid(os.geteuid()).pw_name
     except KeyError:

@@ -75,7 +75,7 @@ def make_election(
     crowd: VotingPlan = NO_SYNTHETIC_VOTERS,
     draft: Draft | None = None,
 ) -> None:
-    """Create and seal a one-hour election in mode TEST, and open it unless `opens_in` is positive.
+    """Create a one-hour test election, ready for voting, and open the vote unless `opens_in` is positive.
 
     Args:
         folder: The election folder to create.
@@ -107,7 +107,10 @@ def make_election(
 
 
 def make_from_draft(folder: Path, draft: Draft, crowd: VotingPlan) -> None:
-    """Create the demonstration from a draft that is due to open; the four named voters may vote in every contest."""
+    """Create the demo election from an election draft whose opening time has come, and write its table of voters.
+
+    The four named demo voters may vote in every contest.
+    """
     contests = ";".join(contest.id for contest in draft.contests)
     rows = [row | {"contests": contests} for row in csv.DictReader(io.StringIO(VOTERS))]
     voters = "\n".join([HEADER, *(",".join(row.values()) for row in rows), ""])
@@ -130,7 +133,7 @@ def make_demo(folder: Path, template: str | None) -> None:
 
 
 def run(folder: Path | None, *, counting: bool, template: str | None = None) -> None:
-    """Serve the demonstration in a folder, by default a temporary one; or count its vote."""
+    """Serve the demo election in a folder (by default a temporary one), or count its vote if `counting` is true."""
     folder = (folder or Path(tempfile.mkdtemp(prefix="evote-site-"))).absolute()
     try:
         if counting:
@@ -157,7 +160,10 @@ def count(folder: Path) -> None:
 
 
 def configure(folder: Path) -> None:
-    """Set the demonstration's settings in the environment. Only health professionals get an OpenID provider."""
+    """Set the environment variables that configure the demo site.
+
+    Only a demo election of health professionals gets an OpenID provider.
+    """
     template = (folder / TEMPLATE).read_text(encoding="utf-8") if (folder / TEMPLATE).exists() else ""
     defaults = {
         "ORGANISER": "Démonstration du logiciel evote",

@@ -40,7 +40,7 @@ def _pdf_string(text: str) -> bytes:
 
 
 def bind_professions(folder: Path, draft: Draft) -> None:
-    """Attach a generated statement to every list, pair and candidate of a draft."""
+    """Attach a generated campaign statement (PDF) to every candidate list, pair and candidate of an election draft."""
     with tempfile.TemporaryDirectory() as temporary:
         for name, question in (item for contest in draft.contests for item in contest.by_name.items()):
             for candidate_option in (option for option in question.options if option.candidates):

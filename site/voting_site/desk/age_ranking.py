@@ -18,7 +18,10 @@ from voting_site.desk.form_validation import FaultsByLine, FormError, translated
 
 
 class CandidateAge(NamedTuple):
-    """A candidate as typed into the form field `field_id`; `age` is a date of birth or a rank."""
+    """A candidate's name and age as typed into the form field `field_id`, for breaking ties by age.
+
+    `age` is a date of birth, or a rank from 1 for the oldest.
+    """
 
     field_id: str
     name: str
@@ -26,12 +29,15 @@ class CandidateAge(NamedTuple):
 
 
 def is_age(text: str) -> bool:
-    """Tell whether a text is a rank or a possible date of birth."""
+    """Tell whether a text can give a candidate's age: a rank in order of age, or a possible date of birth."""
     return bool(whole_number(text) or parse_birth_date(text) or parse_birth_date(text, month_first=True))
 
 
 def age_ranks(old: Question, everybody: Sequence[CandidateAge]) -> list[int]:
-    """Rank the candidates who have a valid age, from 1 for the oldest; the caller reports the others."""
+    """Return the candidates' ranks by age, from 1 for the oldest, for breaking ties.
+
+    Candidates without a valid age are left out; the caller reports them.
+    """
     people = dict(enumerate((candidate for candidate in everybody if is_age(candidate.age)), 1))
     saved = {candidate.name: candidate.age_rank for option in old.options for candidate in option.candidates}
     ranks = {line: whole_number(candidate.age) or 0 for line, candidate in people.items()}
@@ -52,7 +58,10 @@ def age_ranks(old: Question, everybody: Sequence[CandidateAge]) -> list[int]:
 
 
 def _date_among_ranks(new: CandidateAge, saved: Mapping[str, int]) -> FormError:
-    """Return the error for a date of birth typed among saved ranks, with which it cannot be compared."""
+    """Return the form error for a candidate given a date of birth when the others have only saved ranks by age.
+
+    A date cannot be compared with a rank.
+    """
     words = _(
         "The other dates of birth were not kept, only the order of age: 1 is the oldest. Replace the date of "
         "%(name)s by the number of the next younger candidate, or by %(last)s if nobody is younger; the others are "
@@ -62,7 +71,7 @@ def _date_among_ranks(new: CandidateAge, saved: Mapping[str, int]) -> FormError:
 
 
 def _ranked_afresh(old: Question, people: Mapping[int, CandidateAge], others: int) -> list[int]:
-    """Rank candidates from their typed ages alone; raise a FormError for each age that cannot be ranked."""
+    """Rank candidates by age from the typed values, ignoring saved ranks; raise a FormError for unrankable ages."""
     faults = FaultsByLine("{reason}", "", "")
     by_age = old.replace(result=old.result.replace(tie_rule=[OLDEST]))
     with suppress(ParameterError):  # they are named below

@@ -26,12 +26,15 @@ def save_pdf(folder: Path, data: bytes, field_id: str) -> str:
 
 
 def is_stored(folder: Path, name: str) -> bool:
-    """Tell whether the election's folder holds an attachment of this name."""
+    """Tell whether the election's folder holds an attached file (candidate statement or motion text) of this name."""
     return is_file(ElectionFolder(folder).professions / Path(name).name)
 
 
 def attachment_entry(folder: Path, name: str, old: Iterable[Profession | None]) -> Profession | None:
-    """Return the manifest entry (name and digest) of a stored attachment, or None. One in `old` is reused as it is."""
+    """Return the file name and digest by which the manifest refers to an attached PDF; None if it is not stored.
+
+    If `old` already has an entry with this file name, that entry is returned as it is.
+    """
     if known := next((attachment for attachment in old if attachment and attachment.file == name), None):
         return known
     if not name or not is_stored(folder, name):

@@ -37,7 +37,7 @@ _FINAL_DATE: Final = re.compile(r"(.*?\S)[ ,]+([0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-
 
 @dataclass
 class OptionForm:
-    """The form fields of a list or a lone candidate.
+    """The fields of one candidate list or individual candidate in the form for editing ballots.
 
     Attributes:
         was: The option's id in the draft; empty if it is new.
@@ -56,7 +56,9 @@ class OptionForm:
 
 @dataclass
 class QuestionForm:
-    """The form fields of a question. `was` is its id in the draft; `lines` holds names or answers, one per line.
+    """The fields of one question in the form for editing ballots.
+
+    `was` is its id in the election draft; `lines` holds candidates' names or answers, one per line.
 
     Attributes:
         tie: The last step of the tie rule; `tie_first` names the steps before it, which the page only shows.
@@ -90,18 +92,20 @@ class QuestionForm:
 
     @property
     def has_people(self) -> bool:
-        """Whether the question elects people."""
+        """Whether the ballot question is a choice of candidates or candidate lists, as opposed to answers or grades."""
         return self.kind in ("lists", "names")
 
     @property
     def first_in_a_tie(self) -> str:
-        """The tie-breaking steps that apply before `tie`, in words."""
+        """A description of the tie-breaking criteria that apply before the last one (the form field `tie`)."""
         return ties_in_words(self.tie_first.split())
 
 
 @dataclass
 class BallotForm:
-    """The form fields of a contest. `was` is its id in the draft; it inherits other settings from the contest `like`.
+    """The fields of one contest in the form for editing ballots.
+
+    `was` is its id in the election draft. Settings that the form does not show come from the contest `like`.
 
     `role` is `FULL` or `SUBSTITUTES` in a works council, and otherwise empty.
     """
@@ -116,7 +120,7 @@ class BallotForm:
 
 
 def assign_keys(ballots: list[BallotForm]) -> list[BallotForm]:
-    """Give every ballot, question and option the key that prefixes its field names, such as `b0-1-2`."""
+    """Give every contest, question and option of the editing form the prefix of its field names, such as `b0-1-2`."""
     for b, ballot in enumerate(ballots):
         ballot.key = f"b{b}"
         for q, question_form in enumerate(ballot.parts):
@@ -127,13 +131,13 @@ def assign_keys(ballots: list[BallotForm]) -> list[BallotForm]:
 
 
 def attachable_parts(ballots: list[BallotForm]) -> list[QuestionForm | OptionForm]:
-    """Return the questions and options of the form, to each of which a file can be attached."""
+    """Return all questions and options of the ballot-editing form: the items to which a PDF can be attached."""
     questions = [question_form for ballot in ballots for question_form in ballot.parts]
     return [*questions, *(entry for question_form in questions for entry in question_form.parts)]
 
 
 def question_kind(question: Question) -> Kind:
-    """Return the kind of a question, which decides its form fields: lists, names, answers or grades."""
+    """Return what a ballot question offers, which decides its editing fields: lists, names, answers or grades."""
     rule = question.result
     if isinstance(rule, SeatsRule | MostVotesRule):
         return "lists" if isinstance(rule, SeatsRule) else "names"
@@ -145,7 +149,7 @@ def _candidate_lines(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[s
 
 
 def final_abstention(question: Question) -> Option | None:
-    """Return a question's last answer if it is the one that the abstention checkbox adds, otherwise None."""
+    """Return a question's last answer if it is the "Abstention" that the editing form's checkbox adds, else None."""
     last = (option for option in question.options[-1:] if option.id in abstention_options(question))
     return next((option for option in last if option.name == "Abstention"), None)  # in both languages
 
@@ -164,7 +168,7 @@ def _option_form(option: Option, *, is_list: bool, ages: bool) -> OptionForm:
 
 
 def from_question(question: Question) -> QuestionForm:
-    """Return the form fields for a question of the draft."""
+    """Return the fields of the ballot-editing form filled in from one question of the election draft."""
     rule, kind, ages = question.result, question_kind(question), OLDEST in question.tie_rule
     abstention = final_abstention(question)
     options = [
@@ -200,7 +204,7 @@ def from_question(question: Question) -> QuestionForm:
 
 
 def from_draft(draft: Draft) -> list[BallotForm]:
-    """Return the ballot form filled in from a draft."""
+    """Return the form for editing ballots, filled in from an election draft."""
     return [
         _ballot_form(draft, contest, list(map(from_question, contest.questions)))
         for contest in draft.contests
@@ -217,7 +221,10 @@ def _ballot_form(draft: Draft, contest: AnyContest, questions: list[QuestionForm
 
 
 def emptied(question_form: QuestionForm) -> QuestionForm:
-    """Return a question's form with the same rules but no title or candidates, only the default answers."""
+    """Return a copy of a question's editing form that keeps its counting rules but has no title or candidates.
+
+    Its answers or grades are reset to the default ones.
+    """
     lines = {"answers": _("Yes\nNo"), "grades": _("Very good\nGood\nFair\nPoor")}.get(question_form.kind, "")
     lists = [OptionForm(), OptionForm()] if question_form.kind == "lists" else []
     tie = (
@@ -228,7 +235,7 @@ def emptied(question_form: QuestionForm) -> QuestionForm:
 
 
 def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:
-    """Return the ballot form for a new election: the template's rules without its sample names."""
+    """Return the ballot-editing form for a new election: the election template's rules, without its sample names."""
     titles = template.contests or (draft.event,)
     return [
         replace(
@@ -246,7 +253,7 @@ def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:
 
 
 def from_form(form: Mapping[str, Any]) -> list[BallotForm]:
-    """Parse the ballot form from submitted POST data."""
+    """Parse the form for editing ballots from submitted POST data."""
 
     def read(kinds: tuple[Any, ...], prefix: str) -> list[Any]:
         kind, *inner = kinds
@@ -264,7 +271,10 @@ def from_form(form: Mapping[str, Any]) -> list[BallotForm]:
 
 
 def rearrange(ballots: list[BallotForm], command: str) -> str:
-    """Apply an editing button such as «add b0-1» or «remove b0-1-2»; return the key of the part to focus."""
+    """Apply a button of the ballot-editing form, which adds, copies or removes a contest, question, list or file.
+
+    `command` is such as «add b0-1» or «remove b0-1-2». Return the field-name prefix of the item to focus.
+    """
     action, _space, key = command.partition(" ")
     for ballot in ballots:
         if action == "copy" and key == ballot.key:
@@ -300,7 +310,10 @@ def rearrange(ballots: list[BallotForm], command: str) -> str:
 
 
 def _copies(ballot: BallotForm) -> list[BallotForm]:
-    """Return an empty ballot with the same rules; for a works council, the two of another college."""
+    """Return the form of a new contest with the same rules as this one but no candidates, in a list.
+
+    For a works council there are two: full members and substitutes, for another electoral college.
+    """
     kinds = ((FULL, _("Full members")), (SUBSTITUTES, _("Substitutes"))) if ballot.role else (("", ""),)
     college = "" if ballot.role else ballot.college
     return [
@@ -312,7 +325,10 @@ def _copies(ballot: BallotForm) -> list[BallotForm]:
 
 
 def candidates_in(line: str) -> list[tuple[str, str]]:
-    """Parse a typed line into pairs of name and age. Cells pasted from a spreadsheet may split a name."""
+    """Parse a typed line of candidates into pairs of name and age (a date of birth, a rank by age, or empty).
+
+    A name that is split over several cells pasted from a spreadsheet is joined again.
+    """
     found = []
     for person in line.split(" + "):
         cells = [clean_line(cell) for cell in re.split("[;\t]", person) if cell.strip()]

@@ -46,7 +46,10 @@ _MAX_PARAGRAPHS, _MAX_PARAGRAPH_LENGTH = 100, 1000
 def with_ballots(
     folder: Path, draft: Draft, ballots: Sequence[BallotForm], names: SpecialNames | None = None
 ) -> Draft:
-    """Return the draft with the contests of the ballot form; raise a FormError that lists every invalid field."""
+    """Return the election draft with its contests replaced by those of the submitted ballot-editing form.
+
+    Raise a FormError that lists every invalid field.
+    """
     known = {contest.id: contest for contest in draft.contests}
     if any(ballot.like not in known or not ballot.parts for ballot in ballots):
         raise _changed_elsewhere()
@@ -73,7 +76,10 @@ def _changed_elsewhere() -> FormError:
 
 
 def _as_new_contest(contest: AnyContest, name: str) -> AnyContest:
-    """Return a copy of a contest under a new id, without its drawn order, sections or pairing."""
+    """Return a copy of a contest under a new id, for adding to the election draft.
+
+    The copy loses the order of options drawn by lot, the voter sections and the link to a full members' contest.
+    """
     for question in contest.questions:
         contest = contest.with_question(question.replace(drawing=()))
     return contest.replace(id=name, sections=[{"id": "all", "name": contest.college}], substitutes_of=None)
@@ -82,7 +88,7 @@ def _as_new_contest(contest: AnyContest, name: str) -> AnyContest:
 def _link_substitutes(
     old: Draft, ballots: Sequence[BallotForm], contests: Sequence[AnyContest]
 ) -> list[AnyContest]:
-    """Return the contests, with each contest for substitutes linked to the full members' contest of its college."""
+    """Return the contests, linking each that elects substitutes to the one electing their college's full members."""
     rows, ids = list(zip(ballots, contests, strict=True)), {contest.id for contest in contests}
     free = {contest.id: plain_words(contest.college) for ballot, contest in rows if ballot.role == FULL}
     found = []
@@ -116,13 +122,13 @@ def _default_question(question_form: QuestionForm) -> Question:
 
 @dataclass(frozen=True)
 class _ContestParser:
-    """Builds validated contests from the ballot form."""
+    """Builds validated contests from the form in which the organiser edits the ballots."""
 
     folder: Path
     names: SpecialNames
 
     def contest(self, old: AnyContest, ballot: BallotForm) -> AnyContest:
-        """Return the contest `old` updated from its part of the form."""
+        """Return the contest `old` updated with the values submitted for it in the ballot-editing form."""
         before = {question.id: question for question in old.questions}
         olds = [
             before.get(question_form.was) or _default_question(question_form)
@@ -162,7 +168,10 @@ class _ContestParser:
     def _title_and_question(
         self, contest: AnyContest, ballot: BallotForm, old: Question, question_form: QuestionForm
     ) -> list[object]:
-        """Parse a question's form; return its title (empty if it takes the ballot's) and the question."""
+        """Parse one question of the ballot-editing form; return its title and the validated question.
+
+        The title is empty if the question takes the title of its contest.
+        """
         if question_form.nobody and len(ballot.parts) > 1:
             words = _(
                 "Seats without candidates need a ballot of their own. Remove the other questions from this one."
@@ -229,7 +238,7 @@ def _seat_rules(old: Question, question_form: QuestionForm) -> dict[str, object]
 
 
 def _max_ticks(question_form: QuestionForm) -> int:
-    """Return how many names may be ticked, or 0 for as many as there are seats."""
+    """Return how many candidates a voter may tick according to the form, or 0 for as many as there are seats."""
     names = len(list(filter(str.strip, question_form.lines.splitlines())))
     return (
         parse_number(question_form.most, f"{question_form.key}-most", names)
@@ -258,7 +267,10 @@ def _counting_rules(old: Question, question_form: QuestionForm) -> dict[str, obj
 
 
 def _with_abstention(question: Question, question_form: QuestionForm) -> Question:
-    """Return the question with its abstention answers declared: the checkbox's, and those recognised by name."""
+    """Return the question with its counting rule listing which answers count as abstentions.
+
+    These are the answer that the form's abstention checkbox adds, and any that are recognised by their name.
+    """
     rule = question.result
     if not isinstance(rule, AnswerRule):
         return question

@@ -48,7 +48,10 @@ class SpecialNames:
 
 @dataclass(frozen=True)
 class ParsedOption:
-    """An option parsed from the form, with the field that errors point to. `list_fields` holds what only lists have."""
+    """A candidate list, candidate or answer parsed from the ballot-editing form.
+
+    `field_id` is the form field that its errors point to. `list_fields` holds the values that only lists have.
+    """
 
     name: str
     people: list[tuple[str, str]]
@@ -58,7 +61,7 @@ class ParsedOption:
 
 
 def _read_options(question_form: QuestionForm, old: Question, names: SpecialNames) -> list[ParsedOption]:
-    """Parse the options of a question; raise a FormError that lists every invalid field."""
+    """Parse a question's candidate lists, candidates or answers; raise a FormError that lists every invalid field."""
     entries = [entry for entry in question_form.parts if entry.name.strip() or entry.people.strip()]
     lines = list(filter(str.strip, question_form.lines.splitlines()))
     if question_form.nobody:
@@ -146,7 +149,7 @@ def _parse_list(question_form: QuestionForm, entry: OptionForm, names: SpecialNa
 def people_of_list(
     question_form: QuestionForm, entry: OptionForm, names: SpecialNames
 ) -> list[tuple[str, str]]:
-    """Parse and validate a list's candidates; return pairs of name and age."""
+    """Parse and validate the candidates typed for one list; return pairs of name and age (birth date or age rank)."""
     people, field_id = _people_in(entry.people), f"{entry.key}-people"
     if not people:
         raise FormError(_("Enter the candidates of this list."), field_id)
@@ -188,7 +191,10 @@ def _verified_people(
 def _verify_person(
     question_form: QuestionForm, name: str, age: str, field_id: str, names: SpecialNames
 ) -> None:
-    """Validate a candidate's name and age. Errors that affect whole lists share a subject, so they show once."""
+    """Validate a candidate's typed name and age; raise a FormError if either is invalid.
+
+    Errors that tend to affect a whole list share a `subject`, so that they are shown only once.
+    """
     parse_text(name, field_id, missing=_("A line has no name."))
     if contains_date(name):
         subject, words = (
@@ -231,7 +237,7 @@ def _parse_unions(entry: OptionForm) -> list[Partner]:
 def make_options(
     folder: Path, old: Question, question_form: QuestionForm, names: SpecialNames
 ) -> list[Option]:
-    """Return a question's options for the draft; options that already existed keep their ids."""
+    """Build a question's options (lists, candidates or answers) from the editing form; existing ones keep their ids."""
     typed, ranked = collect_errors(
         partial(_read_options, question_form, old, names), partial(_ranks, old, question_form)
     )
@@ -254,7 +260,10 @@ def make_options(
 
 
 def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
-    """Return the age ranks of a question's candidates, in the order of the page."""
+    """Return each candidate's rank by age (1 for the oldest), in the order in which the form lists the candidates.
+
+    If ties are not broken by age, edited candidates are simply numbered in that order.
+    """
 
     def people_on(page: QuestionForm) -> object:
         return page.lines, [entry.people for entry in page.parts], page.tie

@@ -41,7 +41,7 @@ def _has_template_ballots(status: ElectionStatus) -> bool:
 
 
 def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
-    """Return the ballot form before any edit: from the template for a new election, otherwise from the draft."""
+    """Return the ballot-editing form before any edit: from the template for a new election, else from its draft."""
     draft = status.desk_election.office.draft
     if _has_template_ballots(status):
         return ballot_form.from_template(draft, TEMPLATES[status.notes.example])
@@ -50,7 +50,10 @@ def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
 
 @setup_step
 def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Edit the ballots: handle uploads, editing buttons and saving. Return whether the draft was saved."""
+    """Handle the page for editing ballots and candidates; return whether the election draft was saved.
+
+    It takes file uploads, the editing buttons and the save button.
+    """
     desk_election, draft, form = status.desk_election, status.desk_election.office.draft, request.POST
     ballots = ballot_form.assign_keys(ballot_form.from_form(form) if form else initial_form(status))
     people = [candidate for option in draft.options for candidate in option.candidates]
@@ -123,7 +126,10 @@ def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.Bal
 def _attach(
     request: HttpRequest, desk_election: DeskElection, part: ballot_form.QuestionForm | ballot_form.OptionForm
 ) -> None:
-    """Store a part's uploaded PDF at once, because browsers clear file inputs when the form is shown again."""
+    """Store the PDF that was uploaded for a question, list or candidate of the ballot-editing form, if any.
+
+    It is stored at once, because browsers clear file inputs when the form is shown again.
+    """
     if file := request.FILES.get(field_id := f"{part.key}-file"):
         part.statement = save_pdf(
             desk_election.folder, read_upload(file, MAX_PROFESSION_BYTES, field_id), field_id
@@ -138,7 +144,7 @@ def _verify_file(
 
 
 def _verify_imported_lists(ballots: list[ballot_form.BallotForm], names: SpecialNames) -> None:
-    """Raise a FormError for imported lists that could not be saved as they are."""
+    """Raise a FormError if candidate lists imported from a spreadsheet are invalid and could not be saved."""
     lists = [
         (question_form, entry)
         for ballot in ballots
@@ -150,7 +156,10 @@ def _verify_imported_lists(ballots: list[ballot_form.BallotForm], names: Special
 
 
 def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
-    """Yield each candidate of a contest with the name of their list, if any. A lone candidate may be a bare option."""
+    """Yield each candidate of a contest with the name of their list, or "" if they stand individually.
+
+    An option that names no candidates is yielded itself, as the candidate.
+    """
     for question in (question for question in contest.questions if question.seats):
         for option in (option for option in question.options if option.id != PLACEHOLDER_OPTION_ID):
             party = option.name if ballot_form.question_kind(question) == "lists" else ""
@@ -158,7 +167,10 @@ def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, st
 
 
 def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
-    """Return each ballot's title with the real candidates whom the new draft would remove from it."""
+    """Return the candidates whom an edit would remove from the election draft, as pairs of contest title and names.
+
+    The sample candidates of a template are ignored.
+    """
     staying = Counter(
         (contest.id, name_key(candidate.name))
         for contest in new.contests
@@ -177,7 +189,7 @@ def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
 
 
 def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
-    """Save the new draft, and import the voters again if the contests that the roll names have changed."""
+    """Save the edited election draft, and import the voters again if a contest's id, title or college has changed."""
     others = [(contest.id, contest.title, contest.college) for contest in old.contests] != [
         (contest.id, contest.title, contest.college) for contest in new.contests
     ]

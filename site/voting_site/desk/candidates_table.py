@@ -20,7 +20,7 @@ from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS, FaultsWith
 
 @dataclass
 class ImportSummary:
-    """What importing a spreadsheet changed in the ballot form.
+    """What importing a spreadsheet of candidates changed in the form for editing ballots.
 
     Attributes:
         names: The candidates in the spreadsheet.
@@ -34,7 +34,10 @@ class ImportSummary:
 
 
 def fill_from_table(ballots: list[BallotForm], table: bytes, invented: Collection[str] = ()) -> ImportSummary:
-    """Add a spreadsheet's candidates to the form, replacing the lists that it names and the `invented` sample names."""
+    """Add a spreadsheet's candidates to the ballot-editing form, and return a summary of the changes.
+
+    They replace the candidate lists of the same name, and the sample candidates named in `invented`.
+    """
     targets = [
         (ballot, question_form)
         for ballot in ballots
@@ -82,7 +85,10 @@ def fill_from_table(ballots: list[BallotForm], table: bytes, invented: Collectio
 
 
 def _target_of(targets: list[tuple[BallotForm, QuestionForm]], cell: str) -> int:
-    """Return the index of the only question whose titles contain all words of a cell; else raise UnknownName."""
+    """Return the index of the ballot question that a cell of the candidates' spreadsheet refers to.
+
+    That is the only question whose titles contain all words of the cell. Raise UnknownName if none or several do.
+    """
     if len(targets) == 1:
         return 0
     words = set(plain_words(cell))

@@ -16,7 +16,10 @@ _LIST_PLACEHOLDERS: Final = frozenset({"order", "lists", "items"})
 
 
 def with_names(content: Any, election: Election) -> Any:
-    """Replace contest and list ids with titles in one or more library messages; return other values unchanged."""
+    """Replace the ids of contests and candidate lists with their titles in a message, or in a list of messages.
+
+    A value that is not a message of the evote library is returned unchanged.
+    """
     if isinstance(content, list | tuple):
         return [with_names(item, election) for item in content]
     phrase = getattr(content, "phrase", content)

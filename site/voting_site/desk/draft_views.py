@@ -83,13 +83,16 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
 
 
 def _organiser(form: Mapping[str, Any]) -> str:
-    """Return the organisation's name, which the minutes print beside the election's."""
+    """Return the name of the organisation that holds the election: as typed on a laptop, as configured on a server.
+
+    The minutes print it beside the election's name.
+    """
     typed = form.get("organiser", "") if settings.DESK_IS_LOCAL else settings.ORGANISER
     return parse_text(typed, "organiser", missing="") if clean_line(typed) else ""
 
 
 def _names(form: Mapping[str, Any]) -> list[str]:
-    """Return the election's name and the organisation's."""
+    """Validate a submitted form and return the name of the election and the name of the organisation that holds it."""
     title = partial(parse_text, form.get("title", ""), "title", missing=_("Give the election a name."))
     return collect_errors(title, partial(_organiser, form))
 
@@ -114,7 +117,7 @@ def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResp
 
 @setup_step
 def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Edit the opening and closing times and the time zone. Return whether they were saved."""
+    """Handle the page for editing the vote's opening time, closing time and time zone; return whether it saved them."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
     typed = timetable_form.to_fields(draft)
     if "hours" in status.notes.to_do and status.notes.example:
@@ -139,7 +142,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
 
 @setup_step
 def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Upload and correct the spreadsheet of voters. Return whether this step is finished."""
+    """Handle the page for uploading and correcting the voters' spreadsheet; return whether this setup step is done."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
     table = voter_import.pending_table(desk_election)
     try:
@@ -212,7 +215,10 @@ def _roll_context(desk_election: DeskElection) -> dict[str, Any]:
 
 @setup_step
 def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Edit who holds the key shares and how many are needed. Return whether the policy was saved."""
+    """Handle the page for editing who holds shares of the decryption key, and how many are needed to decrypt.
+
+    Return whether this key policy was saved.
+    """
     office = status.desk_election.office
     policy = office.draft.policy
     if request.POST:

@@ -35,7 +35,7 @@ _MAX_JSON_BYTES: Final = 256 << 20
 
 @dataclass(frozen=True)
 class DeskNotes:
-    """The desk's metadata about an election, stored beside its manifest in `notes.json`.
+    """The metadata that the admin app (the desk) keeps about an election, in `notes.json` in the election's folder.
 
     Attributes:
         id: Identifies the election across transfers between desks.
@@ -59,7 +59,7 @@ class DeskNotes:
 
 
 def read_json(path: Path) -> Any:
-    """Parse one of the desk's JSON files; return None if it does not exist."""
+    """Parse a JSON file; return None if it does not exist, and raise WrongFile if it is damaged."""
     try:
         return json.loads(read_bounded(path, _MAX_JSON_BYTES)) if is_file(path) else None
     except (ValueError, RecursionError):
@@ -67,20 +67,20 @@ def read_json(path: Path) -> Any:
 
 
 def write_json(path: Path, content: object) -> None:
-    """Write one of the desk's JSON files atomically, readable only by its owner."""
+    """Write a JSON file atomically, readable only by its owner."""
     make_folder(path.parent, mode=0o700)
     write_durably(path, json.dumps(content).encode(), mode=0o600)
 
 
 @dataclass(frozen=True)
 class DeskElection:
-    """An election folder that the desk manages, or a trustee's copy of one."""
+    """An election's folder as the admin app (the desk) manages it: the organiser's original, or a trustee's copy."""
 
     folder: Path
 
     @property
     def name(self) -> str:
-        """The election's name in the desk's URLs."""
+        """The name that identifies the election in the admin app's URLs."""
         if self.folder.parent == settings.DESK and self.folder.name == slug(self.folder.name, 100):
             return self.folder.name
         return "_" + hashlib.sha256(bytes(self.folder)).hexdigest()[:12]
@@ -91,22 +91,22 @@ class DeskElection:
         return self.page("election")
 
     def page(self, name: str, *more: str) -> str:
-        """Return the URL of one of the election's pages, by the name of its route."""
+        """Return the URL of one of the election's admin pages, given the name of its route."""
         return reverse(f"desk:{name}", args=(self.name, *more))
 
     @property
     def is_copy(self) -> bool:
-        """Whether the folder is a trustee's copy, without the office's private files."""
+        """Whether the folder is a trustee's copy of the election, which lacks the organiser's private files."""
         return not ElectionFolder(self.folder).is_office
 
     @property
     def is_sealed(self) -> bool:
-        """Whether the election has been sealed."""
+        """Whether the election has been sealed: its definition, voter roll and keys are frozen for voting."""
         return ElectionFolder(self.folder).is_sealed
 
     @property
     def was_opened(self) -> bool:
-        """Whether the vote has begun, so that the draft no longer counts."""
+        """Whether voting has begun, after which the editable election draft is no longer used."""
         return ElectionFolder(self.folder).record.has(paths.OPEN)
 
     @property
@@ -116,28 +116,31 @@ class DeskElection:
 
     @property
     def has_votes_in_progress(self) -> bool:
-        """Whether some voters have a ballot open, which prevents a closing in the grace period."""
+        """Whether any voter has started a ballot without casting it, which prevents closing during the grace period."""
         return Office(self.folder).connected_voters() > 0
 
     @property
     def election(self) -> Election:
-        """The draft, or the manifest once the vote has begun."""
+        """The election's definition: its editable draft, or its frozen manifest once voting has begun."""
         if self.was_opened or not is_file(self.folder / DRAFT_FILE):
             return ElectionFolder(self.folder).election().manifest
         return Office(self.folder).draft
 
     @property
     def office(self) -> Office:
-        """The election's `Office`. The bureau must sign its acts, except in a rehearsal."""
+        """The `Office` object through which the election is administered.
+
+        Except in a rehearsal, the bureau must sign each official act, such as the opening and the closing.
+        """
         return Office(self.folder, signed=not self.notes.rehearsal, workers=None)
 
     def desk_path(self, name: str) -> Path:
-        """Return the path of one of the desk's private files inside this election's folder."""
+        """Return the path of a private file that the admin app (the desk) keeps inside this election's folder."""
         return ElectionFolder(self.folder).private / "desk" / name
 
     @property
     def notes(self) -> DeskNotes:
-        """The desk's metadata about the election; the defaults if it was created on the command line."""
+        """The admin app's metadata about the election; default values if it was created on the command line."""
         found, defaults = read_json(self.desk_path("notes.json")), DeskNotes()
         found = found if isinstance(found, dict) else {}
         names = (notes_field.name for notes_field in fields(DeskNotes))
@@ -146,26 +149,26 @@ class DeskElection:
         )
 
     def update_notes(self, **changes: Any) -> None:
-        """Change some fields of the desk's metadata about the election."""
+        """Change and save some fields of the admin app's metadata about the election."""
         write_json(self.desk_path("notes.json"), asdict(replace(self.notes, **changes)))
 
     def mark_step(self, step: str, *, done: bool) -> None:
-        """Record whether a setup step is finished."""
+        """Record whether a step of the election's setup, such as entering the ballots or the voters, is finished."""
         left = {*self.notes.to_do, step} - ({step} if done else set())
         self.update_notes(to_do=[step for step in STEPS if step in left])
 
     def secret(self, purpose: str) -> bytes:
-        """Derive 32 secret bytes from the service's key, so that nothing more need be stored."""
+        """Derive 32 secret bytes for a purpose from the election service's private key, so they need not be stored."""
         return Office(self.folder).derive_secret(f"evote-site/desk/{purpose}")
 
     @property
     def rehearsal(self) -> DeskElection:
-        """The election's rehearsal, whose folder may not exist."""
+        """The election's rehearsal (a test copy for practice), whose folder may not exist."""
         return DeskElection(self.folder.with_name(f"{self.folder.name}-rehearsal"))
 
     @property
     def rehearsed(self) -> DeskElection:
-        """The election of which this is the rehearsal."""
+        """The original election of which this one is a rehearsal (a test copy for practice)."""
         return DeskElection(self.folder.with_name(self.folder.name.removesuffix("-rehearsal")))
 
     @property
@@ -191,13 +194,13 @@ def claim_unique_name(name: str, taken: set[str]) -> str:
 
 
 def desk_file(name: str) -> Path:
-    """Return the path of one of the desk's own files that belongs to no election."""
+    """Return the path of a working file of the admin app (the desk) that belongs to no particular election."""
     folder: Path = settings.DESK / ".desk"
     return folder / name
 
 
 def online() -> dict[str, str]:
-    """Return the `folder`, `number_name` and `zone` of the election that this server's site shows, if any."""
+    """Return the `folder`, `number_name` and `zone` of the election that is online on this server; {} if none is."""
     return read_json(settings.DESK / ONLINE_FILE) or {}
 
 
@@ -214,7 +217,7 @@ def _is_readable_election(desk_election: DeskElection) -> bool:
 
 
 def list_elections() -> list[DeskElection]:
-    """Return the elections in the desk's folder, then the trustees' copies on USB drives."""
+    """Return the elections in the admin app's folder, followed by trustees' copies of elections on USB drives."""
     if (whole := DeskElection(settings.DESK)).exists:
         return [whole]
     copies = (copy for drive in mounted_drives() for copy in _elections_in(drive.folder) if copy.is_copy)
@@ -222,7 +225,7 @@ def list_elections() -> list[DeskElection]:
 
 
 def find_election(name: str) -> DeskElection:
-    """Return the desk's election with this URL name, or raise Http404."""
+    """Return the election that has this name in the admin app's URLs, or raise Http404."""
     for desk_election in list_elections():
         if desk_election.name == name:
             return desk_election
@@ -239,7 +242,10 @@ def free_folder(title: str) -> Path:
 
 
 def create(draft: Draft, **notes: Any) -> DeskElection:
-    """Create a new election's folder. The notes come first, so that a template never looks like a finished draft."""
+    """Create the folder of a new election from its draft.
+
+    `notes` (the admin app's metadata) are written first, so that a template never looks like a finished draft.
+    """
     desk_election = DeskElection(free_folder(draft.event))
     make_folder(ElectionFolder(desk_election.folder).private, mode=0o700)
     desk_election.update_notes(id=secrets.token_hex(16), **notes)

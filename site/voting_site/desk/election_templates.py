@@ -29,7 +29,7 @@ VOTERS: Final = "Numéro d’électeur | Voter number"
 
 @dataclass(frozen=True)
 class ElectionTemplate:
-    """A kind of election that the desk offers as a starting point.
+    """A kind of election that an organiser can choose as the starting point of a new one.
 
     Attributes:
         picture: The name of the drawing of its ballot.
@@ -96,18 +96,21 @@ TEMPLATES: Final = {
 
 
 def parameters_for_tests() -> str:
-    """Return the parameter set for test elections and rehearsals; the variable PARAMETERS can choose a smaller one."""
+    """Return the name of the cryptographic parameter set for test elections and rehearsals.
+
+    The environment variable PARAMETERS can choose a smaller one than the default.
+    """
     return os.environ.get("PARAMETERS", DEFAULT_PARAMETERS)
 
 
 def new_origin(title: str) -> str:
-    """Return a unique origin (name) for a new election's public log."""
+    """Return a unique name for a new election's public ballot log (its "origin"): host, title and a random suffix."""
     host = "evote.local" if settings.DESK_IS_LOCAL else settings.HOST.partition(":")[0]
     return f"{host}/{slug(title) or 'election'}-{secrets.token_hex(3)}"
 
 
 def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:
-    """Return a valid draft from a template; the setup steps then replace its sample contents."""
+    """Return a valid election draft made from a template, with sample contents that the organiser then replaces."""
     template = example.template(int(time.time()))
     return template.replace(
         languages=sorted(template.languages, key=lambda code: code != language()),  # first that of the titles
@@ -120,7 +123,7 @@ def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:
 
 
 def titles_of(election: Election) -> dict[str, str]:
-    """Return each contest's title by its id; with its college, if another has that title."""
+    """Map each contest's id to its title, adding its electoral college where two contests have the same title."""
     times = Counter(contest.title for contest in election.contests)
     return {
         contest.id: contest.title + f" ({contest.college})" * (times[contest.title] > 1)
@@ -129,5 +132,5 @@ def titles_of(election: Election) -> dict[str, str]:
 
 
 def as_real(draft: Draft) -> Draft:
-    """Return the draft in mode REAL, replacing toy parameters with the default ones."""
+    """Turn a test election's draft into a real one, replacing insecure toy cryptographic parameters by the default."""
     return draft.replace(mode="REAL", parameters=DEFAULT_PARAMETERS if draft.sizes.toy else draft.parameters)

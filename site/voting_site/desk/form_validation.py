@@ -20,7 +20,7 @@ _MAX_TEXT_LENGTH: Final = 200
 
 
 class FormError(Exception):
-    """A validation error with a translated one-sentence message.
+    """A validation error in a submitted form, with a translated one-sentence message.
 
     Attributes:
         field_id: The HTML id of the field that it concerns, if any.
@@ -34,7 +34,7 @@ class FormError(Exception):
 
     @staticmethod
     def combine(form_errors: Sequence[FormError]) -> FormError:
-        """Merge several errors into the first, whose `all` then lists one for each field and subject."""
+        """Merge several form errors into the first and return it; its `all` lists one error per field and subject."""
         by_field: dict[tuple[str, str], FormError] = {}
         for error in (error for form_error in form_errors for error in form_error.all):
             by_field.setdefault((error.field_id or str(error), error.subject), error)
@@ -56,7 +56,7 @@ def collect_errors(*parsers: Callable[[], Any]) -> list[Any]:
 
 
 def translated(text: object) -> str:
-    """Return a library phrase, an exception or a site text as a string in the reader's language."""
+    """Return a translatable message or an exception as a string in the reader's language; `str()` of anything else."""
     return translate(language(), text) if isinstance(text, Phrase | Exception) else str(text)
 
 
@@ -81,7 +81,7 @@ def parse_text(typed: str, field_id: str, *, missing: str) -> str:
 
 
 def parse_number(typed: str, field_id: str, most: int, label: str = "") -> int:
-    """Parse an integer from 1 to `most`, or raise a FormError."""
+    """Parse a form field as an integer from 1 to `most`; raise a FormError if it is not one."""
     text = typed.strip()
     if not (text.isascii() and text.isdecimal() and len(text) < 6 and 1 <= int(text) <= most):
         raise FormError(
@@ -103,11 +103,11 @@ def read_upload(file: UploadedFile[bytes] | None, most: int, field_id: str = "")
 
 @dataclass(slots=True)
 class FaultsByLine(Faults):
-    """Collects the first fault of every line of a table, where the library's `Faults` reports only ten."""
+    """Collects the first error of every line of an imported table; the base class `Faults` reports only ten errors."""
 
     lines: dict[int, BadLine] = field(default_factory=dict)
 
     def add(self, line: int, fault: BadLine) -> None:
-        """Record a bad line."""
+        """Record the error found in a line of the imported table."""
         self.lines.setdefault(line, fault)
         Faults.add(self, line, fault)

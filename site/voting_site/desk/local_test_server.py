@@ -17,7 +17,7 @@ from voting_site.desk.local_test_site import READY
 
 
 def _serve(descriptor: int) -> None:
-    """Load the election's accounts and serve the site on an inherited listening socket."""
+    """Load a test election's voter accounts and serve the voting site on an inherited listening socket."""
     # Standard input closes when the desk ends, however it ends.
     threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0)), daemon=True).start()
     django.setup()

@@ -35,7 +35,7 @@ READY: Final = "ready\n"
 
 
 class LocalSite:
-    """A voting site that runs in a subprocess of the desk.
+    """A voting site for a test election, running on this machine as a subprocess of the admin app (the desk).
 
     Attributes:
         messages: Recipient and text of the messages that it would have sent, the latest first; secret.
@@ -71,11 +71,14 @@ class LocalSite:
 
     @property
     def is_running(self) -> bool:
-        """Whether the site's process is still running."""
+        """Whether the process of the local test voting site is still running."""
         return self._process.poll() is None
 
     def stop(self) -> None:
-        """Kill the site's process. A cast under way is completed or undone when the ballot box is next used."""
+        """Kill the process of the local test voting site.
+
+        A ballot that was being cast is completed or undone when the ballot box is next used.
+        """
         self._process.kill()
         self._process.wait()
 
@@ -84,19 +87,19 @@ _sites: dict[DeskElection, LocalSite] = {}
 
 
 def site_of(desk_election: DeskElection) -> LocalSite | None:
-    """Return the running local site of an election, or None."""
+    """Return the local test voting site that is running for an election, or None if there is none."""
     found = _sites.get(desk_election)
     return found if found and found.is_running else None
 
 
 def start(desk_election: DeskElection) -> None:
-    """Start a local site for an election, stopping any other first."""
+    """Start a local test voting site for an election, first stopping any that is running."""
     stop()
     _sites[desk_election] = LocalSite(desk_election)
 
 
 def stop(desk_election: DeskElection | None = None) -> None:
-    """Stop the local site; if an election is given, only if the site serves that one."""
+    """Stop the local test voting site; if an election is given, only if the site serves that election."""
     for served in [running for running in _sites if desk_election in (None, running)]:
         _sites.pop(served).stop()
 
@@ -120,16 +123,22 @@ def _environment(desk_election: DeskElection, host: str, folder: Path) -> dict[s
 
 
 def to_desk(recipient: str, text: str) -> None:
-    """The local site's `SEND_TEXT` function: pass a message to the desk on standard output."""
+    """Instead of sending a test site's message to a voter, print it as JSON for the parent admin app to display.
+
+    This is the local test site's `SEND_TEXT` function.
+    """
     sys.stdout.write(json.dumps([recipient, text]) + "\n")
     sys.stdout.flush()
 
 
 class MailToDesk(BaseEmailBackend):
-    """An email backend that shows emails on the desk, without their signature, instead of sending them."""
+    """An email backend for test elections that shows emails in the admin app (the desk) instead of sending them.
+
+    Their signature is left out.
+    """
 
     def send_messages(self, email_messages: Sequence[EmailMessage]) -> int:
-        """Pass each email's recipients and text to the desk."""
+        """Pass each email's recipients and text to the admin app for display instead of sending it."""
         for mail in email_messages:
             to_desk(", ".join(mail.to), str(mail.body).partition("\n\n-- ")[0])
         return len(email_messages)

@@ -33,13 +33,19 @@ _MAX_DENOMINATOR: Final = 1000
 
 
 def to_fields(threshold: Threshold | None) -> tuple[str, str]:
-    """Return a threshold's two form values: the selected common fraction, and the typed one if it is not common."""
+    """Return the two form values that show a majority or quorum: the selected fraction, and the freely typed one.
+
+    The typed one is empty if the fraction is one of the common choices; otherwise the selected one is "0/1".
+    """
     text = f"{threshold.numerator}/{threshold.denominator}" if threshold else "0/1"
     return (text, "") if text in COMMON_FRACTIONS else ("0/1", text)
 
 
 def parse(chosen: str, typed: str, field_id: str) -> Threshold:
-    """Parse the typed fraction or percentage, or else the selected one; raise a FormError if it is invalid."""
+    """Parse a majority or quorum from a form: the typed fraction or percentage if any, otherwise the selected one.
+
+    Raise a FormError if it is invalid.
+    """
     text, numerator, denominator = "".join(typed.split()) or chosen, 0, 0
     if found := re.fullmatch(r"([0-9]{1,4})/([0-9]{1,4})", text):
         numerator, denominator = int(found[1]), int(found[2])

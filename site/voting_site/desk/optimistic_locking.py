@@ -37,7 +37,10 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
 
 
 class StaleFormError(FormError):
-    """The form was opened before a newer save. The page that reports this carries the new revision."""
+    """A submitted form is out of date: another tab or person saved the same data after it was opened.
+
+    The page that reports this carries the new revision.
+    """
 
     def __init__(self, page: str) -> None:
         super().__init__(
@@ -60,12 +63,15 @@ def digest_of(value: object) -> str:
 def revision(
     request: HttpRequest, desk_election: DeskElection, page: str, form_error: FormError | None = None
 ) -> str:
-    """Return the revision to put in a page's form. A form that shows submitted values keeps its original one."""
+    """Return the digest of the saved data that a form shows, by which a concurrent edit is detected on submission.
+
+    A form that is shown again with submitted values keeps its original digest.
+    """
     is_fresh = isinstance(form_error, StaleFormError) or page in ("electors", "review")
     return ("" if is_fresh else request.POST.get("revision")) or digest_of(_PAGE_STATE[page](desk_election))
 
 
 def verify_current(request: HttpRequest, desk_election: DeskElection, page: str) -> None:
-    """Raise StaleFormError if the state that the submitted form showed has changed since."""
+    """Raise StaleFormError if the saved data has changed since the submitted form was opened."""
     if request.POST.get("revision") not in (None, digest_of(_PAGE_STATE[page](desk_election))):
         raise StaleFormError(page)

@@ -29,7 +29,10 @@ _WEEK: Final = 7 * 86_400
 
 
 def rehearse(wizard: WizardThread) -> DeskElection:
-    """Replace an election's rehearsal with a new one, whose vote is open."""
+    """Create an election's rehearsal (a test copy for practice), open its vote and return it.
+
+    It replaces any earlier rehearsal of that election.
+    """
     real, rehearsal = wizard.desk_election, DeskElection(desk_file("rehearsing") / wizard.desk_election.name)
     if rehearsal.folder.exists():
         remove_tree(rehearsal.folder)
@@ -60,7 +63,10 @@ def rehearse(wizard: WizardThread) -> DeskElection:
 
 
 def _rehearsal_draft(draft: Draft) -> Draft:
-    """Return a test draft with the same contests and bureau, open for a week and counted however few vote."""
+    """Return a test copy of an election draft for a rehearsal, with the same contests and trustees.
+
+    It is open for a week, and is counted however few people vote.
+    """
     for name, question in draft.questions.items():
         draft = draft.with_question(name, question.replace(drawing=()))
     now = int(time.time())
@@ -89,7 +95,7 @@ def _sample_voters(draft: Draft) -> voter_table.VoterTable:
 
 
 def count_rehearsal(wizard: WizardThread) -> None:
-    """Close a rehearsal and count it, drawing lots for any tie."""
+    """Close the vote of a rehearsal (a practice election) and count it, settling any tie at random."""
     office = wizard.desk_election.office
     with wizard.working(_("Closing the vote and counting")) as progress:
         if office.agenda().step in ("vote", "close_vote"):

@@ -45,7 +45,10 @@ _MIN_PERCENTAGE: Final = 10
 
 @setup_step
 def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Show the whole draft for review before the bureau meets. Return whether the organiser confirmed it."""
+    """Show the whole election draft for a final review; return whether the organiser confirmed it.
+
+    This comes before the bureau meets to create the key.
+    """
     desk_election, draft = status.desk_election, status.desk_election.office.draft
     left = [step_name for step_name in status.notes.to_do if step_name != "review"]
     weights = {} if left else weights_of(desk_election)
@@ -93,7 +96,10 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
 def _save_small_count_choice(
     desk_election: DeskElection, draft: Draft, answer: str, weights: dict[str, Counter[int]]
 ) -> None:
-    """Save whether results with very few ballots are published; refuse to withhold them if the roll is too small."""
+    """Save the organiser's choice to publish or withhold results that have too few ballots to keep votes secret.
+
+    Withholding is refused if a contest has too few electors, or too few who share a voting weight.
+    """
     contests = [
         contest.replace(accept_small=answer == "publish") if answer in ("publish", "withhold") else contest
         for contest in draft.contests
@@ -119,7 +125,7 @@ def _save_small_count_choice(
 
 
 def _by_title(draft: Draft) -> dict[str, Question]:
-    """Return the questions keyed by a unique display title, since the library's messages print the key."""
+    """Return an election draft's questions keyed by a unique display title, so that error messages show that title."""
     titles, found = titles_of(draft), dict[str, Question]()
     for contest in draft.contests:
         for question in contest.questions:
@@ -198,7 +204,7 @@ def _motion_warnings(title: str, question: Question) -> Iterator[str]:
 
 
 def _double_candidates(draft: Draft) -> dict[str, str]:
-    """Return the candidates who stand both as full member and as substitute, by the substitutes' contest id."""
+    """Map each contest for substitutes to the names of its candidates who also stand for a seat as full member."""
     return {
         substitutes: ", ".join(candidates_in_both(draft.contest(full), draft.contest(substitutes)))
         for substitutes, full in draft.pairs.items()

@@ -16,7 +16,7 @@ from voting_site.desk.election_folders import DeskElection, free_folder, list_el
 
 
 def vacant_seats(desk_election: DeskElection) -> int:
-    """Return how many seats a counted first round left vacant."""
+    """Return how many seats a counted first round left vacant; 0 for a rehearsal or a second round."""
     record = ElectionFolder(desk_election.folder).record
     public = record.election()
     if desk_election.notes.rehearsal or desk_election.is_second_round:
@@ -26,7 +26,7 @@ def vacant_seats(desk_election: DeskElection) -> int:
 
 
 def _with_origin(origin: str) -> DeskElection | None:
-    """Return the desk's latest copy of the election with this log origin, or None."""
+    """Return the latest local copy of the election whose public log has this unique name (origin), or None."""
     found = []
     for desk_election in list_elections():
         with suppress(EvoteError, OSError):  # the list of elections names an unreadable one
@@ -36,13 +36,13 @@ def _with_origin(origin: str) -> DeskElection | None:
 
 
 def second_round_of(first: DeskElection) -> DeskElection | None:
-    """Return an election's second round, if the desk has it."""
+    """Return an election's second round, or None if the admin app has none for it."""
     found = _with_origin(first.election.origin + SECOND_ROUND_SUFFIX)
     return found if found and found.is_second_round else None
 
 
 def create(first: DeskElection) -> DeskElection:
-    """Make the second round of a counted election; its candidates and hours are still to be checked."""
+    """Create the second round of a counted election; the organiser must still check its candidates and voting hours."""
     second = DeskElection(free_folder(f"{first.election.event[:30]} 2"))
     Office(first.folder).second_round(second.folder)
     second.update_notes(to_do=["ballots", "hours", "review"])
@@ -51,7 +51,10 @@ def create(first: DeskElection) -> DeskElection:
 
 
 def complete_if_needed(desk_election: DeskElection) -> None:
-    """Add the desk's data to a second round that was created on the command line, or whose creation was interrupted."""
+    """Copy the voters' contact details and the admin app's metadata to a second round that still lacks them.
+
+    That is one that was created on the command line, or whose creation was interrupted.
+    """
     if desk_election.is_copy or desk_election.notes.id or desk_election.notes.rehearsal:
         return
     origin = desk_election.election.origin.removesuffix(SECOND_ROUND_SUFFIX)

@@ -46,7 +46,10 @@ _MAIL_BATCH_SECONDS: Final = 10
 @require_POST
 @election_view
 def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> HttpResponse:
-    """Run the action of a button on the election's page: "put-online" or "hand-over"."""
+    """Handle a button of an election's admin page: put the election online, or hand it over to the bureau's laptop.
+
+    `action` is "put-online" or "hand-over".
+    """
     desk_election = status.desk_election
     make_folder(desk_file(""), mode=0o700)
     with hold_lock(desk_file("doing.lock")):
@@ -92,7 +95,7 @@ def _put_online(status: ElectionStatus) -> None:
 
 
 def _blocking_elections(coming: DeskElection) -> Iterator[DeskElection]:
-    """Yield the served real elections that are not counted yet and so must stay online, except `coming` itself."""
+    """Yield the real elections that are online and not counted yet, which prevent putting `coming` online instead."""
     folders = [settings.DESK / online()["folder"]] if online() else settings.ELECTIONS
     for served in map(DeskElection, folders):
         same = served == coming or (served.notes.id and served.notes.id == coming.notes.id)
@@ -101,7 +104,10 @@ def _blocking_elections(coming: DeskElection) -> Iterator[DeskElection]:
 
 
 def _stop_voting(status: ElectionStatus) -> None:
-    """Propose the closing, after which the box takes no ballot; the bureau signs it."""
+    """If the vote is open, stop the ballot box from accepting ballots by starting to close it.
+
+    The bureau signs the closing later.
+    """
     if status.agenda.phase in (Phase.OPEN, Phase.GRACE):
         try:
             replace(status.desk_election.office, signed=True).close_vote()
@@ -113,7 +119,7 @@ def _stop_voting(status: ElectionStatus) -> None:
 @require_GET
 @election_view
 def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Download the voters' secret identifiers as CSV, for printed letters."""
+    """Download the voters' secret sign-in identifiers as CSV, for printing letters to them."""
     rows = [
         (voter, account["last_name"], account["first_name"], account["identifier"])
         for voter, account in voter_import.accounts_of(status.desk_election).items()
@@ -125,7 +131,7 @@ def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 @require_http_methods(["GET", "POST"])
 @election_view
 def invite(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Email every voter their identifier once, in batches. An interrupted run resumes where it stopped."""
+    """Email every voter their sign-in identifier once, in batches. An interrupted run resumes where it stopped."""
     desk_election = status.desk_election
     table = voter_import.imported_table(desk_election)
     if table is None or not status.is_online:
@@ -163,7 +169,10 @@ def invite(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 
 
 def _invitation(status: ElectionStatus, account: dict[str, str], number: str) -> EmailMessage:
-    """Build a voter's invitation email. `number` is given only if the desk assigned it, so the voter cannot know it."""
+    """Build the email that invites a voter to vote and gives their sign-in identifier.
+
+    `number`, their voter number, is given only if the admin app assigned it, since they cannot know it otherwise.
+    """
     name = in_language(settings.NUMBER_NAME) or _("RPPS or Ordre number")
     lines = [
         status.election.event,

@@ -32,13 +32,15 @@ get_or_post = require_http_methods(["GET", "POST"])
 
 
 def verify_no_session(desk_election: DeskElection) -> None:
-    """Raise a FormError if a guided session is working on the election."""
+    """Raise a FormError if a guided session, such as the key ceremony or the count, is running for the election."""
     if running_wizard(desk_election):
         raise FormError(_("A session is under way. Pause it before you change the election."))
 
 
 def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], bool]) -> View:
-    """Turn a function that fills a context and returns whether it saved into the view of a setup step.
+    """Decorator that makes a Django view for one page of an election's setup, such as its ballots or its voters.
+
+    The decorated function fills the template context and returns whether it saved.
 
     After a save the view redirects to the next unfinished step; otherwise it renders the page with any error.
     """

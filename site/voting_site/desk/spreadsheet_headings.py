@@ -31,7 +31,7 @@ CANDIDATE_HEADINGS: Final = {
 
 
 def with_headings(fault: BadLine, headings: Mapping[str, object]) -> BadLine:
-    """Return a bad-line error with its column names replaced by these headings."""
+    """Return a spreadsheet line's error with internal column names replaced by the headings that the user sees."""
     if type(fault) is not BadLine:
         return fault
     phrase = fault.phrase
@@ -47,10 +47,10 @@ def with_headings(fault: BadLine, headings: Mapping[str, object]) -> BadLine:
 
 @dataclass(slots=True)
 class FaultsWithHeadings(Faults):
-    """Collects the bad lines of a table, naming columns by the template's headings."""
+    """Collects the errors in an imported spreadsheet's lines, naming columns by the headings that the user sees."""
 
     headings: Mapping[str, object] = field(default_factory=dict)
 
     def add(self, line: int, fault: BadLine) -> None:
-        """Record a bad line."""
+        """Record the error found in a spreadsheet line, naming its columns by the headings that the user sees."""
         Faults.add(self, line, with_headings(fault, self.headings))

@@ -36,7 +36,10 @@ STAGES: Final = (
 
 @dataclass(frozen=True)
 class NextStep:
-    """The next step's description and button, which either opens a `page` or posts an `action`."""
+    """What the organiser or the bureau must do next in an election: a description and, optionally, a button.
+
+    The button either opens a `page` or posts an `action`.
+    """
 
     text: str
     button: str = ""
@@ -46,23 +49,23 @@ class NextStep:
 
 @dataclass(frozen=True)
 class ElectionStatus:
-    """The view model of an election on the desk: its stage, permitted actions and next step."""
+    """The view model of an election in the admin app (the desk): its stage, permitted actions and next step."""
 
     desk_election: DeskElection
 
     @cached_property
     def notes(self) -> DeskNotes:
-        """The desk's metadata about the election."""
+        """The admin app's metadata about the election, such as its time zone and unfinished setup steps."""
         return self.desk_election.notes
 
     @cached_property
     def election(self) -> Election:
-        """The election's draft, or its manifest once the vote has opened."""
+        """The election's definition: its editable draft, or its frozen manifest once voting has begun."""
         return self.desk_election.election
 
     @cached_property
     def agenda(self) -> Agenda:
-        """The library's list of the election's finished and pending steps."""
+        """The election's progress: its phase, and which steps (key creation, sealing and so on) are done or pending."""
         return self.desk_election.office.agenda()
 
     @cached_property
@@ -75,7 +78,7 @@ class ElectionStatus:
 
     @property
     def is_test(self) -> bool:
-        """Whether the election is in mode TEST."""
+        """Whether this is a test election (mode TEST) rather than a real one."""
         return self.election.mode == "TEST"
 
     @property
@@ -85,20 +88,23 @@ class ElectionStatus:
 
     @property
     def may_change(self) -> bool:
-        """Whether the election's draft may still be edited on this desk."""
+        """Whether the election's draft may still be edited in this installation of the admin app."""
         frozen = self.notes.away or self.notes.rehearsal or self.is_online
         return not (self.desk_election.is_copy or self.desk_election.was_opened or frozen)
 
     @property
     def may_undo_transfer(self) -> bool:
-        """Whether a transfer may be undone. Never once real votes may exist elsewhere, as they would go uncounted."""
+        """Whether handing the election over to another machine may be undone, so that work continues on this one.
+
+        Never once real votes may exist elsewhere, as they would go uncounted.
+        """
         return (
             settings.DESK_IS_LOCAL and self.notes.away and (self.is_test or not self.desk_election.was_opened)
         )
 
     @property
     def may_be_deleted(self) -> bool:
-        """Whether the election may be deleted: it is only a draft, and no key has been created."""
+        """Whether the election may be deleted: it is only a draft, and its encryption key has not been created."""
         return (
             self.may_change
             and self.stage < 2
@@ -116,7 +122,7 @@ class ElectionStatus:
 
     @cached_property
     def stage(self) -> int:
-        """The index of the election's current stage in `STAGES`."""
+        """The index in `STAGES` of the election's current stage, from preparation to the finished count."""
         if self.notes.to_do and not self.desk_election.was_opened:
             return 0
         if self.agenda.phase == Phase.SEALED:
@@ -125,7 +131,7 @@ class ElectionStatus:
 
     @property
     def stages(self) -> list[tuple[str, object]]:
-        """The names of all stages, each with its CSS class: "done", "now" or ""."""
+        """Pairs of CSS class ("done", "now" or "") and name for all stages of the election, for its progress bar."""
         return [
             ("done" if index < self.stage else "now" * (index == self.stage), stage)
             for index, stage in enumerate(STAGES)
@@ -152,7 +158,10 @@ class ElectionStatus:
 
     @cached_property
     def is_in_grace(self) -> bool:
-        """Whether a real vote cannot be closed yet, because voters may still finish (ACT-3)."""
+        """Whether a real election is in the grace period after closing time, with voters still finishing ballots.
+
+        The vote cannot be closed until they have finished or the period has ended (ACT-3).
+        """
         if self.is_test or self.agenda.phase != Phase.GRACE or time.time() >= self._timetable.grace_ends:
             return False
         return self.desk_election.has_votes_in_progress
@@ -174,12 +183,12 @@ class ElectionStatus:
 
     @property
     def is_due(self) -> bool:
-        """Whether the vote may be opened now."""
+        """Whether voting may be opened now: the opening time has come, or this is a test election."""
         return self.is_test or time.time() >= self.election.timetable.opens
 
     @cached_property
     def next(self) -> NextStep:
-        """The next step for the organiser or the bureau."""
+        """What the organiser or the bureau must do next in this election, with the button for it."""
         if running_wizard(self.desk_election):
             return NextStep(_("A session is under way."), _("Return to the session"), page="session")
         if self.desk_election.is_copy:

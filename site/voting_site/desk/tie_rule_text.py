@@ -18,5 +18,5 @@ _STEPS: Final = {
 
 
 def ties_in_words(steps: Iterable[str]) -> str:
-    """Say where a seat goes by each step of a tie rule, in their order."""
+    """Describe in words who gets a tied seat under each criterion of a tie-breaking rule, in order."""
     return f", {_('then')} ".join(str(_STEPS[step]) for step in steps if step in _STEPS)

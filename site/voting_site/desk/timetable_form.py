@@ -33,7 +33,7 @@ def zones() -> list[tuple[str, str]]:
 
 
 def to_fields(draft: Draft) -> dict[str, str]:
-    """Return the values of the timetable form for a draft."""
+    """Return an election draft's opening time, closing time and time zone as the values of the timetable form."""
     found = {"zone": display_zone().key}
     for name in ("opens", "closes"):
         moment = datetime.fromtimestamp(getattr(draft.timetable, name), display_zone())
@@ -42,7 +42,7 @@ def to_fields(draft: Draft) -> dict[str, str]:
 
 
 def minutes_after(typed: str, minutes: int) -> str:
-    """Format the time of day some minutes after a typed one; return an empty string if that is not a time."""
+    """Return the formatted time of day that is `minutes` after a typed HH:MM; "" if the text is not a valid time."""
     try:
         hour = datetime.strptime(f"2001-01-01 {typed[:5]}", "%Y-%m-%d %H:%M").replace(tzinfo=display_zone())
     except ValueError:
@@ -51,7 +51,10 @@ def minutes_after(typed: str, minutes: int) -> str:
 
 
 def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
-    """Return the draft with other hours. The grace period keeps its length, and ballots are published daily."""
+    """Return the election draft with the opening and closing times of the submitted form.
+
+    The grace period after the closing keeps its length, and encrypted ballots are published daily.
+    """
     zone, old = zone_by_name(form.get("zone", "")), draft.timetable
     opens, closes = collect_errors(
         *(partial(_parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))

@@ -54,7 +54,10 @@ _BINARY_FIELDS: Final = ("salt", "nonce", "ciphertext")
 
 
 def password_of(desk_election: DeskElection) -> str:
-    """Return the password of an election's transfer files: 100 bits, in groups of four characters."""
+    """Return the password that encrypts the files in which an election is transferred between machines.
+
+    It has 100 bits, in groups of four characters.
+    """
     letters = (
         base64.b32encode(desk_election.secret("parcel")).decode()[:20].translate(str.maketrans("IO", "89"))
     )
@@ -66,7 +69,7 @@ def _normal_password(password: str) -> str:
 
 
 def mark_transferred(desk_election: DeskElection) -> None:
-    """Freeze an election on this desk, so that its transfer file can be downloaded."""
+    """Mark an election as handed over to another machine, which freezes it here and lets it be exported as a file."""
     if is_file(ElectionFolder(desk_election.folder).private / STORES_FILE):
         raise FormError(_("This election is kept in PostgreSQL, so it cannot travel as a file."))
     notes = desk_election.notes
@@ -74,7 +77,10 @@ def mark_transferred(desk_election: DeskElection) -> None:
 
 
 def pack(desk_election: DeskElection) -> Iterator[bytes]:
-    """Yield the bytes of the transfer file of an election that has been frozen by `mark_transferred`."""
+    """Yield the bytes of the encrypted file that carries an election's folder to another machine.
+
+    The election must have been frozen by `mark_transferred`.
+    """
     key, notes = secrets.token_bytes(32), desk_election.notes
     cost = TOY_COST if desk_election.election.sizes.toy else STANDARD_COST
     wrapped_key = encrypt_with_password(key, _normal_password(password_of(desk_election)), MAGIC, cost=cost)
@@ -120,7 +126,10 @@ def _open_snapshot(path: Path) -> Iterator[IO[bytes]]:
 
 
 def receive(file: IO[bytes], password: str) -> DeskElection:
-    """Unpack a transfer file into a new folder, atomically. An election that was here before needs no password."""
+    """Decrypt and unpack an election transferred from another machine into a new folder, atomically; return it.
+
+    An election that was on this machine before needs no password.
+    """
     make_folder(desk_file(""), mode=0o700)
     with try_lock(desk_file("arriving.lock")) as locked:
         if not locked:
@@ -178,7 +187,7 @@ def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], PasswordBox]:
 
 
 def _verify_later(known: list[DeskElection], journey: int) -> None:
-    """Raise a FormError unless the incoming transfer is newer than every copy on this desk."""
+    """Raise a FormError unless an election arriving from another machine is newer than every copy of it held here."""
     latest = max(
         (desk_election.notes for desk_election in known), key=lambda notes: notes.journey, default=None
     )
@@ -223,7 +232,7 @@ def _unpack(file: IO[bytes], key: bytes, header: bytes, folder: Path) -> None:
 
 
 def superseded(found: list[DeskElection]) -> list[DeskElection]:
-    """Return the elections of which this desk has received a newer copy in another folder."""
+    """Return the election folders that are outdated because a newer copy has arrived from another machine."""
     notes = {desk_election: desk_election.notes for desk_election in found}
     latest = {copy.id: copy.journey for copy in sorted(notes.values(), key=lambda copy: copy.journey)}
     return [
@@ -234,7 +243,7 @@ def superseded(found: list[DeskElection]) -> list[DeskElection]:
 
 
 def remove_superseded(desk_election: DeskElection) -> None:
-    """Remove a superseded election's folder, unless work has continued there or it contains share files."""
+    """Remove an outdated copy of an election, unless work has continued in it or it holds trustees' key share files."""
     if desk_election.notes.away and not any(is_file(path) for path in desk_election.folder.rglob("*.share")):
         discard(desk_election.folder)
 

@@ -22,7 +22,7 @@ _OFFICERS: Final = ROLES[:2]
 
 @dataclass
 class BureauForm:
-    """The unvalidated values of the bureau form.
+    """The unvalidated values of the form that names the trustees (key holders) and how many are needed to decrypt.
 
     Attributes:
         people: Pairs of name and role; a substitute follows the person whom they stand in for.
@@ -38,13 +38,16 @@ class BureauForm:
 
 
 def empty_form(example: str) -> BureauForm:
-    """Return the empty bureau form for a template; only list elections have delegates."""
+    """Return the form for naming trustees, with no names yet and the roles that suit an election template.
+
+    Only elections between candidate lists have the role of delegate.
+    """
     other = "delegate" if example in ("works-council", "lists") else "trustee"
     return BureauForm([("", role) for role in (*_OFFICERS, other, other, other)])
 
 
 def from_policy(policy: KeyPolicy) -> BureauForm:
-    """Return the bureau form filled in from a key policy."""
+    """Return the form for naming trustees, filled in from a key policy (who holds key shares, how many must act)."""
     people = [
         (member.name, member.role)
         for group in policy.groups
@@ -55,14 +58,14 @@ def from_policy(policy: KeyPolicy) -> BureauForm:
 
 
 def from_form(form: Mapping[str, Any]) -> BureauForm:
-    """Parse the bureau form from submitted POST data."""
+    """Parse the form that names the trustees and the decryption threshold from submitted POST data."""
     rows = takewhile(lambda row: f"name-{row}" in form, count())
     people = [(form[f"name-{row}"], form.get(f"role-{row}", "")) for row in rows]
     return BureauForm(people, form.get("rule", ""), form.get("needed", ""), "rivals" in form)
 
 
 def is_expressible(policy: KeyPolicy) -> bool:
-    """Tell whether the bureau form can represent a key policy."""
+    """Tell whether a key policy (groups of trustees and thresholds) is simple enough for the web form to represent."""
     first, *others = policy.groups
     officers = first.threshold == 1 and {member.role for member in first.members} <= {
         *_OFFICERS,
@@ -72,7 +75,10 @@ def is_expressible(policy: KeyPolicy) -> bool:
 
 
 def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
-    """Validate the bureau form and return its key policy. Trustees keep their ids; an unchanged form returns `old`."""
+    """Validate the form for naming trustees, and return the key policy: who holds key shares, and how many must act.
+
+    Trustees keep their ids. An unchanged form returns `old`.
+    """
     bureau.needed = bureau.needed.strip()
     if [trustee for trustee in bureau.people if trustee[0].strip()] == (
         before := from_policy(old)

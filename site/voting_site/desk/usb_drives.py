@@ -28,7 +28,7 @@ class UsbDrive:
 
 
 def mounted_drives() -> list[UsbDrive]:
-    """Return the mounted USB drives, sorted by path; none on a server."""
+    """Return the mounted USB drives, sorted by path; an empty list when running on a server rather than a laptop."""
     if not settings.DESK_IS_LOCAL:
         return []
     if settings.USB_DRIVES_FOLDER:

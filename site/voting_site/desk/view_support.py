@@ -60,18 +60,18 @@ def field_errors(form_error: object, field_id: str) -> str:
 
 @register.filter
 def entry_of(mapping: Mapping[str, object] | None, key: str) -> object:
-    """Return `mapping[key]` or None, for templates whose key is a variable."""
+    """Template filter: return `mapping[key]`, or None if it is missing, so that a template can use a variable key."""
     return mapping.get(key) if mapping else None
 
 
 @register.simple_tag
 def page_of(desk_election: DeskElection, name: str, *more: str) -> str:
-    """Return the URL of one of an election's pages."""
+    """Return the URL of one of an election's admin pages, given the name of its route."""
     return desk_election.page(name, *more)
 
 
 def render_page(request: HttpRequest, name: str, status: int = 200, /, **context: Any) -> HttpResponse:
-    """Render the template `desk/<name>.html` with the context that all desk pages share."""
+    """Render the template `desk/<name>.html` with the context that all pages of the admin app share."""
     size = request.COOKIES.get("text")
     shared = {
         "local": settings.DESK_IS_LOCAL,
@@ -128,7 +128,7 @@ def download(data: bytes, name: str, kind: str = "application/octet-stream") -> 
 
 @require_GET
 def static_asset(request: HttpRequest, name: str) -> HttpResponse:
-    """Serve the desk's style sheet or script, which voters never load."""
+    """Serve the admin app's style sheet or script, which voters never load."""
     if name not in _FILES:
         raise Http404
     return HttpResponse((Path(__file__).parent / "static" / name).read_bytes(), content_type=_FILES[name])

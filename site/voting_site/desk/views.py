@@ -51,7 +51,7 @@ _VOTERS_SHOWN: Final = 200
 
 @require_GET
 def index(request: HttpRequest) -> HttpResponse:
-    """List the desk's elections, each with its next step."""
+    """Show the admin app's home page: its elections, each with what must be done next."""
     found = list_elections()
     if [desk_election.folder for desk_election in found] == [settings.DESK]:
         return redirect(found[0].url)
@@ -85,7 +85,10 @@ def index(request: HttpRequest) -> HttpResponse:
 
 
 def remove_superseded_folders() -> None:
-    """Remove the folders of elections that a newer copy has replaced; on a server, once no worker can be using them."""
+    """Remove the folders of elections that a newer copy, transferred from another machine, has replaced.
+
+    On a server, a folder is kept until no worker process can still be using it.
+    """
     for desk_election in transfer_file.superseded(
         [share_file for share_file in list_elections() if not ElectionStatus(share_file).load_error]
     ):
@@ -164,7 +167,7 @@ def _turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
 @require_GET
 @election_view
 def messages(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Render the messages that the local test site would have sent; the overview page polls this."""
+    """Render the emails and SMS that the local test voting site would have sent; the overview page polls this."""
     return render_page(request, "parts/messages", site=local_test_site.site_of(status.desk_election))
 
 
@@ -185,7 +188,7 @@ def file(request: HttpRequest, status: ElectionStatus, file: str) -> FileRespons
 @require_GET
 @election_view
 def send(request: HttpRequest, status: ElectionStatus) -> StreamingHttpResponse:
-    """Download the transfer file of an election that has been handed over."""
+    """Download the encrypted file that carries an election to another machine, once it is marked as handed over."""
     if status.desk_election.is_copy or not status.notes.away:
         raise Http404
     name = f"{slug(status.election.event) or 'election'}-{status.notes.journey}.evote"
@@ -197,7 +200,7 @@ def send(request: HttpRequest, status: ElectionStatus) -> StreamingHttpResponse:
 
 @require_http_methods(["GET", "POST"])
 def receive(request: HttpRequest, name: str = "") -> HttpResponse:
-    """Upload and unpack a transfer file from another desk."""
+    """Show the upload page for an election file transferred from another machine, and unpack the uploaded file."""
     if request.method == "GET":
         return render_page(request, "receive", known=bool(name))
     try:
@@ -218,7 +221,7 @@ def receive(request: HttpRequest, name: str = "") -> HttpResponse:
 @require_http_methods(["GET", "POST"])
 @election_view
 def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Delete a draft and its rehearsal, after asking."""
+    """Ask for confirmation, then delete a draft election together with its rehearsal (its practice copy)."""
     desk_election = status.desk_election
     if not status.may_be_deleted or running_wizard(desk_election):
         return redirect(desk_election.url)
@@ -234,7 +237,10 @@ def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 @require_http_methods(["GET", "POST"])
 @election_view
 def take_back(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """On the laptop, undo a transfer that was never delivered. A transfer file that still comes back is accepted."""
+    """On the laptop, undo the hand-over of an election whose transfer file never reached the other machine.
+
+    If the other machine does send the election back later, its file is still accepted.
+    """
     if status.may_undo_transfer and request.method == "GET":
         return render_page(request, "take-back", status=status)
     if status.may_undo_transfer:

@@ -41,12 +41,12 @@ def pending_table(desk_election: DeskElection) -> VoterTable | None:
 
 
 def imported_table(desk_election: DeskElection) -> VoterTable | None:
-    """Return the voter table from which the roll was made; None if the desk has not imported one."""
+    """Return the voters' spreadsheet from which the electoral roll was made; None if the admin app imported none."""
     return (found := read_json(desk_election.desk_path(IMPORTED_FILE))) and VoterTable(**found)
 
 
 def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool = False) -> bool:
-    """Make a voter table the election's roll, and return True.
+    """Import a spreadsheet of voters as the electoral roll, and return whether that succeeded.
 
     If it has errors, or removes voters and `agreed` is false, store it as pending and return False.
     """
@@ -66,7 +66,10 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
 
 
 def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
-    """Return the names of the imported voters whom a new table no longer has, by name or by number."""
+    """Return the names of previously imported voters who are missing from a new spreadsheet of voters.
+
+    Voters are matched by number or by name.
+    """
     before = imported_table(desk_election) or VoterTable("")
     has_numbers = not (table.numbered or before.numbered)
     numbers = {row["voter_id"] for row in table.rows.values()} if has_numbers else set()
@@ -80,14 +83,14 @@ def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
 
 
 def discard_pending(desk_election: DeskElection) -> None:
-    """Delete the pending voter table, and restore the previously imported one."""
+    """Delete the uploaded voter table that awaits correction or confirmation, and restore the last imported one."""
     remove_file(desk_election.desk_path(_PENDING_FILE))
     if table := imported_table(desk_election):
         import_table(desk_election, table)
 
 
 def carry_over(first: DeskElection, second: DeskElection) -> None:
-    """Copy to a second round the contact details of the first round's voters who are on its roll."""
+    """Copy voters' contact details from an election's first round to its second, for those on the second's roll."""
     table = imported_table(first)
     if table is None or imported_table(second):
         return
@@ -107,7 +110,10 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
 
 
 def sign_in_warning(desk_election: DeskElection) -> str:
-    """Return a warning if the desk has no address for some electors on the roll, as after a terminal's import."""
+    """Return a warning if some voters on the roll cannot sign in because no email or phone is known; otherwise "".
+
+    This happens after the roll was imported on the command line.
+    """
     table, voters = (
         imported_table(desk_election) or VoterTable(""),
         {voter.id for voter in Office(desk_election.folder).voters()},
@@ -131,7 +137,10 @@ def sign_in_warning(desk_election: DeskElection) -> str:
 
 
 def accounts_of(desk_election: DeskElection) -> dict[str, dict[str, str]]:
-    """Return the voters' accounts by voter id. An identifier is derived from the election's key and the person."""
+    """Return the fields of each voter's sign-in account, by voter id, from the imported spreadsheet of voters.
+
+    The sign-in identifier is derived from a secret of the election and the voter's number, email and phone.
+    """
     table = imported_table(desk_election)
     if table is None:
         return {}
@@ -153,7 +162,10 @@ def accounts_of(desk_election: DeskElection) -> dict[str, dict[str, str]]:
 
 
 def number_name(desk_election: DeskElection) -> str:
-    """Return the label of the voters' number for the sign-in page; empty for doctors' numbers, which have their own."""
+    """Return the sign-in page's label for the number that identifies voters, such as "Staff number".
+
+    It is empty for doctors' professional numbers, which have a built-in label.
+    """
     table = imported_table(desk_election)
     if table and table.are_doctors:
         return ""

@@ -57,7 +57,7 @@ Row = dict[str, str]
 
 @dataclass
 class VoterTable:
-    """A spreadsheet of voters, valid or not.
+    """The rows of an uploaded spreadsheet of voters, which may still contain errors.
 
     Attributes:
         rows: The rows by their line in the file. The key `doubt` marks a row whose cells did not fit the columns.
@@ -72,7 +72,7 @@ class VoterTable:
 
     @property
     def are_doctors(self) -> bool:
-        """Whether most numbers have the 11 digits of the national register of health professionals (RPPS)."""
+        """Whether most voters' numbers have 11 digits, as in the French register of health professionals (RPPS)."""
         return 2 * sum(bool(_RPPS.fullmatch(row["voter_id"])) for row in self.rows.values()) > len(self.rows)
 
 
@@ -87,7 +87,7 @@ class RowError:
 
     @property
     def is_total(self) -> bool:
-        """Whether the row is a line of totals under the table."""
+        """Whether this row of the voters' spreadsheet is a line of totals rather than a voter."""
         return any(_words(cell) in ({"total"}, {"totaux"}) for cell in self.row.values())
 
 
@@ -122,7 +122,7 @@ def read_table(name: str, data: bytes) -> VoterTable:
 
 
 def _cell_error(cell: str) -> BadLine | None:
-    """Return the error that makes a cell unusable, such as a formula error or garbled accents, or None."""
+    """Return the error of an unusable spreadsheet cell, such as a formula error or garbled accents; None if fine."""
     try:
         clean_cell(cell)
     except BadLine as fault:
@@ -131,12 +131,12 @@ def _cell_error(cell: str) -> BadLine | None:
 
 
 def _tidied(cell: str) -> str:
-    """Return a cell's text; a damaged one stays as it is, to be corrected on the page."""
+    """Return a spreadsheet cell's cleaned text; an unusable cell is only stripped, for the organiser to correct."""
     return cell.strip() if _cell_error(cell) else clean_cell(cell)
 
 
 def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
-    """Apply the corrected and removed rows of a submitted form to a voter table."""
+    """Update an uploaded table of voters with the row corrections and removals that the organiser submitted."""
     for line in [column for column in table.rows if f"{column}-name" in form]:
         row = table.rows[line]
         row.pop("doubt", None)
@@ -146,7 +146,7 @@ def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
 
 
 def full_name(row: Row) -> str:
-    """Return a row's first and last name."""
+    """Return the voter's first and last name from a row of the voters' spreadsheet."""
     return f"{row.get('first_name', '')} {row['name']}".strip()
 
 
@@ -184,7 +184,10 @@ def row_errors(table: VoterTable, election: Election, *, second_round: bool = Fa
 
 
 def _validate_row(row: Row, election: Election, *, doctors: bool) -> str:
-    """Validate a row and return the voter's normalised number; raise a FormError that names the column."""
+    """Validate a row of the voters' spreadsheet and return the normalised number that the voter signs in with.
+
+    Raise a FormError that names the column if the row is invalid.
+    """
     if not row["name"] or len(row["first_name"] + row["name"]) > 150:
         raise FormError(_("The name is missing, or far too long."), "name")
     column = "voter_id"
@@ -215,14 +218,14 @@ def _invalid_message(column: str) -> str:
 
 
 def sign_in_number(cell: str, *, doctors: bool) -> str:
-    """Return a voter's number in the form that they sign in with."""
+    """Return a voter's staff, membership or professional number, normalised as it is used for signing in."""
     if doctors and not _RPPS.fullmatch(cell):
         raise FormError(_("The other numbers have eleven digits."), "voter_id")
     return cell if doctors else plain_number(cell)
 
 
 def roll_row(row: Row, election: Election) -> Row:
-    """Convert a row into the columns that the library's roll import expects."""
+    """Convert a row of the voters' spreadsheet into the columns that the import of the electoral roll expects."""
     cells_by_column = {name: row.get(name, "") for name in ("voter_id", "name", "first_name", "section")}
     return cells_by_column | {
         "weight": row.get("weight") or "1",
@@ -231,7 +234,10 @@ def roll_row(row: Row, election: Election) -> Row:
 
 
 def contest_ids(cell: str, election: Election) -> str:
-    """Return the contests of a row's cell, joined by semicolons. With one college, everybody gets every contest."""
+    """Return the ids of the contests that a voter may vote in, joined by semicolons, from their spreadsheet cell.
+
+    If the cell names none, a voter gets every contest when there is one electoral college; otherwise FormError.
+    """
     colleges = list(dict.fromkeys(contest.college for contest in election.contests))
     if (named := named_contests(cell, election)) or len(colleges) == 1:
         return ";".join(named or (contest.id for contest in election.contests))
@@ -240,7 +246,10 @@ def contest_ids(cell: str, election: Election) -> str:
 
 
 def named_contests(cell: str, election: Election) -> list[str]:
-    """Return the contests that a cell names by college, title or id; none unless every name matches in full."""
+    """Return the ids of the contests that a spreadsheet cell names by electoral college, title or id.
+
+    The list is empty unless every name in the cell matches in full.
+    """
     found = []
     for item in filter(str.strip, cell.split(";")):
         words, name = _words(item), id_from_cell(item.partition(":")[0])
@@ -259,7 +268,7 @@ def named_contests(cell: str, election: Election) -> list[str]:
 
 @lru_cache(maxsize=1024)
 def _words(text: str) -> frozenset[str]:
-    """Return a name's words without plurals, and without the word «college»."""
+    """Return the set of a name's words for loose matching, without a plural "s" and without the word «college»."""
     return frozenset(item.removesuffix("s") for item in plain_words(text)) - {"college"}
 
 

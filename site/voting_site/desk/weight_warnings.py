@@ -10,7 +10,7 @@ from voting_site.desk.election_folders import DeskElection
 
 
 def weights_of(desk_election: DeskElection) -> dict[str, Counter[int]]:
-    """Return how many electors have each weight, by contest."""
+    """Return how many electors have each voting weight, by contest id."""
     found: dict[str, Counter[int]] = {}
     for voter in Office(desk_election.folder).voters():
         for slot in voter.slots:
@@ -19,12 +19,18 @@ def weights_of(desk_election: DeskElection) -> dict[str, Counter[int]]:
 
 
 def rare_weights(voters: Counter[int], minimum: int) -> list[int]:
-    """Return the weights that single out their electors (WGT-1)."""
+    """Return the voting weights that fewer than `minimum` electors have, so the result could expose their votes.
+
+    There are none if all electors have the same weight. Spec: WGT-1.
+    """
     return [weight for weight, number in voters.items() if number < minimum and len(voters) > 1]
 
 
 def withdraw_consent(desk_election: DeskElection, before: dict[str, Counter[int]]) -> None:
-    """If an import changed unequal weights, stop publishing small counts until the review confirms it again."""
+    """If a voter import changed unequal voting weights, cancel the consent to publish results of very few ballots.
+
+    The organiser must then decide again on the review page.
+    """
     changed = {
         name for name, step in weights_of(desk_election).items() if len(step) > 1 and step != before.get(name)
     }

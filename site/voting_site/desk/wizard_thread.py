@@ -33,7 +33,7 @@ _PROMPT_WAIT_SECONDS: Final = 0.7
 
 @dataclass(frozen=True)
 class OutputLine:
-    """One item of a session's output; it is translated when it is shown."""
+    """One item of output of a guided session, such as the key ceremony; it is translated when it is shown."""
 
     shape: Shape
     content: Any
@@ -41,7 +41,7 @@ class OutputLine:
 
 @dataclass(frozen=True)
 class Prompt:
-    """A question that the session is waiting on.
+    """A question to the user that a guided session, such as the key ceremony, is waiting to have answered.
 
     Attributes:
         kind: The name of the template that shows it.
@@ -64,7 +64,7 @@ class WorkProgress:
 
 
 class WizardThread:
-    """The state of a running guided session, shared between its thread and the requests that show and answer it.
+    """A guided session (key ceremony or count) that runs in a thread, and the state it shares with web requests.
 
     Attributes:
         does: The description of the current step.
@@ -96,14 +96,14 @@ class WizardThread:
 
     @property
     def step_states(self) -> list[tuple[str, object]]:
-        """The session's steps, each with its CSS class: "done", "now" or ""."""
+        """Pairs of CSS class ("done", "now" or "") and title for each step of the guided session (wizard)."""
         now = self.steps.index(self.title)
         return [
             ("done" if index < now else "now" * (index == now), line) for index, line in enumerate(self.steps)
         ]
 
     def start(self, session: Callable[[], object]) -> None:
-        """Start a session in a background thread, and wait briefly for its first prompt."""
+        """Start a guided session (wizard) in a background thread, and wait briefly for its first prompt."""
         threading.Thread(target=self._run, args=(session,), daemon=True).start()
         self.wait_for_prompt()
 
@@ -136,13 +136,16 @@ class WizardThread:
             )
 
     def say(self, shape: Shape, content: object) -> None:
-        """Append an item to the session's output, with ids replaced by titles."""
+        """Append an item to the guided session's output, with the ids of contests and lists replaced by titles."""
         self.lines.append(
             OutputLine(shape, content if shape == "command" else with_names(content, self.election))
         )
 
     def ask(self, kind: str, text: object = "", **details: Any) -> Answer:
-        """Show a prompt and block until its form is submitted; raise `Leave` if the session is paused instead."""
+        """Show the user a prompt, block until they submit its form, and return the answer.
+
+        Raise QuitSession if the user pauses the guided session instead.
+        """
         with self._changed:
             self.question = Prompt(kind, text, details)
             self._changed.notify_all()
@@ -155,7 +158,7 @@ class WizardThread:
         return answer
 
     def rest(self, seconds: float) -> None:
-        """Sleep for some seconds; raise `Leave` if the session is paused meanwhile."""
+        """Sleep for some seconds; raise QuitSession if the user pauses the guided session meanwhile."""
         with self._changed:
             if self._changed.wait_for(lambda: self._leaving, seconds):
                 raise QuitSession
@@ -175,7 +178,7 @@ class WizardThread:
             self.work = outer
 
     def answer(self, serial: str, answer: Answer) -> None:
-        """Submit the answer to the prompt with this serial, if it is still open."""
+        """Pass the user's answer to the waiting guided session, unless `serial` is not that of its current prompt."""
         with self._changed:
             if self.question is None or self.question.serial != serial:
                 return
@@ -184,14 +187,14 @@ class WizardThread:
         self.wait_for_prompt()
 
     def leave(self) -> None:
-        """Ask the session to stop at its next prompt."""
+        """Ask the guided session (wizard) to stop at its current or next prompt."""
         with self._changed:
             self._leaving, self.question = True, None
             self._changed.notify_all()
         self.wait_for_prompt()
 
     def wait_for_prompt(self) -> None:
-        """Wait briefly until the session shows its next prompt or ends."""
+        """Wait briefly until the guided session (wizard) shows its next prompt or ends."""
         with self._changed:
             self._changed.wait_for(lambda: self.question or self.ended, _PROMPT_WAIT_SECONDS)
 
@@ -201,6 +204,6 @@ wizards: dict[DeskElection, WizardThread] = {}
 
 
 def running_wizard(desk_election: DeskElection) -> WizardThread | None:
-    """Return an election's guided session if it is still running, otherwise None."""
+    """Return the guided session (such as key ceremony or count) that is running for an election, or None."""
     found = wizards.get(desk_election)
     return None if found is None or found.ended else found

@@ -30,12 +30,15 @@ _SHAPES_TO_ACKNOWLEDGE = ("digest", "list", "right", "wrong")
 
 
 def share_transit_folder() -> Path:
-    """Return the temporary folder for encrypted share files that are being uploaded or downloaded."""
+    """Return the temporary folder for trustees' encrypted key share files during an upload or download."""
     return desk_file("passing")
 
 
 class WebWizardUI(WizardUI):
-    """Shows a guided session as web pages, one prompt per page. Output to read aloud stays until it is acknowledged."""
+    """Shows a guided session, such as the key ceremony or the count, as web pages with one prompt per page.
+
+    Output that must be read aloud stays until it is acknowledged.
+    """
 
     is_terminal = False
 
@@ -49,7 +52,7 @@ class WebWizardUI(WizardUI):
         return self._wizard.language
 
     def remove_transit_files(self) -> None:
-        """Delete the temporary copy of an uploaded or downloaded share file, if any."""
+        """Delete the temporary copy of a trustee's uploaded or downloaded key share file, if any."""
         if exists(self._transit):
             remove_tree(self._transit)
 
@@ -151,7 +154,10 @@ class WebWizardUI(WizardUI):
             self.show_failure(_MISMATCH)
 
     def _confirm_written_down(self, code: str) -> str:
-        """Show a random activation code until the trustee types it back correctly; return "" if they give up."""
+        """Show a trustee the random activation code (passphrase) for their key share until they type it back correctly.
+
+        Return the code, or "" if they give up.
+        """
         while True:
             self._wizard.ask("random", code=code)
             answer = self._wizard.ask("secret", _("Type the activation code that you have just written down"))
@@ -198,7 +204,10 @@ class WebWizardUI(WizardUI):
         return found
 
     def _chosen_folder(self, answer: Answer) -> Path | None:
-        """Return the USB drive or typed folder of an answer, or None; raise `Back` if the user went back."""
+        """Return the USB drive or typed folder that the user chose at a prompt, or None if they chose neither.
+
+        Raise GoBack if they pressed the back button.
+        """
         if "back" in answer:
             raise GoBack
         if "stick" in answer:

@@ -81,7 +81,7 @@ _SESSIONS: Final[dict[str, tuple[object, Callable[[WizardThread], None]]]] = {
 
 
 def _allowed_actions(status: ElectionStatus) -> set[str]:
-    """Return the actions that are allowed on an election now; a stale page may offer others."""
+    """Return the names of the admin actions allowed on an election now; an outdated page may still offer others."""
     if status.desk_election.is_copy:
         return {"trustee"}
     if status.notes.away:
@@ -101,7 +101,7 @@ def _allowed_actions(status: ElectionStatus) -> set[str]:
 @require_POST
 @election_view
 def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> HttpResponse:
-    """Run the action of a button on the election's page: start a guided session, or hand the election over."""
+    """Handle a button of an election's admin page: start a guided session, or hand the election over to the server."""
     desk_election = status.desk_election
     with _start_lock:
         if running_wizard(desk_election):
@@ -128,7 +128,10 @@ def _run_with_web_ui(wizard: WizardThread, session: Callable[[WizardThread], Non
 @require_http_methods(["GET", "POST"])
 @election_view
 def session(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Show the session's prompt or progress, or submit an answer. Answers are never shown again or kept in history."""
+    """Show the current prompt or progress of a guided session (such as the key ceremony), or submit an answer.
+
+    Answers are never shown again or kept in the browser's history.
+    """
     wizard = wizards.get(status.desk_election)
     if wizard is None or wizard.ended:
         wizards.pop(status.desk_election, None)
@@ -167,7 +170,7 @@ def _submit_answer(request: HttpRequest, wizard: WizardThread) -> None:
 @require_GET
 @election_view
 def progress(request: HttpRequest, status: ElectionStatus) -> JsonResponse:
-    """Return the session's progress as JSON, answering early when the next prompt is ready."""
+    """Return the progress of a guided session's work as JSON, after waiting briefly for its next prompt."""
     if (wizard := running_wizard(status.desk_election)) is None:
         return JsonResponse({"busy": False})
     wizard.wait_for_prompt()
@@ -179,7 +182,7 @@ def progress(request: HttpRequest, status: ElectionStatus) -> JsonResponse:
 @require_GET
 @election_view
 def share(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Download the share file, encrypted under its activation code, that the session is offering to a trustee."""
+    """Download a trustee's key share file, encrypted under their activation code, while the key ceremony offers it."""
     question = (wizard := running_wizard(status.desk_election)) and wizard.question
     if not question or question.kind != "download":
         raise Http404

@@ -50,7 +50,10 @@ def run_in_background(work: Callable[..., object], *args: object) -> threading.T
 
 
 def raise_alert(election: str, found: Finding) -> None:
-    """Report a finding to the bureau in the background; duplicates are dropped for ten minutes per process."""
+    """Store an integrity alert and email it to the election bureau, in the background.
+
+    Each process drops duplicates of an alert for ten minutes.
+    """
 
     def report_unless_duplicate() -> None:
         with _alert_lock:
@@ -67,7 +70,7 @@ def raise_alert(election: str, found: Finding) -> None:
 
 
 def file_report(report: IntegrityReport) -> None:
-    """Save a report and email its findings at once, even if saving fails because the database is down."""
+    """Save an integrity report and email any findings to the bureau at once, even if the database is down."""
     report.mail_due = timezone.now() + RETRY_INTERVAL if report.findings else None
     try:
         report.save()
@@ -78,7 +81,7 @@ def file_report(report: IntegrityReport) -> None:
 
 
 def mail_overdue() -> None:
-    """Retry the alert emails that no mail server has accepted. Only one process claims each report."""
+    """Retry the integrity alert emails that no mail server has accepted yet. Only one process retries each."""
     for report in IntegrityReport.objects.filter(mail_due__lt=timezone.now()):
         if IntegrityReport.objects.filter(pk=report.pk, mail_due=report.mail_due).update(
             mail_due=timezone.now() + RETRY_INTERVAL
@@ -92,7 +95,10 @@ def _deliver(report: IntegrityReport) -> None:
 
 
 def _mail(report: IntegrityReport) -> bool:
-    """Email the kinds of a report's findings, without details, which need a sign-in. Return False if that failed."""
+    """Email the bureau which kinds of problem an integrity report found; return False if sending failed.
+
+    The details are left out: reading them needs a sign-in.
+    """
     if not (report.findings and settings.ALERTS_TO):
         return True
     subjects, bodies = [], []

@@ -30,7 +30,10 @@ PAGE_SIZE = 50
 
 
 class SearchForm(forms.Form):
-    """Asks for a voter's exact number. There is no partial matching, so a search cannot list voters."""
+    """A form that asks for a voter's exact professional or roll number, to look up whether they have voted.
+
+    There is no partial matching, so a search cannot list voters.
+    """
 
     wanted = forms.CharField(
         label=_("Professional number, or number on the roll"),
@@ -42,7 +45,7 @@ class SearchForm(forms.Form):
 @require_http_methods(["GET", "POST"])
 @bureau_only
 def attendance(request: HttpRequest) -> HttpResponse:
-    """Find a voter, then on a second request show in which contests they have voted, but never when."""
+    """Let the bureau search for a voter and then see in which contests that voter has voted, but never when."""
     voting = any(served.box.phase in VOTING_PHASES for served in served_elections())
     form = SearchForm(request.POST if "wanted" in request.POST else None)
     context: dict[str, object] = {"form": form, "voting": voting, "most": MAX_ATTENDANCE_LOOKUPS}
@@ -63,7 +66,7 @@ def attendance(request: HttpRequest) -> HttpResponse:
 
 
 def _matching_voters(typed: str) -> list[tuple[str, str]]:
-    """Return id and name of the voters whom a number may mean."""
+    """Return id and name of each voter whose roll id or professional number is the one that was typed."""
     voters = {typed}
     with suppress(ValueError):
         number = read_number(typed)
@@ -78,7 +81,7 @@ def _full_name(voter: str) -> str:
 
 
 def _attendance_by_contest(voter: str) -> list[tuple[str, bool]]:
-    """Return each of a voter's contests that is being voted on, and whether they have voted in it."""
+    """Return the title of each of a voter's contests where voting is under way, and whether they have voted in it."""
     marks = []
     for served in served_elections():
         with suppress(NotEligible):

@@ -38,7 +38,10 @@ DAY = timedelta(days=1)
 
 @dataclass(frozen=True)
 class AttentionItem:
-    """An item of the bureau's list of warnings. `grave` marks findings about the election, not machine failures."""
+    """A warning on the election bureau's dashboard.
+
+    `grave` is true for a finding about the election's integrity, and false for a technical failure or a reminder.
+    """
 
     text: str
     grave: bool = False
@@ -87,7 +90,10 @@ def _election_context(request: HttpRequest, served: ServedElection) -> dict[str,
 
 
 def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
-    """Return each step with its state ("done", "now" or ""), its name, and when it was or will be."""
+    """Return the election's stages, from sealing to published minutes, for the timeline on the bureau's dashboard.
+
+    Each has its state ("done", "now" or ""), its name, and when it was or will be.
+    """
     record, hours = served.record, vote_status_of(served)
 
     def happened(name: str, kind: type[Opening | Closing | MinutesAct]) -> str:
@@ -109,7 +115,10 @@ def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
 
 
 def _findings(served: ServedElection) -> Iterator[AttentionItem]:
-    """Yield the findings of the last check and of the last 24 hours, each once, with its latest time."""
+    """Yield the bureau's warnings for problems found by the last integrity check or within the last 24 hours.
+
+    Each appears once, with its latest time. A warning is added if the scheduled checks are overdue.
+    """
     last = integrity_scheduler.last_check(served)
     recent = _with_findings(served).filter(Q(time__gt=timezone.now() - DAY) | Q(pk=last.pk if last else 0))
     latest = {found[language()]: (report, found) for report in reversed(recent) for found in report.findings}

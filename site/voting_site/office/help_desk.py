@@ -36,7 +36,7 @@ class ShortCodeForm(forms.Form):
 @require_http_methods(["GET", "POST"])
 @help_desk_only
 def help_desk(request: HttpRequest) -> HttpResponse:
-    """Look up a ballot by its tracking code, without asking who the caller is or storing anything."""
+    """Let the help desk look up a ballot by its tracking code, without asking who is calling or storing anything."""
     form = ShortCodeForm(request.POST or None)
     found = None
     if request.method == "POST" and form.is_valid():
@@ -63,7 +63,7 @@ class AccountActionForm(forms.Form):
 @require_http_methods(["GET", "POST"])
 @help_desk_only
 def callers(request: HttpRequest) -> HttpResponse:
-    """Find a voter by professional number, then resend their identifier, or block or unblock their account."""
+    """Let the help desk find a voter by number, then resend their sign-in identifier, or block or unblock them."""
     form, action_form = NumberForm(request.POST or None), AccountActionForm(request.POST)
     if action_form.is_valid():
         account, action = (
@@ -82,7 +82,7 @@ def callers(request: HttpRequest) -> HttpResponse:
 
 
 def apply_action(action: str, account: Account) -> bool:
-    """Resend a voter's identifier, or block or unblock their account. Return whether that succeeded."""
+    """Resend a voter's sign-in identifier, or block or unblock their account. Return whether that succeeded."""
     if action == HelpDeskAction.Kind.SENT:
         with override(settings.LANGUAGE_CODE):  # the site's language, not the officer's
             sent = send_identifier(account) if account.user.email else None

@@ -35,7 +35,7 @@ TIMEOUT_SECONDS = 1800
 
 
 def last_check(served: ServedElection) -> IntegrityReport | None:
-    """Return the newest integrity check of an election."""
+    """Return the report of an election's newest integrity check, or None if there has been none."""
     return IntegrityReport.objects.filter(election=served.name).exclude(actor="").first()
 
 
@@ -58,7 +58,9 @@ def next_check(served: ServedElection) -> float | None:
 
 
 def first_free_start(due: float, needed: float, publications: tuple[int, ...], closes: int) -> float | None:
-    """Return the first time from `due` at which a check of `needed` seconds delays no publication or closing.
+    """Return the earliest time from `due` to start an integrity check that lasts `needed` seconds.
+
+    The check must delay neither a scheduled publication of ballots nor the closing; None if no such time is left.
 
     A check keeps the log locked, and voters were promised that their ballot is published by a certain time.
     """
@@ -69,13 +71,16 @@ def first_free_start(due: float, needed: float, publications: tuple[int, ...], c
 
 
 def _lock_path(served: ServedElection) -> Path:
-    """Return the lock file of running checks. Its mtime records the last start, even if the database is down."""
+    """Return the file that is locked while an election's integrity check runs.
+
+    Its modification time records the start of the last check, even if the database is down.
+    """
     return served.folder / "private" / "checking.lock"
 
 
 @contextmanager
 def _try_check_lock(served: ServedElection) -> Iterator[bool]:
-    """Try to take the election's check lock, and yield whether it was free."""
+    """Try to take the lock that allows one integrity check of an election at a time; yield whether it was taken."""
     for _attempt in range(3):  # a page that asks `is_checking` holds the lock for an instant
         with try_lock(_lock_path(served)) as free:
             if free:
@@ -86,13 +91,16 @@ def _try_check_lock(served: ServedElection) -> Iterator[bool]:
 
 
 def is_checking(served: ServedElection) -> bool:
-    """Tell whether a check is running."""
+    """Tell whether an integrity check of the election is running."""
     with _try_check_lock(served) as free:
         return not free
 
 
 def run_check(served: ServedElection, officer: str = "") -> None:
-    """Run an integrity check and report it, unless one is running. Without an officer, only if one is due."""
+    """Run an election's integrity check and report the findings, unless a check is already running.
+
+    If no `officer` requested it, it runs only when a scheduled check is due.
+    """
     with _try_check_lock(served) as free:
         if not free or not (officer or _is_due(served)):
             return
@@ -110,7 +118,7 @@ def _is_due(served: ServedElection) -> bool:
 
 
 def _run_worker(served: ServedElection, actor: str) -> list[Finding]:
-    """Run the check in a subprocess and return its findings, or an "unchecked" finding if it fails."""
+    """Run an integrity check in a subprocess and return its findings; one "unchecked" finding if the process fails."""
     command = [sys.executable, "-m", "voting_site.office.integrity_worker", str(served.folder), actor]
     try:
         done = subprocess.run(
@@ -132,7 +140,7 @@ def _check_if_due(served: ServedElection) -> None:
 
 @asynccontextmanager
 async def scheduled_checks() -> AsyncIterator[None]:
-    """Run a background task that starts due checks and retries alert emails while the context is open."""
+    """Start scheduled integrity checks and retry unsent alert emails in the background while this context is open."""
 
     async def watch() -> None:
         while True:

@@ -23,13 +23,13 @@ Finding = dict[str, str]
 
 
 def make_finding(kind: str, text: Phrase | Exception, subject: str = "") -> Finding:
-    """Return a finding: its kind, and its text in French and English."""
+    """Return one finding of an integrity check as a dict: its kind, and its text in French and in English."""
     about = f" ({subject})" if subject else ""
     return {"kind": kind, "fr": translate("fr", text) + about, "en": translate("en", text) + about}
 
 
 def finding_from_alert(alert: Alert) -> Finding:
-    """Convert an alert of the ballot box into a finding."""
+    """Convert an alert raised by the ballot box into an integrity report's finding: its kind and translated texts."""
     return make_finding(alert.kind.value, alert.phrase, alert.subject)
 
 

@@ -25,7 +25,10 @@ MAX_FAILED_SIGN_INS = 30
 
 
 def officer_required(permission: str) -> Callable[[Callable[..., HttpResponse]], Callable[..., HttpResponse]]:
-    """Return a view decorator that requires a permission: other officers get 403, everyone else the sign-in page."""
+    """Return a view decorator that admits only election officers who have a given permission.
+
+    Other officers get a 403 response, and everyone else is redirected to the officers' sign-in page.
+    """
 
     def has_permission(user: object) -> bool:
         if not isinstance(user, User):
@@ -52,7 +55,10 @@ class OfficerForm(AuthenticationForm):
     )
 
     def confirm_login_allowed(self, user: AbstractBaseUser) -> None:
-        """Refuse voters, and officers who have an authenticator but gave a wrong code."""
+        """Refuse the sign-in of a user who is no election officer, or whose authenticator app (TOTP) code is wrong.
+
+        An officer who has no authenticator needs no code.
+        """
         super().confirm_login_allowed(user)
         with transaction.atomic():
             device = TOTPDevice.objects.filter(user=user).select_for_update().first()

@@ -48,7 +48,7 @@ _STATUSES = {"sent": 200, "unsent": 202, "invalid": 400, "limit": 429}
 
 @dataclass(frozen=True)
 class VerifiedAttendance:
-    """A signed attendance note whose signature has been verified, with its election."""
+    """A signed statement that a voter has voted (a proof of attendance), verified, with the election that signed it."""
 
     served: ServedElection
     signed: bytes
@@ -56,17 +56,23 @@ class VerifiedAttendance:
 
     @classmethod
     def verified(cls, served: ServedElection, signed: bytes) -> VerifiedAttendance:
-        """Verify an untrusted note; raise one of `REFUSALS` if this election did not sign it."""
+        """Verify an untrusted signed statement that a voter has voted, and return it as an instance of this class.
+
+        Raise one of the exceptions in `REFUSALS` if this election did not sign it.
+        """
         return cls(served, signed, AttendanceNote.from_note(signed, served.box.public))
 
     @property
     def is_test(self) -> bool:
-        """Whether the note comes from a test election."""
+        """Whether this proof of having voted comes from a test election."""
         return self.served.box.public.manifest.mode == "TEST"
 
     @property
     def facts(self) -> list[tuple[str, str]]:
-        """The labels and values that the proof attests. The voter's name comes from their account, not the note."""
+        """The labels and values that a proof of having voted shows: name, roll number, election, contest and time.
+
+        The voter's name comes from their account, not from the signed statement.
+        """
         user = User.objects.filter(username=self.note.voter, is_staff=False).first()
         facts = [
             (_("Name"), user.get_full_name() if user else ""),
@@ -79,17 +85,20 @@ class VerifiedAttendance:
 
     @property
     def token(self) -> str:
-        """The signed note in base64url, for use in a URL."""
+        """The signed proof of having voted, encoded in base64url for use in a URL."""
         return encode_base64url(self.signed)
 
     @property
     def link(self) -> str:
-        """The URL at which anybody can check this proof."""
+        """The URL at which anybody can verify this proof of having voted."""
         return f"{settings.SITE_ADDRESS}{reverse('check-attendance')}?proof={self.token}"
 
 
 def as_pdf(proof: VerifiedAttendance) -> bytes:
-    """Render a proof of attendance as a one-page tagged PDF. Texts are passed to Typst as data, never as markup."""
+    """Render the certificate that a voter has voted (proof of attendance) as an accessible one-page PDF.
+
+    Texts are passed to Typst as data, never as markup.
+    """
     picture = io.BytesIO()
     segno.make(proof.link, error="m").save(picture, kind="svg", border=0)
     data = {
@@ -123,7 +132,7 @@ def as_pdf(proof: VerifiedAttendance) -> bytes:
 
 
 def _voter_attendance(request: HttpRequest, election: str, contest: str) -> VerifiedAttendance:
-    """Return the signed-in voter's proof of attendance for a contest, or raise Http404."""
+    """Return the signed proof that the signed-in voter has voted in a contest; raise Http404 if there is none."""
     served = election_or_404(election)
     try:
         return VerifiedAttendance.verified(
@@ -136,7 +145,7 @@ def _voter_attendance(request: HttpRequest, election: str, contest: str) -> Veri
 @require_GET
 @login_required
 def download(request: HttpRequest, election: str, contest: str) -> HttpResponse:
-    """Download the voter's proof of attendance as a PDF."""
+    """Download the signed-in voter's proof of having voted in a contest, as a PDF."""
     proof = _voter_attendance(request, election, contest)
     if not within_limit(f"downloads of {proof.note.voter}", MAX_ATTENDANCE_PROOFS):
         return _outcome_page(request, "limit")
@@ -147,7 +156,10 @@ def download(request: HttpRequest, election: str, contest: str) -> HttpResponse:
 @require_POST
 @login_required
 def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
-    """Email the proof, as a PDF and as the bare note, to an address that the voter types; by default their own."""
+    """Email a voter's proof of having voted to an address that they type, by default their own.
+
+    The proof is attached both as a PDF and as the signed text.
+    """
     proof = _voter_attendance(request, election, contest)
     own = getattr(request.user, "email", "")
     recipient = request.POST.get("recipient", own).strip()
@@ -171,7 +183,7 @@ def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
 
 
 def _is_address(typed: str) -> bool:
-    """Tell whether a text is one plain address: no name, no quotes, no host that is not a domain."""
+    """Tell whether a text is a single plain email address, with no display name or quotes, at a domain name."""
     try:
         validate_email(typed)
     except ValidationError:
@@ -191,7 +203,7 @@ def _file_name(proof: VerifiedAttendance) -> str:
 @csrf_exempt  # it changes nothing, and reads no cookie
 @require_http_methods(["GET", "POST"])
 def check(request: HttpRequest) -> HttpResponse:
-    """Verify a proof of attendance, given by its link or as an uploaded file."""
+    """Verify a signed proof that somebody has voted, given by its link or as an uploaded file, and show the verdict."""
     if request.method == "POST":
         file = request.FILES.get("file")
         data = file.read() if file else b""
@@ -206,7 +218,7 @@ def check(request: HttpRequest) -> HttpResponse:
 
 
 def _proofs_in(data: bytes) -> Iterator[VerifiedAttendance]:
-    """Yield the proof in a link, PDF or bare note, for each served election whose signature it carries."""
+    """Extract a proof of having voted from a link, PDF or signed text; yield it if a served election signed it."""
     link = LINK.search(data)
     for served in served_elections():
         with suppress(*REFUSALS):

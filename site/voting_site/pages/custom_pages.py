@@ -39,7 +39,7 @@ markdown = MarkdownIt("commonmark", {"html": False, "breaks": True}).disable("im
 
 @dataclass(frozen=True)
 class PageText:
-    """A page's Markdown, with the file and the language that it came from."""
+    """The Markdown source of a page that the organiser can customise, with the file and language that it came from."""
 
     source: str
     file: Path
@@ -47,7 +47,7 @@ class PageText:
 
     @property
     def has_placeholders(self) -> bool:
-        """Whether a placeholder in square brackets from the default text is still to be filled in."""
+        """Whether the page still contains a [placeholder] of the default text that the organiser must fill in."""
         default = (PACKAGE / "texts" / self.file.name).read_text(encoding="utf-8")
         text = " ".join(self.source.split())
         return any(
@@ -56,18 +56,21 @@ class PageText:
 
     @property
     def html(self) -> SafeString:
-        """The text rendered as HTML, with `h1` demoted to `h2` below the page's title."""
+        """The page's Markdown rendered as HTML, with `h1` demoted to `h2` since the page has its own title."""
         return mark_safe(re.sub("<(/?)h1>", r"<\1h2>", markdown.render(self.source)))  # noqa: S308 - escaped
 
     @property
     def opening(self) -> SafeString:
-        """The text's first paragraph, as HTML."""
+        """The first paragraph of the page's Markdown text, as HTML."""
         found = re.search("(?s)<p>(.*?)</p>", self.html)
         return mark_safe(found[1] if found else "")  # noqa: S308 - escaped
 
 
 def page_text(page: str, wanted: str) -> PageText:
-    """Return a custom page's text in the wanted language, or else in the other one, or else the default text."""
+    """Return the organiser's text for a page such as the legal notice, in the wanted language if it exists.
+
+    Otherwise return their text in the other language, or failing that the built-in default text.
+    """
     for code in (wanted, *dict(settings.LANGUAGES)) if settings.PAGES else ():
         file = settings.PAGES / f"{page}.{code}.md"
         try:
@@ -102,7 +105,7 @@ def emblem_file() -> tuple[bytes, str]:
 
 @require_GET
 def emblem(request: HttpRequest) -> HttpResponse:
-    """Serve the emblem, sandboxed so that an SVG file may use styles but runs no script."""
+    """Serve the organiser's emblem (logo), sandboxed so that an SVG file may use styles but runs no script."""
     data, kind = emblem_file()
     sandboxed = content_policy({"script-src": "'none'", "style-src": "'unsafe-inline'"}) + "; sandbox"
     return HttpResponse(

@@ -30,14 +30,17 @@ def printed_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
 
 @cache
 def lists_pdf(served: ServedElection, contest: str, language: Language, amendments: int) -> bytes:
-    """Render a contest's candidate lists as a PDF. `amendments` is only a cache key: each may change the hours."""
+    """Render a contest's candidate lists as a PDF, and cache it.
+
+    `amendments`, the number of amendments to the election, is only a cache key: each may change the voting hours.
+    """
     with using_zone(settings.TIME_ZONE):
         return render_candidate_lists(served.box.public, language, [contest], pdf=True)
 
 
 @require_GET
 def profession(request: HttpRequest, election: str, file: str) -> FileResponse:
-    """Serve a sealed attachment (a candidate statement or a motion's text); only a PDF is shown inline."""
+    """Serve a file attached to the election: a candidate statement or a motion's text. Only a PDF is shown inline."""
     served = election_or_404(election)
     if all(attachment.file != file for attachment in served.box.public.manifest.attachments):
         raise Http404

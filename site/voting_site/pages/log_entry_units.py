@@ -29,7 +29,9 @@ def has_whole_log(served: ServedElection) -> bool:
 
 
 def units_of(served: ServedElection) -> tuple[int, ...]:
-    """Return each entry's unit, as an index into the manifest's units; -1 for an entry that is no ballot.
+    """Return, for each entry of the public log, its ballot's counting unit (a group of ballots tallied together).
+
+    A unit is given as an index into the manifest's units, and -1 marks an entry that is not a ballot.
 
     The list is empty while the log is not public (WEB-5), or if its ballots cannot be read.
     """
@@ -45,7 +47,10 @@ def units_of(served: ServedElection) -> tuple[int, ...]:
 
 @lru_cache(maxsize=16)
 def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
-    """Read each log entry's unit. `_head` is only the cache key, so the log is read again when it grows."""
+    """Read, for each public log entry, the index of its ballot's counting unit (the ballots tallied together).
+
+    An entry that is not a ballot gives -1. `_head` is only the cache key, so the log is read again when it grows.
+    """
     election = served.box.public
     indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
     ballots = (item.ballot for item in served.record.log(election).items())
@@ -54,6 +59,6 @@ def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
 
 @require_GET
 def units(request: HttpRequest) -> JsonResponse:
-    """Return as JSON the counting unit of every log entry, by election id."""
+    """Return as JSON, by election id, the counting unit (group tallied together) of each ballot in the public log."""
     lists = {served.box.public.id.hex(): units_of(served) for served in served_elections()}
     return JsonResponse(lists, json_dumps_params={"separators": (",", ":")})

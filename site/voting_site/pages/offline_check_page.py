@@ -29,7 +29,7 @@ _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 
 
 def page_settings(served: ServedElection) -> dict[str, object]:
-    """Return the settings of one election for the script of the ballot check page."""
+    """Return the data about one election that the script of the page for checking a cast ballot needs."""
     counted = served.box.phase == Phase.TALLIED
     return {
         "api": served.api,
@@ -40,7 +40,10 @@ def page_settings(served: ServedElection) -> dict[str, object]:
 
 
 def _withheld(served: ServedElection) -> list[str] | None:
-    """Return the ids of the contests with too few ballots to be opened (SUM-2); None if that cannot be read."""
+    """Return the ids of the contests left undecrypted because too few ballots were cast to keep votes secret.
+
+    Return None if the results cannot be read. Spec: SUM-2.
+    """
     election = served.box.public
     at_risk = (contest for contest in election.manifest.contests if not contest.accept_small)
     try:
@@ -54,7 +57,7 @@ def _withheld(served: ServedElection) -> list[str] | None:
 
 
 def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
-    """Yield the web API responses that the offline page embeds, each with its path.
+    """Yield the path and content of each web API response that the offline page for checking ballots embeds.
 
     The log is included only once the vote is closed: an earlier copy would report later ballots as missing.
     """
@@ -88,13 +91,13 @@ def data_url(data: bytes, kind: str) -> str:
 
 
 def import_by_name(source: str, folder: str) -> str:
-    """Rewrite a module's imports to import map names, since relative URLs do not work in `data:` modules."""
+    """Rewrite a JavaScript module's relative imports to import map names, since `data:` modules cannot use them."""
     return _IMPORT.sub(lambda found: f'{found[1]}"{folder if found[2] == "./" else ""}{found[3]}"', source)
 
 
 @require_GET
 def offline(request: HttpRequest) -> HttpResponse:
-    """Serve the self-contained ballot check page as a download."""
+    """Serve as a download the self-contained HTML page with which voters can check their ballot offline."""
     elections = [
         page_settings(served)
         | {"files": {name: base64.b64encode(data).decode() for name, data in saved_files(served)}}

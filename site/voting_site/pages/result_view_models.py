@@ -53,7 +53,7 @@ def _translated(sentences: Iterable[Phrase]) -> list[str]:
 
 @dataclass(frozen=True)
 class CandidateResult:
-    """A candidate on a list whose names could be struck out."""
+    """The result of one candidate on a list from which voters could strike names: strikes, votes, and if elected."""
 
     name: str
     struck: int
@@ -63,7 +63,9 @@ class CandidateResult:
 
 @dataclass(frozen=True)
 class OptionResult:
-    """One option's line in the results. A list also has its seats in `won`, their `shade`, and perhaps `names`.
+    """The line of one candidate list, candidate or answer on the results page.
+
+    A list also has its seats in `won`, their colour in `shade`, and perhaps its candidates' results in `names`.
 
     `share` is the formatted percentage of the valid votes, preceded by that of the majority's base if it differs. It
     is empty for an abstention.
@@ -79,13 +81,13 @@ class OptionResult:
 
     @property
     def mean(self) -> Fraction:
-        """The mean of the votes of a list's candidates (SEA-13)."""
+        """The mean number of votes per candidate of this candidate list (SEA-13)."""
         return Fraction(sum(option.votes for option in self.names), len(self.names))
 
 
 @dataclass(frozen=True)
 class DisplayedResult:
-    """The displayed result of a question that was counted, or that had no candidates."""
+    """The view model of one ballot question's result: a question that was counted, or that had no candidates."""
 
     text: QuestionText
     reading: QuestionResult
@@ -97,23 +99,23 @@ class DisplayedResult:
 
     @property
     def level(self) -> int:
-        """The HTML heading level for the names of the question's lists."""
+        """The HTML heading level (3 or 4) for the names of candidate lists in this question's result."""
         return 4 if self.text.title else 3
 
     @property
     def verdict(self) -> list[str]:
-        """The sentences that state what the question decided."""
+        """The sentences that state a ballot question's result, such as who is elected or whether a motion passed."""
         return _translated(describe_verdict(self.reading.question, self.outcome, self.reading.registered))
 
     @property
     def decided(self) -> bool:
-        """Whether the question elected somebody or decided a motion, for or against."""
+        """Whether this ballot question was decided: somebody was elected, or a motion adopted or rejected."""
         motion = motion_result(self.reading.question, self.outcome, self.reading.registered)
         return any(row.wins for row in self.rows) if motion is None else motion.quorum
 
     @property
     def rules(self) -> str:
-        """The sentences that explain how the verdict follows from the votes."""
+        """The sentences that explain the counting rules by which the question's result follows from the votes."""
         question = self.reading.question
         notes = join_sentences([*describe_strike_out_rule(question), *describe_valid_votes(question)])
         return f"{self.text.rules} {translate(language(), notes)}".strip()
@@ -130,31 +132,37 @@ class DisplayedResult:
 
     @cached_property
     def base(self) -> int:
-        """The number of votes of which the majority is a fraction; a full bar stands for it."""
+        """The total against which the majority is measured: valid votes, all who voted, or the whole electorate.
+
+        A full bar in the results chart stands for this number.
+        """
         if self._majority_base == "valid":
             return self.outcome.votes_cast
         return majority_of(self.reading.question, self.outcome, self.reading.registered).base
 
     @property
     def quorum(self) -> int:
-        """The fewest votes that are a quorum; 0 if none is required."""
+        """The smallest number of votes that meets the question's quorum; 0 if no quorum is required."""
         return quorum_needed(self.reading.question, self.reading.registered)
 
     @property
     def majority(self) -> int:
-        """The fewest votes that are a majority; 0 if none is required."""
+        """The smallest number of votes that reaches the question's required majority; 0 if none is required."""
         return self.reading.needed
 
     @property
     def ties(self) -> list[str]:
-        """Sentences on the ties that decided a seat. For a lone question, ties between lists are in the mandates."""
+        """The sentences that explain how ties for a seat were broken.
+
+        If the contest has only this question, ties between lists are left out: the list of those elected explains them.
+        """
         question = self.reading.question
         of_lists = () if self.text.alone else describe_list_ties(question, self.outcome)
         return _translated([*of_lists, *describe_candidate_tie(question, self.outcome)])
 
     @cached_property
     def rows(self) -> list[OptionResult]:
-        """The options' results, sorted by votes where most votes win, otherwise in ballot order."""
+        """The result of each list, candidate or answer: by votes if the top candidates win, else in ballot order."""
         if self.reading.lists:
             shades = cycle(SHADES)
             return [
@@ -180,7 +188,7 @@ class DisplayedResult:
 
     @cached_property
     def seat_chart(self) -> str:
-        """The SVG chart of the seats won by each list; empty unless lists share seats."""
+        """The SVG chart of the seats won by each candidate list; empty unless seats were apportioned among lists."""
         if not self.reading.lists or not self.outcome.quorum:
             return ""
         won = [
@@ -222,7 +230,7 @@ class DisplayedResult:
 def contest_context(
     record: RecordFolder, election: PublicElection, contest: AnyContest, suffix: str = ""
 ) -> dict[str, Any]:
-    """Return the template context of a contest's result; `suffix` is appended to its HTML anchor."""
+    """Return the template context that shows a contest's result; `suffix` is appended to its HTML anchor."""
     reading = read_contest_result(record, election, contest)
     questions = (
         [] if reading.is_withheld else list(map(DisplayedResult, question_texts(contest), reading.questions))
@@ -244,7 +252,7 @@ def contest_context(
 
 
 def _same_college(manifest: Manifest, contest: AnyContest) -> list[AnyContest]:
-    """Return the other contests in which somebody who is elected here could hold a second seat."""
+    """Return the other contests of the same electoral college, where a winner of this one could win a second seat."""
     paired = {other for pair in manifest.pairs.items() if contest.id in pair for other in pair}
     return [
         voter_contest
@@ -265,7 +273,10 @@ def _outcomes(
 
 
 def audience_context(record: RecordFolder, election: PublicElection) -> dict[str, Any]:
-    """Return the template context of the unions' vote shares; empty except in a works council's first round."""
+    """Return the template context that shows each trade union's share of the votes.
+
+    It is empty except in the first round of a works council election.
+    """
     manifest = election.manifest
     audience = union_audience(manifest, _outcomes(record, election, audience_contests(manifest)))
     if audience is None:

@@ -16,7 +16,10 @@ _CENTRE, _OUTER, _INNER = (500, 494), 475, 275
 
 
 def draw_seat_chart(seats: Sequence[tuple[str, str]], summary: str, noun: str) -> SafeString:
-    """Draw seats, each a label and a CSS class, from left to right; return nothing if there are too many."""
+    """Draw the seats won as an SVG half circle, from left to right; return an empty string if there are too many.
+
+    Each seat is a pair of a label and a CSS class.
+    """
     if len(seats) > MAX_CHART_SEATS:
         return SafeString()
     if len(seats) <= MAX_WEDGES:

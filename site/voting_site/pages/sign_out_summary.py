@@ -36,7 +36,7 @@ View = Callable[[HttpRequest], HttpResponse]
 
 
 def with_ballot_summary(sign_out: View) -> View:
-    """Decorate the sign-out view so that the next page can list the recorded and missing ballots."""
+    """Decorate the sign-out view so that the next page can list in which contests the voter has and has not voted."""
 
     @wraps(sign_out)
     def view(request: HttpRequest) -> HttpResponse:
@@ -67,14 +67,20 @@ def with_ballot_summary(sign_out: View) -> View:
 
 
 def _cookie_seconds(*, idle: bool) -> int:
-    """Return the cookie's lifetime, which is longer after an idle timeout: that page may wait a whole session."""
+    """Return the lifetime in seconds of the cookie that tells the signed-out page which ballots were recorded.
+
+    It is longer after a sign-out for inactivity, since that page may wait for a whole session lifetime.
+    """
     return COOKIE_SECONDS + (int(settings.SESSION_COOKIE_AGE) if idle else 0)
 
 
 def _kiosk_warning(
     request: HttpRequest, home_redirect: HttpResponse, ballot_states: BallotStates
 ) -> HttpResponse:
-    """Return a page that warns of unrecorded ballots, if any. It names nobody, as the next voter may see it."""
+    """On a shared kiosk, return a page that warns the departing voter of ballots not cast; if none, `home_redirect`.
+
+    The page names nobody, as the next voter may see it.
+    """
     missing = _titles(ballot_states)["missing"]
     if not missing:
         return home_redirect
@@ -85,12 +91,15 @@ def _kiosk_warning(
 
 
 def delete_summary_cookie(response: HttpResponse) -> None:
-    """Delete the cookie with a voter's ballot states, so that the next voter does not see them."""
+    """Delete the cookie that lists in which contests the last voter voted, so that the next voter does not see it."""
     response.delete_cookie(COOKIE, path=reverse("signed-out"), samesite="Lax")
 
 
 def page_context(request: HttpRequest) -> dict[str, object]:
-    """Django context processor: the signed voter token for sign-out forms, and the last voter's ballot summary."""
+    """Django context processor for signing out: a signed token naming the voter, and the last voter's summary.
+
+    Sign-out forms carry the token. The summary lists in which contests the voter who signed out has and has not voted.
+    """
     voter = _voter_signed_in(request)
     try:
         ballots = _titles(
@@ -110,7 +119,7 @@ def _voter_signed_in(request: HttpRequest) -> str | None:
 
 
 def _voter_leaving(request: HttpRequest) -> str | None:
-    """Return the voter named by the sign-out form's token, or else by the session; None if unknown."""
+    """Return the id of the voter who is signing out, from the form's signed token or the session; None if unknown."""
     signed_in = _voter_signed_in(request)
     if not (token := request.POST.get("page_voter")):
         return signed_in
@@ -123,7 +132,10 @@ def _voter_leaving(request: HttpRequest) -> str | None:
 
 
 def _ballot_states(voter: str) -> BallotStates | None:
-    """Read a voter's ballot states from the register; None if that fails, which must not prevent signing out."""
+    """Return each of a voter's contests with whether they have voted in it; None if that cannot be read.
+
+    Such a failure must not prevent signing out.
+    """
     ballot_states: BallotStates = []
     try:
         for served in served_elections() if voter else ():

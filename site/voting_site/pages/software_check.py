@@ -18,7 +18,7 @@ running_software = cache(software)  # the integrity check detects later changes 
 
 @require_GET
 def software_page(request: HttpRequest) -> HttpResponse:
-    """Show the digests of the library, the site and each script."""
+    """Show the digests of the running evote library, site and scripts, so that anybody can compare them."""
     context = {
         "elections": [served.box.public for served in served_elections()],
         "running": running_software(),
@@ -30,6 +30,6 @@ def software_page(request: HttpRequest) -> HttpResponse:
 
 @require_GET
 def checksums(request: HttpRequest) -> HttpResponse:
-    """Serve the scripts' digests in the format of `sha256sum --check`."""
+    """Serve the SHA-256 digests of the site's JavaScript files, in the format that `sha256sum --check` reads."""
     lines = (f"{sha256_of(name)}  static/{name}\n" for name in script_names())
     return HttpResponse("".join(lines), content_type="text/plain; charset=utf-8")

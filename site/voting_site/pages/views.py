@@ -118,7 +118,7 @@ def lists(request: HttpRequest) -> HttpResponse:
 
 @require_GET
 def contest_lists(request: HttpRequest, election: str, contest: str) -> HttpResponse:
-    """Show the lists or questions of one contest, with candidates and their statements."""
+    """Show the candidate lists or questions of one contest, with the candidates and their statements."""
     served = election_or_404(election)
     try:
         selected = served.contest(contest)
@@ -130,21 +130,27 @@ def contest_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
 
 @require_GET
 def proof(request: HttpRequest, status: int = 200) -> HttpResponse:
-    """Show the page on which the browser checks a ballot reference. It reads no session cookie."""
+    """Show the page on which a voter's browser checks, from their receipt, that their ballot was recorded.
+
+    It reads no session cookie.
+    """
     settings = [page_settings(served) for served in served_elections()]
     early = not all(map(has_whole_log, served_elections()))
     return render(request, "proof.html", {"settings": settings, "early": early}, status=status)
 
 
 def scanned(request: HttpRequest) -> HttpResponse:
-    """Show the ballot check page for a QR code, with status 404, which keeps it out of the browser's history."""
+    """Show the page for checking a ballot to a voter who scanned the QR code on their receipt.
+
+    It is sent with status 404, which keeps it out of the browser's history.
+    """
     return proof(request, status=404)
 
 
 @require_POST
 @login_required
 def copied(request: HttpRequest) -> HttpResponse:
-    """Log a browser's report that its ballot was copied and cast by somebody else first (A47)."""
+    """Log a browser's report that somebody else copied its encrypted ballot and cast it first (A47)."""
     log.error("A ballot was copied on its way, and encrypted afresh by its voter's device.")
     return HttpResponse(status=204)
 
@@ -158,7 +164,7 @@ def advice(request: HttpRequest) -> HttpResponse:
 def no_election_middleware(
     get_response: Callable[[HttpRequest], HttpResponse],
 ) -> Callable[[HttpRequest], HttpResponse]:
-    """Django middleware: until an election is online, serve only the office and the legal pages."""
+    """Django middleware: while no election is online, serve only the officers' pages and the legal pages."""
     if settings.ELECTIONS:
         raise MiddlewareNotUsed
 

@@ -22,7 +22,7 @@ _OPENED_KEY = "opened"
 
 
 def mark_opened(request: HttpRequest, voter_contest: VoterContest) -> None:
-    """Mark a ballot as opened, in the register and in the session."""
+    """Record that the voter has opened a contest's voting page, in the attendance register and in their session."""
     if voter_contest.state == "not voted":
         with suppress(NotOpen):  # it has just been suspended
             voter_contest.served.box.slot(voter_contest.voter, voter_contest.contest.id)
@@ -30,7 +30,7 @@ def mark_opened(request: HttpRequest, voter_contest: VoterContest) -> None:
 
 
 def opened_urls(request: HttpRequest, voter_contests: Iterable[VoterContest]) -> list[str]:
-    """Return the URLs of the ballots that the voter has opened."""
+    """Return the URLs of the voting pages that the voter has already visited."""
     _remember(
         request,
         [
@@ -50,7 +50,7 @@ def _remember(request: HttpRequest, voter_contests: list[VoterContest]) -> None:
 
 
 def _is_near_closing(voter_contest: VoterContest) -> bool:
-    """Tell whether the closing is so near that the register marks every signed-in voter as in progress."""
+    """Tell whether the vote closes within one session lifetime, when every signed-in voter counts as in progress."""
     election = voter_contest.served.box.public
     closes = min(election.manifest.timetable.closes, election.timetable.closes)  # it may have been put off
     return bool(closes - time.time() < settings.SESSION_COOKIE_AGE)

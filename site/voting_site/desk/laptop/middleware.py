@@ -33,7 +33,10 @@ _FORBIDDEN_PAGE: Final = """<!doctype html><html lang="fr"><meta charset="utf-8"
 
 
 def new_entry_path(file: Path) -> str:
-    """Create a single-use sign-in token, store its digest in `file`, and return its URL path."""
+    """Create a single-use sign-in token for the local admin app, and return the URL path that contains it.
+
+    The token's digest is stored in `file`.
+    """
     token = secrets.token_urlsafe(32)
     write_durably(file, _digest(token), mode=0o600)
     return ENTRY_PREFIX + token
@@ -57,12 +60,12 @@ class LocalAccessMiddleware:
         self._cookie = b""
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Pass an authorised HTTP request on to the desk, and answer any other here."""
+        """Pass an authorised HTTP request on to the admin app; answer any other with a refusal or a redirect."""
         if scope["type"] == "http":
             await (self._intercept(Request(scope)) or self._app)(scope, receive, send)
 
     def _intercept(self, request: Request) -> Response | None:
-        """Return a refusal or the sign-in redirect, or None if the request may go through."""
+        """Check a request's access: return None if it may pass, otherwise a 403 response or the sign-in redirect."""
         path, headers = request.scope["path"], request.headers
         own_origin = f"http://{self._host}"
         from_here = (
@@ -80,7 +83,10 @@ class LocalAccessMiddleware:
         return _refusal()
 
     def _redeem_token(self, token: str) -> Response:
-        """Exchange a valid single-use token for a session cookie, which replaces that of any earlier browser."""
+        """Exchange a single-use sign-in token for a session cookie, which signs out any earlier browser.
+
+        An invalid or expired token gets a 403 response.
+        """
         try:
             fresh = time.time() - self._entry.stat().st_mtime < _SECONDS_TO_ENTER
             if not (fresh and hmac.compare_digest(self._entry.read_bytes(), _digest(token))):

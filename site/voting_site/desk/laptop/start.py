@@ -30,7 +30,7 @@ _LEFTOVERS = ("passing", "rehearsing", "arriving", "discarded", "site")
 
 
 def environment(folder: Path, drives_folder: Path | None, home: str) -> dict[str, str]:
-    """Return the environment variables for the laptop's Django settings; `home` is the pages' path prefix."""
+    """Return the environment variables that configure Django for the local admin app; `home` is its URL prefix."""
     return {
         "DJANGO_SETTINGS_MODULE": "voting_site.desk.laptop.settings",
         "EVOTE_DESK": str(folder),
@@ -40,14 +40,20 @@ def environment(folder: Path, drives_folder: Path | None, home: str) -> dict[str
 
 
 def application(host: str, home: str, entry: Path) -> LocalAccessMiddleware:
-    """Return the desk's ASGI application behind `LocalAccessMiddleware`, which describes the arguments."""
+    """Return the ASGI application of the local admin app, wrapped in access control.
+
+    `host` is its host and port, `home` its URL prefix, and `entry` the file with the sign-in token's digest.
+    """
     pages: Any = WSGIMiddleware(get_wsgi_application())  # type: ignore[arg-type]
     routes = [Mount("/static/site", StaticFiles(directory=FOLDERS["site"])), Mount(home, pages)]
     return LocalAccessMiddleware(Router(routes), host, home, entry)
 
 
 def run(folder: Path, drives_folder: Path | None, *, browse: bool) -> None:
-    """Serve the desk for a folder until Ctrl-C. If it is already running, only open it in the browser again."""
+    """Serve the local admin app (the desk) for a folder of elections until Ctrl-C.
+
+    If it is already running, only open it in the browser again.
+    """
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # a core file would hold the key
     state_folder, home = folder / ".desk", f"/{secrets.token_hex(12)}"
     make_folder(folder, mode=0o700)

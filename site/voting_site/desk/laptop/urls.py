@@ -33,16 +33,16 @@ urlpatterns = [
 
 
 def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
-    """Show the desk's page for an unknown URL."""
+    """Show the admin app's error page for an unknown URL."""
     return render_page(request, "error", 404, form_error=_("This page does not exist"))
 
 
 def handler500(request: HttpRequest) -> HttpResponse:
-    """Show the desk's page for an unexpected error."""
+    """Show the admin app's error page for an unexpected exception."""
     form_error = _("The program stopped unexpectedly. What was done so far is saved: start again.")
     return render_page(request, "error", 500, form_error=form_error)
 
 
 def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
-    """Show the desk's page for a form with a missing or stale CSRF token."""
+    """Show the admin app's error page for a form with a missing or stale CSRF token."""
     return render_page(request, "error", 403, form_error=_("This form has expired. Open the page again."))
