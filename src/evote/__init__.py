@@ -115,7 +115,10 @@ __all__ = [
 
 
 def __getattr__(name: str) -> Any:
-    """Load a public name on first use (PEP 562), from the module that the imports above state."""
+    """Import one of the package's public names when it is first used (PEP 562).
+
+    The `if TYPE_CHECKING:` imports of this module say where each name comes from.
+    """
     # Imported here, because the top level runs before the command line handles Ctrl-C.
     from evote.lazy_imports import lazy_exports
 
@@ -128,5 +131,5 @@ def __getattr__(name: str) -> Any:
 
 
 def __dir__() -> list[str]:
-    """List the public names."""
+    """Return the package's public names, sorted, for `dir()`."""
     return sorted(__all__)

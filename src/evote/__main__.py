@@ -24,7 +24,7 @@ def main() -> None:
 
 
 def __getattr__(name: str) -> object:
-    """Return the entry point: `main` for the installed script, the click group for any other program."""
+    """Resolve the attribute `program`: `main` when run as the `evote` script, otherwise the top-level click group."""
     if name != "program":
         raise AttributeError(name)
     if sys.argv[0].removesuffix(".exe").endswith("evote"):

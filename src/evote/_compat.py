@@ -39,17 +39,20 @@ FORMER_NAMES = {  # names in those modules, and what the old modules called them
 
 
 class MovedModules:
-    """An import hook that serves the old module paths in `HOMES`; it comes last in `sys.meta_path`."""
+    """An import hook that keeps the old paths of moved modules, listed in `HOMES`, importable.
+
+    It comes last in `sys.meta_path`.
+    """
 
     def find_spec(self, name: str, *_: object, **__: object) -> ModuleSpec | None:
-        """Return a module spec if `name` is an old module path, and otherwise None."""
+        """Return an import spec if `name` is the old path of a moved module, and otherwise None."""
         return ModuleSpec(name, self) if name in HOMES else None  # type: ignore[arg-type]
 
     def create_module(self, _: ModuleSpec) -> None:
         """Use Python's default module creation."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Copy in the public names of the modules that replaced this one."""
+        """Fill the alias of a moved module with the public names of the modules that replaced it."""
         for home in HOMES[module.__name__].split():
             names = vars(import_module(f"evote.{home}"))
             vars(module).update({name: value for name, value in names.items() if not name.startswith("_")})

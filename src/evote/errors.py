@@ -77,7 +77,7 @@ _ERRNO_MESSAGES: Final = {
 
 
 def reason_of(error: OSError) -> Phrase | str:
-    """Return a readable reason for a system error."""
+    """Return a readable reason for an operating system error."""
     if isinstance(error, EvoteError):
         reason = error.phrase.values.get("reason")
         return reason if isinstance(reason, Phrase | str) else error.phrase
@@ -85,7 +85,7 @@ def reason_of(error: OSError) -> Phrase | str:
 
 
 class ParameterError(EvoteError, ValueError):
-    """The caller's value is outside its documented range."""
+    """An argument that the caller passed is outside its documented range."""
 
 
 class StateError(EvoteError, RuntimeError):
@@ -108,7 +108,7 @@ class CouldNotCheck(StorageError):
 
 
 class EncodingError(EvoteError, ValueError):
-    """The bytes are not the canonical form of the expected object."""
+    """The bytes are not the canonical encoding of the expected object."""
 
 
 class NotEligible(EvoteError):
@@ -120,7 +120,7 @@ class AlreadyVoted(EvoteError):
 
 
 class NotOpen(StateError):
-    """The vote is not open now."""
+    """The election is not accepting ballots at this time."""
 
 
 class InvalidBallot(EvoteError):
@@ -128,7 +128,7 @@ class InvalidBallot(EvoteError):
 
 
 class ProtocolError(EvoteError):
-    """A live counterpart broke the protocol."""
+    """Another party in an interactive protocol, such as distributed key generation, broke its rules."""
 
 
 class FaultyTrustee(ProtocolError):
@@ -136,7 +136,7 @@ class FaultyTrustee(ProtocolError):
 
 
 class FaultyBoard(ProtocolError):
-    """The board published something that an honest board never would."""
+    """The bulletin board (the public log) published something that an honest one never would."""
 
 
 class VerificationError(EvoteError):
@@ -148,26 +148,30 @@ class InvalidProof(VerificationError):
 
 
 class InvalidSignature(VerificationError):
-    """A signature does not verify under the key that is pinned for it."""
+    """A signature does not verify under the public key that is expected for its signer."""
 
 
 class BoardInconsistency(VerificationError):
-    """The log, its entries and its checkpoints are inconsistent."""
+    """The public log's entries, hashes and signed checkpoints are inconsistent with each other."""
 
 
 class TallyMismatch(VerificationError):
-    """Sums, openings, counts or seats differ from those computed from the record."""
+    """Published encrypted sums, decryptions, counts or seats differ from those recomputed from the election record."""
 
 
 class NoRecord(WrongFile, VerificationError):
-    """The path holds no record, so nothing was verified. Catch it before `VerificationError`: it is no verdict.
+    """The path holds no election record, so nothing was verified.
+
+    Catch it before `VerificationError`, its base class: it does not mean that anything is invalid.
 
     Spec: ANS-7
     """
 
 
 class TooEarly(StateError, VerificationError):
-    """The election has not come that far yet. Catch it before `VerificationError`: nothing was found wrong.
+    """The election has not yet reached the stage that was asked for.
+
+    Catch it before `VerificationError`: nothing was found wrong.
 
     Spec: ANS-7
     """
@@ -181,7 +185,7 @@ class UnknownContest(ParameterError, NotEligible):
 
 
 class InvalidProposal(ParameterError, VerificationError):
-    """The amendment or drawing that the caller proposes breaks a rule. Nothing that is published is wrong.
+    """The amendment or drawing of lots that the caller proposes breaks a rule. Nothing that is published is wrong.
 
     Spec: ANS-7
     """
@@ -255,6 +259,6 @@ def proposing() -> Iterator[None]:
 def storage_error(
     error: OSError, sentence: LiteralString, /, *, check: str = "", subject: str = "", **values: object
 ) -> StorageError:
-    """Wrap a system error in a `StorageError`; its reason fills `{reason}` in the sentence."""
+    """Wrap an operating system error in a `StorageError`; its reason fills `{reason}` in the given message."""
     kind = WrongFile if is_about_the_file(error) else CouldNotCheck
     return kind(sentence, reason=reason_of(error), check=check, subject=subject, **values)

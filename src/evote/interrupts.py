@@ -28,7 +28,7 @@ class Interrupts:
             sys.unraisablehook = self._on_unraisable
 
     def ignore(self) -> None:
-        """Ignore further interrupts, so that they cannot change the exit status."""
+        """Ignore Ctrl-C from now on, so that it cannot change the exit status."""
         _signal.signal(_signal.SIGINT, _signal.SIG_IGN)
 
     def __enter__(self) -> None:

@@ -71,7 +71,7 @@ def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
 
 @cache
 def translations(language: Language) -> NullTranslations:
-    """Return a language's catalogue; English is the source language."""
+    """Return the gettext catalogue for a language; for English, the source language, it leaves messages unchanged."""
     if language == "en":
         return ENGLISH
     return translation(DOMAIN, CATALOGUES, [language], fallback=True)
@@ -89,7 +89,7 @@ def translate(language: Language, text: Phrase | Exception | str) -> str:
 
 
 def describe_error(error: EvoteError | OSError) -> Phrase:
-    """Return an error as one translatable sentence, with the file or person concerned and the rule id."""
+    """Return an error as one translatable sentence, with the file or person concerned and the id of the broken rule."""
     if not isinstance(error, EvoteError):
         return Phrase("{path}: {reason}.", path=str(error.filename or ""), reason=reason_of(error))
     where = "" if error.subject in str(error) else f"{error.subject}: "
@@ -121,7 +121,7 @@ def say_in(language: Language, text: Phrase | Exception | str) -> str:
 
 
 def display_zone() -> ZoneInfo:
-    """Return the time zone for the terminal and documents: that of `using_zone`, or `EVOTE_ZONE`, or Paris.
+    """Return the time zone in which times are shown: the one set by `using_zone`, else `EVOTE_ZONE`, else Paris.
 
     Spec: DOC-2
     """
@@ -169,7 +169,7 @@ def hour_in_words(seconds: int) -> Phrase:
 
 
 def utc_offset_warning(written: datetime) -> Phrase | None:
-    """Return a warning if a time's UTC offset differs from the local one on that day."""
+    """Return a warning if a time's UTC offset is not that of the display time zone on that day, and otherwise None."""
     local = written.astimezone(display_zone())
     if local.utcoffset() == written.utcoffset():
         return None

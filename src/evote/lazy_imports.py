@@ -12,7 +12,7 @@ from typing import Any
 
 
 def lazy_exports(package: str) -> Callable[[str], Any]:
-    """Return a `__getattr__` that runs, name by name, the imports that a package has under `if TYPE_CHECKING:`.
+    """Return a module `__getattr__` that performs each of a package's `if TYPE_CHECKING:` imports on first use.
 
     Type checkers and the interpreter thus read the same statements, and cannot disagree on where a name comes from.
     """

@@ -20,7 +20,10 @@ __all__ = ["Notices", "collect_notices", "notice"]
 
 @dataclass(slots=True)
 class Notices:
-    """Collected notices without duplicates: skipped paths in `left_alone`, messages in `sentences` by English text."""
+    """Notices collected for the user, without duplicates: skipped files (`left_alone`) and messages (`sentences`).
+
+    The messages are keyed by their English text.
+    """
 
     left_alone: set[str] = field(default_factory=set)
     sentences: dict[str, Phrase] = field(default_factory=dict)
@@ -31,7 +34,7 @@ _collectors: Final = ContextVar[tuple[Notices, ...]]("notices", default=())
 
 @contextmanager
 def collect_notices(*, alone: bool = False) -> Iterator[Notices]:
-    """Collect this thread's notices during the block; `alone` hides them from enclosing collectors."""
+    """Collect the user notices that this thread issues in the block; `alone` hides them from outer collectors."""
     collector = Notices()
     token = _collectors.set((collector,) if alone else (*_collectors.get(), collector))
     try:

@@ -16,7 +16,7 @@ __all__ = ["DEFAULT_PARAMETERS", "PARAMETER_NAMES", "parameter_set"]
 
 @dataclass(frozen=True, slots=True)
 class ParameterSet:
-    """Sizes of one parameter set; every size in bits unless its name says bytes.
+    """A named set of cryptographic sizes, for the Paillier key and the proofs; in bits unless a name says bytes.
 
     Attributes:
         name: As written in manifests and key records.
@@ -35,7 +35,7 @@ class ParameterSet:
 
     @property
     def number_bytes(self) -> int:
-        """The encoded size of a number modulo n."""
+        """The encoded size, in bytes, of a number modulo the Paillier modulus n."""
         return self.modulus_bits // 8
 
     @property
@@ -50,38 +50,41 @@ class ParameterSet:
 
     @property
     def nonce_bits(self) -> int:
-        """Length A of an encryption exponent."""
+        """The bit length of the random exponent used to encrypt a ballot (A in the specification)."""
         return self.modulus_bits // 2
 
     @property
     def response_bits(self) -> int:
-        """Length Z of a response of the selection proof."""
+        """The bit length of a response in the zero-knowledge proof that a ballot is valid (Z in the specification)."""
         return self.nonce_bits + self.challenge_bits + self.slack_bits
 
     @property
     def response_bytes(self) -> int:
-        """Width of a response of the selection proof."""
+        """The encoded size, in bytes, of a response in the zero-knowledge proof that a ballot is valid."""
         return self.response_bits // 8
 
     @property
     def capacity_bits(self) -> int:
-        """How many bits all counters of one contest may take together (PAR-4)."""
+        """How many plaintext bits the packed vote counters of one contest may occupy together (PAR-4)."""
         return self.modulus_bits // 2 - 2
 
     def share_bits(self, ceremony: str) -> int:
-        """Return the bit length B of a key share; distributed key generation needs longer, integer shares."""
+        """Return the bit length of a trustee's key share (B in the specification).
+
+        It is longer after distributed key generation, which shares the key over the integers.
+        """
         return self.modulus_bits + (0 if ceremony == "dealer" else 320)
 
     def mask_bits(self, share_bits: int) -> int:
-        """Length of the mask that hides a key share of `share_bits` bits in a decryption proof."""
+        """Return the bit length of the random mask that hides a `share_bits`-bit key share in a decryption proof."""
         return share_bits + self.challenge_bits + self.slack_bits
 
     def share_response_bits(self, share_bits: int) -> int:
-        """Length of a response of the decryption proof."""
+        """Return the bit length of the response in a trustee's zero-knowledge proof of correct decryption."""
         return self.mask_bits(share_bits) + 1
 
     def share_response_bytes(self, share_bits: int) -> int:
-        """Width of a response of the decryption proof."""
+        """Return the size, in bytes, of the response in a trustee's zero-knowledge proof of correct decryption."""
         return (self.share_response_bits(share_bits) + 7) // 8
 
 

@@ -99,7 +99,7 @@ def quote_argument(text: str) -> str:
 
 
 def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
-    """Fill in the paths of every `evote` command in a template, quoted for the shell.
+    """Fill in the path placeholders of every `evote` command in a message template, quoted for the shell.
 
     Spec: ANS-6
     """
@@ -126,24 +126,24 @@ class Joined(Phrase):
         self._parts = tuple(map(_picklable, parts))
 
     def reworded(self, change: Callable[[str, str], str]) -> Phrase:
-        """Return a copy with `Phrase.reworded` applied to each part."""
+        """Return a copy of the joined phrase in which `change` has rewritten each string part or placeholder value."""
         return Joined(self._separator, (_reworded("", part, change) for part in self._parts))
 
     def render(self, translations: NullTranslations = ENGLISH) -> str:
-        """Translate each part and the separator, and join them."""
+        """Translate the parts of this phrase and its separator, and join them into one string."""
         separator = Phrase(self._separator).render(translations)
         return separator.join(str(_rendered(part, translations)) for part in self._parts)
 
 
 def _reworded(name: str, value: object, change: Callable[[str, str], str]) -> object:
-    """Apply `change` to a string value, or recursively to a nested phrase; leave other values as they are."""
+    """Apply `change` to a placeholder's value if it is a string, or recursively if a phrase; keep other values."""
     if isinstance(value, Phrase):
         return value.reworded(change)
     return change(name, value) if isinstance(value, str) else value
 
 
 def _picklable(value: object) -> object:
-    """Reduce an error to its message, which can be passed between processes; keep other values."""
+    """Make a placeholder's value safe to pass between processes, by replacing an error with its message."""
     phrase = getattr(value, "phrase", None)
     if isinstance(phrase, Phrase):
         return phrase

@@ -7,20 +7,20 @@ from evote.phrases import Phrase
 
 
 def ballots_in_words(number: int) -> Phrase:
-    """Return «1 ballot» or «2 ballots»."""
+    """Return a translatable count of ballots, such as «1 ballot» or «2 ballots»."""
     return Phrase("{number} ballot", "{number} ballots", number)
 
 
 def marks_in_words(number: int) -> Phrase:
-    """Return «1 attendance mark» or «2 attendance marks»."""
+    """Return a translatable count of voters marked as having voted: «1 attendance mark», «2 attendance marks»."""
     return Phrase("{number} attendance mark", "{number} attendance marks", number)
 
 
 def voters_in_words(number: int) -> Phrase:
-    """Return «1 voter» or «2 voters»."""
+    """Return a translatable count of voters, such as «1 voter» or «2 voters»."""
     return Phrase("{number} voter", "{number} voters", number)
 
 
 def entries_in_words(number: int) -> Phrase:
-    """Return «1 entry» or «2 entries»."""
+    """Return a translatable count of log entries, such as «1 entry» or «2 entries»."""
     return Phrase("{number} entry", "{number} entries", number)

@@ -43,7 +43,7 @@ def release() -> str:
 
 
 def software_digest() -> bytes:
-    """Return the digest over the sorted paths of the installed sources and their SHA-256.
+    """Return the digest that identifies the installed software: a hash of each source file's path and SHA-256, sorted.
 
     Spec: BOX-12
     """
@@ -51,7 +51,7 @@ def software_digest() -> bytes:
 
 
 def client_folder() -> Path:
-    """Return the browser client's folder, in the installed package or the source tree."""
+    """Return the folder of the JavaScript voting client, in the installed package or else the source tree."""
     installed = _PACKAGE / "client"
     return installed if is_folder(installed) else _PACKAGE.parents[1] / "clients" / "js" / "src"
 

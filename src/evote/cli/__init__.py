@@ -101,7 +101,7 @@ def _restrict_to_posix(command: click.Command, name: str) -> click.Command:
 
 
 class LazyCommands(click.Group):
-    """The top-level click group, which imports each command on first use and lists them in election order."""
+    """The top-level click group: it imports each command on first use, and lists them in an election's order."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
         """Return the names of all commands."""
@@ -128,7 +128,7 @@ class LazyCommands(click.Group):
             return super().invoke(ctx)
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        """Read the options before the command; help and version are printed here."""
+        """Parse the options that precede the command's name, converting errors; help and version are printed here."""
         with converting_errors():
             return super().parse_args(ctx, args)
 

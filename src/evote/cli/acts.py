@@ -75,7 +75,7 @@ def sign(
 
 
 def _sign(unlocked: Trustee, proposal: Proposal) -> None:
-    """Sign an act and report the signatures still needed."""
+    """Sign a proposed act of the bureau with a trustee's key share, and print whose signatures are still needed."""
     path, trustee, keys = unlocked.sign(proposal), unlocked.person, proposal.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     need = describe_need(
@@ -93,7 +93,10 @@ def _sign(unlocked: Trustee, proposal: Proposal) -> None:
 
 
 def _verify_writable(folder: Path) -> None:
-    """Raise `CouldNotCheck` if the signature's folder cannot be written, before anybody types a code."""
+    """Raise `CouldNotCheck` if the folder for a trustee's signature is not writable.
+
+    This is checked before anybody types an activation code.
+    """
     reason: object = Phrase("read-only")
     try:
         make_folder(folder)

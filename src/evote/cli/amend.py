@@ -37,12 +37,15 @@ contest_option = click.option(
 
 
 class TimeParameter(click.ParamType[int]):
-    """A time: `2024-06-18 18:00` in the display time zone, or with an offset, `2024-06-18T18:00+02:00`."""
+    """A click parameter type for a date and time, in the display time zone or with a UTC offset.
+
+    Examples: `2024-06-18 18:00` and `2024-06-18T18:00+02:00`.
+    """
 
     name = "HOUR"
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
-        """Return POSIX seconds, refusing a local time that a clock change repeats or skips."""
+        """Parse a date and time into POSIX seconds, refusing a local time that daylight saving repeats or skips."""
         if isinstance(value, int):
             return value
         try:

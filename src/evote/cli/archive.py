@@ -52,7 +52,7 @@ bundle_argument = click.argument("bundle", metavar="BUNDLE", type=click.Path(pat
 
 
 class ArchiveGroup(DefaultCommandGroup):
-    """The click group of `evote archive`, where a folder in place of a command name means `make`."""
+    """The click group of `evote archive`; given a folder instead of a subcommand, it runs the subcommand `make`."""
 
     DEFAULT = "make"
 
@@ -107,7 +107,7 @@ def make(
 
 
 def _ask_custodians() -> dict[str, str]:
-    """Ask for the names and new codes of the two people who may open the archived roll."""
+    """Ask for the names of the two people who may decrypt the archived electoral roll, and a new secret code each."""
     say("Two people can open the sealed roll later, each with their own code.")
     names: list[str] = []
     while len(names) < _MIN_CUSTODIANS:
@@ -235,7 +235,7 @@ def purge(
 
 
 def _say_purge_status(folder: Path, found: Purge) -> None:
-    """Print the date of the purge, the items already destroyed, and those that remain."""
+    """Print when the election's data must be destroyed, which items already are, and which remain."""
     say(
         "Closed {closed}; to be destroyed on or after {due}.",
         closed=format_time(found.closed),
@@ -272,7 +272,7 @@ def _say_purge_status(folder: Path, found: Purge) -> None:
 
 
 def _say_search_results(places: tuple[Path, ...], seen: list[tuple[Path, bool]]) -> None:
-    """Print where `--look` found ballots, and the unreadable files that may hold some."""
+    """Print the files in which `evote purge --look` found ballots, and unreadable files that may hold some."""
     for path, has_ballots in seen:
         if has_ballots:
             say("  Ballots of this election are in {path}", path=printable(path))

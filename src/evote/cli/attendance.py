@@ -115,7 +115,10 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
 def _print_attendance(
     election: PublicElection, contest_id: str, voter: str, *, present: bool, as_json: bool, minute: int = 0
 ) -> None:
-    """Print whether a checked proof marks a voter as having voted; `minute` is the time of the vote, or 0."""
+    """Print whether a verified attendance proof shows that a voter has voted.
+
+    `minute` is the time of the vote, or 0 if the proof does not give it.
+    """
     if as_json:
         answer = {"election": election.id.hex(), "contest": contest_id, "voter": voter, "present": present}
         answer |= {"minute": minute} if minute else {}
@@ -203,7 +206,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
 
 
 def _compare_with_file(lines: Sequence[AttendanceLine], data: bytes, manifest: Manifest) -> None:
-    """Check that an attendance list matches a roll file, either verbatim or as normalised on import."""
+    """Check that an attendance list has the voters of an electoral roll file, read verbatim or as on import."""
     try:
         verify_roll_file(lines, parse_roll(data, manifest, verbatim=True))
     except REFUSALS:

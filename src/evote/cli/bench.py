@@ -44,7 +44,7 @@ _TITLES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class _Results:
-    """The measurements of `evote bench`; `naive` holds the seconds for `prove` and `verify`."""
+    """The measurements of `evote bench`; `naive` holds the seconds of the unoptimised `prove` and `verify`."""
 
     figures: dict[str, TimingComparison]
     naive: dict[str, float]
@@ -89,7 +89,7 @@ def bench(parameters: str, lists: int, batches: tuple[int, ...], rounds: int, *,
 
 
 def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progress) -> _Results:
-    """Time each cryptographic operation and its naive counterpart, keeping the fastest of `rounds` runs."""
+    """Time each cryptographic operation and its unoptimised baseline, keeping the fastest of `rounds` runs."""
     start = time.perf_counter()
     powers = base_table(bench.key)
     table_seconds = time.perf_counter() - start

@@ -23,7 +23,7 @@ from evote.storage.files import read_bounded
 
 
 class MonitorFailure(Refusal):
-    """The monitor could not compare checkpoints; exit status 2, since the log was not shown to be faulty."""
+    """The log monitor could not compare two checkpoints; exit status 2, since the log was not shown to be faulty."""
 
     exit_code = 2
 

@@ -100,7 +100,7 @@ def check(
 
 
 def _ask_reference() -> str:
-    """Ask for a reference or a code, or take all of standard input, as if it were the argument."""
+    """Prompt for a ballot reference or tracking code; if standard input is not a terminal, read all of it instead."""
     if sys.stdin.isatty():
         return ask("Ballot reference or code:")
     data = sys.stdin.buffer.read(_MAX_RECEIPT_BYTES + 1)
@@ -116,7 +116,7 @@ _CheckResult = tuple[dict[str, object], list[Phrase], int]
 
 
 def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
-    """Search the published log for ballots with a tracking code."""
+    """Search the published log for ballots with a tracking code; return JSON data, lines to print and exit status."""
     try:
         code = parse_code(text)
     except ParameterError as error:
@@ -191,7 +191,9 @@ def write_dispute(
     *,
     as_json: bool,
 ) -> None:
-    """Write a dispute file from a reference, the ballot saved by `evote vote --ballot` and the record's checkpoints.
+    """Write the file with which a voter disputes a missing ballot.
+
+    It holds the ballot reference, the ballot saved by `evote vote --ballot`, and the record's log checkpoints.
 
     Spec: REF-9
     """
@@ -214,7 +216,9 @@ def write_dispute(
 
 
 def judge_dispute(folder: RecordFolder, election: PublicElection, path: Path, *, as_json: bool) -> int:
-    """Print the finding on an untrusted dispute file; return 0 if the ballot is in the box or not yet due.
+    """Check a voter's untrusted complaint about a missing ballot against the record, and print the finding.
+
+    Return the exit status: 0 if the ballot is in the box or its publication is not yet due, and otherwise 1.
 
     `folder` should be the latest available copy of the record.
 

@@ -150,7 +150,7 @@ def demo(
 
 
 def _run_election(folder: Path, draft: Draft, plan: VotingPlan, engine: Engine, *, replay: bool) -> bool:
-    """Run the election and return whether all its checks pass."""
+    """Run the demonstration election from set-up to verification, and return whether all its checks pass."""
     start = time.monotonic()
     electors = Phrase("{number:,} elector", "{number:,} electors", plan.electors)
     ballots = Phrase("{number:,} ballot", "{number:,} ballots", plan.ballots)
@@ -200,7 +200,7 @@ def _run_election(folder: Path, draft: Draft, plan: VotingPlan, engine: Engine, 
 
 
 def _set_up_election(folder: Path, draft: Draft, plan: VotingPlan, electors: Phrase) -> Office:
-    """Create the election, deal its key, import the roll, seal it and open the vote."""
+    """Create the demonstration election, generate and split its key, import its roll, seal it and open the vote."""
     with _timed_section("Key ceremony: (president or secretary) and two of four delegates"):
         office = Office.create(folder, draft)
         hold_ceremony(folder, draft)
@@ -226,7 +226,10 @@ def _write_minutes(office: Office, report: Report) -> Path:
 
 
 def _say_winners(manifest: Manifest, outcome: Outcome, *, replay: bool) -> bool:
-    """Print the winners (in a replay, of the CSPM only); return False if a replay's seats differ from 2024."""
+    """Print the demonstration's winners; return False if a replay of the 2024 election gives other seats than it did.
+
+    A replay prints only the winners of the CSPM, the hospital doctors' national council.
+    """
     say("── {title}", title=Phrase("Who won"))
     contests = [manifest.contest(college.contest) for college in COLLEGES] if replay else manifest.contests
     for line in winner_lines(manifest, contests, outcome):
@@ -250,7 +253,10 @@ def _own_command() -> str:
 
 
 def hold_ceremony(folder: Path, draft: Draft) -> None:
-    """Deal the key to synthetic trustees and run the drill. A released example imports this name."""
+    """Generate the election key, split it among synthetic trustees, and run a test decryption.
+
+    A released example imports this name.
+    """
     with spinner("Searching for two safe primes"):
         scripted_bureau.deal(folder)
     keys = read_keys(folder)
@@ -286,7 +292,10 @@ def _close_vote(folder: Path, references: Sequence[str]) -> None:
 
 
 def hold_tally(folder: Path, engine: Engine) -> Outcome:
-    """Decrypt with a quorum of synthetic trustees, and count. A released example imports this name."""
+    """Have a quorum of synthetic trustees decrypt the demonstration's totals, and count the votes.
+
+    A released example imports this name.
+    """
     with progress_bar("Verifying, decrypting and counting") as progress:
         return scripted_bureau.hold_tally(folder, progress, engine.workers)
 
@@ -312,7 +321,7 @@ def _verify_counts(draft: Draft, plan: VotingPlan, outcome: Outcome) -> None:
 
 
 def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
-    """Print a replay's results: the CSPM contests in full, and the others on one line each."""
+    """Print the results of the replayed 2024 hospital election: the CSPM council in full, other contests in a line."""
     for contest, seats in outcome.seats.items():
         if not contest.startswith("cspm"):
             say(_seats_line(seats.questions[0]))
@@ -321,7 +330,7 @@ def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
 
 
 def _seats_line(seats: QuestionOutcome) -> Phrase:
-    """Summarise a question's valid votes, blank votes and seats in one line."""
+    """Summarise a question's valid votes, blank votes and seats per candidate list in one line."""
     won = ", ".join(f"{won.list} {won.seats}" for won in seats.lists if won.seats)
     return Phrase(
         "{contest}: valid votes {votes}, blank {blank}; seats: {seats}.",
@@ -333,7 +342,7 @@ def _seats_line(seats: QuestionOutcome) -> Phrase:
 
 
 def _compare_with_2024(college: College, outcome: Outcome) -> bool:
-    """Print and return whether a college's seats match those proclaimed."""
+    """Print and return whether the seats computed for an electoral college match the official result of 2024."""
     lists = outcome.seats[college.contest].questions[0].lists
     same = tuple(won.seats for won in lists) == college.proclaimed
     proclaimed = ", ".join(f"{won.list} {n}" for won, n in zip(lists, college.proclaimed, strict=True) if n)
@@ -348,7 +357,7 @@ def _compare_with_2024(college: College, outcome: Outcome) -> bool:
 
 
 def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Outcome) -> Iterator[str]:
-    """Yield each contest's title, then seats by list or a verdict per question, in the language in use."""
+    """Yield translated lines on who won: each contest's title, then its seats by list or each question's result."""
     for contest in contests:
         counted = outcome.seats[contest.id]
         yield from _wrapped(contest_name(manifest, contest.id).split(" "), "")

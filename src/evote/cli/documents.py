@@ -42,7 +42,7 @@ _contest_option = click.option(
 
 
 def _format_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the output format and time zone options."""
+    """Add the options `--html`, `--pdf`, `--png` and `--zone` to a click command."""
     for option in (
         click.option("--zone", default=DEFAULT_ZONE, show_default=True, envvar="EVOTE_ZONE",
                      help="Time zone for displayed times."),
@@ -111,7 +111,10 @@ def minutes(
 def _compose_by_language(
     paper: Printout, name: str, languages: Sequence[Language], hours: ZoneInfo
 ) -> dict[str, LayoutData]:
-    """Lay out a document in all `languages`, or that of `--lang`; the keys are file names without extension."""
+    """Lay out a document in each of `languages`, or only in that of `--lang`.
+
+    Return the results by file name, without extension.
+    """
     chosen = language_chosen()
     return {
         f"{name}-{language}": compose(paper, LocaleFormatter(language, hours))

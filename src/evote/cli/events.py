@@ -21,7 +21,7 @@ from evote.storage.files import is_file
 
 
 def _events_in(folder: Path) -> Iterator[Event]:
-    """Yield the events of an election folder, or of a record."""
+    """Yield the events in the log of operations, read from an election folder or a published record."""
     if ElectionFolder(folder).is_office:
         yield from Journal(ElectionFolder(folder).private).events()
         return

@@ -197,13 +197,16 @@ def status(directory: Path, *, as_json: bool) -> None:
 def unlock_share(
     directory: Path, share_file: Path, code_file: Path | None, keys: KeyRecord, out: Path | None
 ) -> Trustee:
-    """Decrypt a share file with the code from `code_file` or a hidden prompt, and return its `Trustee`."""
+    """Decrypt a trustee's key share file, and return the `Trustee` that can sign and decrypt with it.
+
+    The activation code comes from `code_file`, or else from a hidden prompt.
+    """
     code = ask_code(read_share_file(share_file).header.name, code_file)
     return Trustee.open(directory, share_file, code, keys=keys, out=out)
 
 
 def check_share(unlocked: Trustee) -> None:
-    """Check a trustee's share against the sealed key, post a signed statement of that, and report it."""
+    """Check a trustee's key share against the sealed election key, write a signed statement of that, and say so."""
     path = unlocked.check()
     say(
         "The share of {name} ({role}) opens and is the sealed one: {time}.",

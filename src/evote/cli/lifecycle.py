@@ -244,7 +244,10 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
 
 @contextmanager
 def showing_unsigned_act(directory: Path, name: str) -> Iterator[None]:
-    """If the block fails because the act `name` lacks signatures, print the act and how to sign it."""
+    """If the block fails because the bureau's act `name` lacks signatures, print its text and how to sign it.
+
+    The error is then raised again.
+    """
     try:
         yield
     except StateError as error:

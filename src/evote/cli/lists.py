@@ -23,7 +23,7 @@ _yes_option = click.option(
 
 
 def _removal_prompt(*, sure: bool) -> Removing | None:
-    """Return a callback that confirms a candidate's removal from a ballot; None with `--yes` or in a script."""
+    """Return a callback that asks before candidates are removed from a ballot; None with `--yes` or in a script."""
     if sure or not is_interactive():
         return None
     return lambda who: confirm(Phrase("{who} Go on?", who=who))

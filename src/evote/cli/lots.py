@@ -58,7 +58,7 @@ def draw() -> None:
 def _drawings_in_progress(
     directory: Path, contests: tuple[str, ...], own: Path | None = None
 ) -> list[DrawingTable]:
-    """Return the drawings for `contests`; by default those with commitments, or all if none has any."""
+    """Return the drawings of lots for `contests`; by default those in which somebody has committed, or else all."""
     tables = drawing_tables(directory, contests, own)
     return [table for table in tables if contests or table.state().committed] or tables
 
@@ -115,7 +115,7 @@ def announce(directory: Path, contests: tuple[str, ...]) -> None:
 
 
 def _say_all_announced(announced: list[Announcement]) -> bytes:
-    """Print the announced commitments of several drawings, and return their combined digest."""
+    """Print the participants' commitments in several drawings of lots, and return one digest of them all."""
     for announcement in announced:
         _say_announced(announcement)
     digest = announcements_digest([announcement.announced_digest() for announcement in announced])
@@ -125,7 +125,7 @@ def _say_all_announced(announced: list[Announcement]) -> bytes:
 
 
 def _say_announced(announced: Announcement) -> None:
-    """Print each participant's commitment to one drawing, and the digest of them all."""
+    """Print each participant's commitment to their secret in one drawing of lots, and the digest of them all."""
     for participant in announced.participants:
         say_digest(participant.commitment, "Commitment of {name}:", name=participant.name)
     say(
@@ -178,7 +178,10 @@ def reveal(
 
 
 def _confirm_announcement(announced: list[Announcement], heard: str | None) -> None:
-    """Raise `StateError` unless the participant confirms that these commitments were read aloud (LOT-7)."""
+    """Have a participant in a drawing of lots confirm that these commitments are the ones that were read aloud.
+
+    Raise `StateError` if they do not (LOT-7).
+    """
     digest = _say_all_announced(announced)
     if heard is not None:
         same = "".join(heard.split()).lower() == digest.hex()
@@ -195,7 +198,7 @@ def _confirm_announcement(announced: list[Announcement], heard: str | None) -> N
 
 
 def _say_next_step(directory: Path, tables: list[DrawingTable]) -> None:
-    """Print who has yet to reveal a secret, and the next command of the drawing."""
+    """Print who has yet to reveal their secret in a drawing of lots, and the next command to type."""
     table = next((candidate for candidate in tables if candidate.state().missing), tables[0])
     if missing := table.state().missing:
         say("Not revealed yet: {names}.", names=", ".join(missing))
@@ -315,7 +318,7 @@ def _record_drawing(directory: Path, drawing: Drawing) -> None:
 
 
 def _say_step_after_drawing(directory: Path, drawing: Drawing) -> None:
-    """Print the command that follows a finished drawing, for the order of the lists or for a tie."""
+    """Print the command to type after a drawing of lots, which either ordered the candidate lists or broke a tie."""
     if drawing.subject.purpose == "lists":
         say("manifest.json now holds the drawing, and the lists in the order drawn.")
         say("Next: evote status {directory}", directory=directory)

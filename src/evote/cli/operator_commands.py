@@ -46,7 +46,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
 
 
 def say_cosigned(box: BallotBox) -> bool:
-    """Print the witnesses' cosignatures and failures; return whether enough witnesses have cosigned."""
+    """Print which witnesses cosigned the log's checkpoint and which failed; return whether enough have cosigned."""
     asked = box.cosigned
     if asked is None or not asked.cosigned.quorum:
         return True
@@ -69,7 +69,7 @@ def _open_box(directory: Path, *, patient: bool) -> BallotBox:
 
 
 def _publish_again(box: BallotBox, *, failed: bool) -> bool:
-    """Publish the ballots that are due; return False on a storage failure so that the caller can retry."""
+    """Publish due ballots in the public log; return False on a storage failure, so that the caller can retry."""
     try:
         count = box.publish()
     except StorageError as error:  # reported, then retried

@@ -64,7 +64,7 @@ _LABELS = {
 
 
 def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
-    """Return the status fields of an election that is not sealed yet."""
+    """Return the fields that `evote status` shows for an election that is not sealed yet."""
     draft = read_draft(directory)
     return {
         "phase": Phase.DRAFT.value,
@@ -78,13 +78,13 @@ def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
 
 
 def _without_candidates(election: Election) -> dict[str, str]:
-    """Return the status field that lists the contests without candidates, if there are any."""
+    """Return the `evote status` field that lists the contests without candidates; empty if there are none."""
     empty = [contest.id for contest in election.contests if not contest.has_candidates]
     return {"no candidates": ", ".join(empty)} if empty else {}
 
 
 def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
-    """Return the status fields that can be read from the record alone."""
+    """Return the fields of `evote status` that can be read from the published record alone."""
     public = record.election()
     return {
         "phase": phase.value,
@@ -97,7 +97,7 @@ def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
 
 
 def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
-    """Return the status fields of a sealed election, including those that need the ballot box."""
+    """Return the fields that `evote status` shows for a sealed election, including those from the ballot box."""
     public, phase, record = box.public, box.phase, ElectionFolder(directory).record
     manifest = public.manifest
     state = _public_state(record, phase) | {"turnout": box.turnout()} | _without_candidates(manifest)
@@ -119,7 +119,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
 
 
 def _shares_in_words(shares: Availability) -> Phrase:
-    """Describe whether the count is still possible, according to the trustees' signed statements."""
+    """Describe whether enough key shares remain to decrypt the result, according to the trustees' signed statements."""
     if not shares.possible:
         return Phrase("no lawful quorum is left: the count is no longer possible")
     shown = [trustee for trustee in shares.checked if trustee not in shares.destroyed]
@@ -161,7 +161,7 @@ def status(directory: Path, *, as_json: bool) -> None:
 
 
 def _state(folder: ElectionFolder[Path], agenda: Agenda) -> dict[str, Any]:
-    """Return the status fields for the election's phase, after publishing any ballots that are due."""
+    """Return the fields that `evote status` shows in the election's phase, first publishing any due ballots."""
     if agenda.phase == Phase.DRAFT:
         return _set_up_state(folder.path, agenda)
     if lacks_log_state(folder):
@@ -204,7 +204,7 @@ def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
 
 
 def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
-    """Print the turnout of each contest that has votes, and the number of contests that have none."""
+    """Print the turnout of each contest that has votes, and the number of contests that have no votes yet."""
     for contest, count in turnout.items():
         if count:
             _say_row(Phrase("turnout {contest}", contest=contest), count)
@@ -213,5 +213,5 @@ def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
 
 
 def _say_row(name: Phrase, value: object) -> None:
-    """Print one row of the status: a right-aligned label and its value."""
+    """Print one row of `evote status`: a right-aligned label and its value."""
     say("{name:>30}  {value}", name=name, value=value)

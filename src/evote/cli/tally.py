@@ -72,7 +72,7 @@ def session(directory: Path, actor: str) -> None:
 
 
 def _say_closing(closing: VerifiedClosing) -> None:
-    """Print the closing's time, the sums to decrypt, and the log's root at the closing."""
+    """Print when the vote closed, which encrypted totals are to be decrypted, and the log's root hash at that time."""
     to_open = [unit for unit, total in closing.sums.items() if needs_opening(total)]
     sums = Phrase("{number} sum", "{number} sums", len(to_open))
     say(
@@ -221,7 +221,7 @@ def finish(
 
 
 def _warn_of_omitted_remarks(directory: Path, before: str, remarks: str | None) -> None:
-    """Warn of observations that were proposed or typed earlier but are not in these minutes."""
+    """Warn about the bureau's observations that were proposed or typed earlier but are left out of the new minutes."""
     for line in before.splitlines():
         if remarks is not None and line not in remarks:
             notice("This observation is no longer in the minutes: {line}", line=line)

@@ -133,7 +133,7 @@ def _cast(
 
 
 def _strikes_out_all(chosen: Choice, contest: AnyContest) -> bool:
-    """Tell whether a choice strikes out every name of a list, which makes that vote blank."""
+    """Tell whether a voter's choice strikes out every candidate of the chosen list, which makes that vote blank."""
     lawful = dict(
         zip((question.id for question in contest.questions), chosen.answers_to(contest), strict=True)
     )
@@ -141,7 +141,7 @@ def _strikes_out_all(chosen: Choice, contest: AnyContest) -> bool:
 
 
 def _show_voter_and_weight(election: PublicElection, slot: Slot, voter: str) -> None:
-    """Show the voter's id and weight, and warn if few voters have that weight.
+    """Show the voter's id and voting weight, and warn if so few share that weight that the result may reveal the vote.
 
     The id goes only to a terminal, so that it is never saved in a file with the reference.
 
@@ -164,7 +164,7 @@ def _show_voter_and_weight(election: PublicElection, slot: Slot, voter: str) -> 
 
 
 def _ask_choice(contest: Contest) -> Choice:
-    """Ask for the list to vote for, without echo, until the answer is valid."""
+    """Ask the voter which candidate list to vote for, without echo, until the answer is valid."""
     for option in contest.lists:
         say("  {id}: {name}", id=option.id, name=option.name)
     say("  blank")
@@ -212,7 +212,7 @@ def _ask_answers(contest: QuestionContest) -> Choice:
 
 
 def _save_ballot(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
-    """Save a ballot, keeping any earlier one under another name because it may be evidence."""
+    """Save an encrypted ballot to a file, keeping any earlier one under another name because it may be evidence."""
     if ballot_file is None:
         return
     if exists(ballot_file):
@@ -226,7 +226,10 @@ def _save_ballot(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
 def _receipt_of_saved_ballot(
     box: BallotBox, ballot_file: Path, contest: str
 ) -> tuple[EncryptedBallot, Receipt] | None:
-    """Return a saved ballot and its receipt if it is in the box. Never cast it: its choice cannot be checked."""
+    """Return the ballot saved in a file and its receipt if the ballot box has it already, and otherwise None.
+
+    The saved ballot is never cast, because the choice encrypted in it cannot be checked.
+    """
     ballot = EncryptedBallot(box.public, read_document(ballot_file, Ballot))
     if ballot.ballot.contest != contest:
         raise StateError(

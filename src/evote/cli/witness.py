@@ -77,7 +77,7 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
 
 
 def _verify_is_witness(folder: Path) -> None:
-    """Raise `WrongFile` unless the folder holds a witness's signing key."""
+    """Raise `WrongFile` unless the folder holds the signing key of a witness, who cosigns the public log."""
     if not is_file(folder / KEY_FILE):
         raise WrongFile(
             "{folder} holds no witness; create one with: evote witness new {folder} --name NAME",
@@ -87,7 +87,7 @@ def _verify_is_witness(folder: Path) -> None:
 
 
 def _log_key(text: str) -> NoteKey:
-    """Return a log's key, given as text or as the path of a record."""
+    """Return the public key that verifies a log's checkpoints, given either as text or as the path of a record."""
     if not is_folder(Path(text)):
         try:
             return NoteKey.from_text(text)
@@ -103,7 +103,7 @@ def _log_key(text: str) -> NoteKey:
 
 
 def _say_election(election: bytes, key: NoteKey) -> None:
-    """Print the name of the log to witness and its election id."""
+    """Print the name of the public log that a witness will cosign, and the id of its election."""
     say_digest(election, "Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
 
 

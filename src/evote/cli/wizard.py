@@ -28,7 +28,7 @@ from evote.wizard.ui import current_ui
 
 
 def run_ceremony_wizard(directory: Path, actor: str) -> None:
-    """Run the guided set-up: the bureau's in an election folder, a trustee's in a copy. Needs a terminal."""
+    """Run the guided election set-up on a terminal: the bureau's in an election folder, a trustee's in a copy."""
     read_draft(directory)
     if not ElectionFolder(directory).is_office:
         _run_trustee_wizard(directory, Phrase("evote ceremony {directory}", directory=directory))
@@ -48,7 +48,7 @@ def run_ceremony_wizard(directory: Path, actor: str) -> None:
 
 
 def run_tally_wizard(directory: Path, actor: str) -> None:
-    """Run the guided count: the bureau's in an election folder, a trustee's in a copy. Needs a terminal.
+    """Run the guided tally on a terminal: for the bureau in an election folder, or for a trustee in a copy.
 
     Raises:
         StateError: The election is not sealed, or the vote was never opened (ACT-1, ACT-3).
@@ -94,7 +94,10 @@ def _run_trustee_wizard(directory: Path, command: Phrase) -> None:
 
 @contextmanager
 def resumable_session(command: Phrase) -> Iterator[None]:
-    """On Ctrl-C, end of input or a closed terminal, show `command` as the way to resume and exit with status 1."""
+    """If a guided session is interrupted in this block, print the `command` that resumes it and exit with status 1.
+
+    Ctrl-C, the end of input and a closed terminal all interrupt it.
+    """
     with (
         keyboard(),
         signal_handler("SIGHUP", quit_session),

@@ -27,7 +27,7 @@ class Ratio:
 
 @dataclass(frozen=True, slots=True)
 class Fraction:
-    """A fraction shown only in exact form."""
+    """A fraction that a document prints only in exact form, such as 4/7."""
 
     numerator: int
     denominator: int
@@ -35,7 +35,10 @@ class Fraction:
 
 @dataclass(frozen=True, slots=True)
 class Approximation:
-    """A fraction shown only as a decimal, marked if rounded. A percentage is not rounded across `thresholds`."""
+    """A fraction that a document prints only as a decimal or percentage, preceded by "≈" if it is rounded.
+
+    A percentage is not rounded across `thresholds`.
+    """
 
     numerator: int
     denominator: int
@@ -45,14 +48,14 @@ class Approximation:
 
 @dataclass(frozen=True, slots=True)
 class DateTime:
-    """A time in POSIX seconds, shown to the minute."""
+    """A date and time in POSIX seconds, which a document prints to the minute."""
 
     seconds: int
 
 
 @dataclass(frozen=True, slots=True)
 class TimeRange:
-    """A time range."""
+    """A span of time to print in a document, from `start` to `end` in POSIX seconds."""
 
     start: int
     end: int
@@ -60,19 +63,19 @@ class TimeRange:
 
 @dataclass(frozen=True, slots=True)
 class ZoneName:
-    """The name of the time zone in which times are shown."""
+    """A placeholder that a document prints as the name of its time zone."""
 
 
 @dataclass(frozen=True, slots=True)
 class Fingerprint:
-    """A digest, to be read aloud in groups of four hexadecimal digits."""
+    """A hash digest that a document prints in groups of four hexadecimal digits, for reading aloud."""
 
     digest: bytes
 
 
 @dataclass(frozen=True, slots=True)
 class Lines:
-    """Texts, each on a line of its own."""
+    """Several texts that a document prints one below the other."""
 
     lines: tuple[Phrase | str, ...]
 
@@ -95,7 +98,7 @@ Value = (
 
 @dataclass(frozen=True, slots=True)
 class Strong:
-    """A value emphasised with bold type and a marker."""
+    """A value that a document emphasises with bold type and a marker."""
 
     value: Value
 
@@ -114,7 +117,10 @@ class Column:
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A table whose rows have one cell per column, the first being a header. `total` marks the last row as a sum."""
+    """A table in a document; each row has one cell per column, and its first cell is the row's header.
+
+    `total` marks the last row as a sum.
+    """
 
     caption: Phrase
     columns: tuple[Column, ...]
@@ -124,7 +130,7 @@ class Table:
 
 @dataclass(frozen=True, slots=True)
 class TurnoutByDay:
-    """Voters by hour: a narrow table for each day, in the reader's zone."""
+    """The number of voters per hour, printed as one narrow table for each day in the reader's time zone."""
 
     cells: tuple[TurnoutCell, ...]
 
@@ -147,14 +153,17 @@ class Item:
 
 @dataclass(frozen=True, slots=True)
 class Items:
-    """A numbered list."""
+    """A numbered list in a document."""
 
     items: tuple[Item, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """One list's bar in a chart; `share` gives its length. Lists that have `seats` are shaded like these."""
+    """One candidate list's bar in a chart of votes; `share` gives its length.
+
+    If `seats` is true, the bar has the same shade as the list's seats in the seat chart.
+    """
 
     number: int
     name: str
@@ -165,7 +174,7 @@ class Bar:
 
 @dataclass(frozen=True, slots=True)
 class BarChart:
-    """A bar chart of votes, labelled with each list's name and number."""
+    """A bar chart of votes, labelled with each candidate list's name and number."""
 
     title: Phrase
     bars: tuple[Bar, ...]
@@ -173,7 +182,7 @@ class BarChart:
 
 @dataclass(frozen=True, slots=True)
 class SeatChart:
-    """A half circle of seats in list order, each with its list's number (0 if vacant), and a text summary."""
+    """A half-circle chart of seats, with a text summary; `seats` has the number of each seat's list, or 0 if vacant."""
 
     title: Phrase
     seats: tuple[int, ...]
@@ -182,14 +191,14 @@ class SeatChart:
 
 @dataclass(frozen=True, slots=True)
 class BlankLines:
-    """Ruled lines to write on."""
+    """Empty ruled lines in a document, to be filled in by hand."""
 
     lines: int
 
 
 @dataclass(frozen=True, slots=True)
 class Signatures:
-    """Signature boxes, each with a name, a role and the status of the electronic signature."""
+    """Boxes for handwritten signatures, each with a person's name, role, and whether they signed electronically."""
 
     places: tuple[tuple[str, Value, Value], ...]
 
@@ -199,7 +208,7 @@ Block: TypeAlias = "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatCh
 
 @dataclass(frozen=True, slots=True)
 class Section:
-    """A numbered part of a chapter."""
+    """A numbered section of a document's chapter."""
 
     title: Value
     blocks: Sequence[Block]
@@ -207,7 +216,7 @@ class Section:
 
 @dataclass(frozen=True, slots=True)
 class Chapter:
-    """A part that starts on a new page.
+    """A chapter of a document, which starts on a new page.
 
     `kind` appears above the title, `lead` before the first section, and `header`, or else the title, on every page.
     """
@@ -254,12 +263,12 @@ def prose(sentence: LiteralString, /, **values: object) -> Paragraph:
 
 
 def exact_votes(votes: fractions.Fraction) -> int | Ratio:
-    """Return a number of votes as an integer, or as a `Ratio` if splitting a joint list made it a fraction."""
+    """Return a vote count as an integer, or as a `Ratio` if dividing a joint list's votes made it a fraction."""
     return votes.numerator if votes.denominator == 1 else Ratio(votes.numerator, votes.denominator)
 
 
 def fingerprint_table(caption: Phrase, *digests: tuple[Phrase, bytes]) -> Table:
-    """Return a table of labelled digests."""
+    """Return a document table of SHA-256 digests, each with a label that says what it is the digest of."""
     columns = (Column(Phrase("Fingerprint of")), Column(Phrase("SHA-256, in groups of four"), width=1))
     return Table(caption, columns, [(label, Fingerprint(digest)) for label, digest in digests])
 

@@ -27,7 +27,7 @@ def describe_bureau(policy: KeyPolicy) -> Joined:
 
 
 def describe_quorum(policy: KeyPolicy) -> Phrase:
-    """Return how many trustees of each group are needed to decrypt, as in "2 of 4 in 'Delegates'"."""
+    """Describe how many trustees of each group are needed to decrypt, as in "2 of 4 in 'Delegates'"."""
     return Joined("; ", map(_describe_group, policy.groups))
 
 

@@ -45,7 +45,9 @@ from evote.record.election import PublicElection
 
 
 def lists_printout(election: PublicElection, contests: Sequence[str] | None = None) -> Printout:
-    """Return the lists of candidates for the given contests (default: all); an unknown id is refused (MAN-1).
+    """Return the printable document of the candidate lists of the given contests (default: all).
+
+    An unknown contest id raises `ParameterError` (MAN-1).
 
     Spec: DOC-8
     """

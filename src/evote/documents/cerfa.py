@@ -38,7 +38,9 @@ _NO_UNION: Final = re.compile(
 
 
 def cerfa_csv(reading: RecordContents) -> bytes:
-    """Return a block of figures for each vote with strike-outs, as CSV for a spreadsheet in French.
+    """Return the figures for the French works council election forms (Cerfa), as CSV for a French spreadsheet.
+
+    There is one block for each vote in which candidates' names can be struck out.
 
     Raises:
         StateError: No such vote was opened (DOC-9).
@@ -78,7 +80,7 @@ def cerfa_csv(reading: RecordContents) -> bytes:
 
 
 def _french_rows(sentences: Iterable[Phrase]) -> list[_Row]:
-    """Return a row for each sentence, in French."""
+    """Translate each sentence into French, and return it as a CSV row of one cell."""
     return [(translate("fr", sentence),) for sentence in sentences]
 
 
@@ -116,7 +118,10 @@ def _format_time(seconds: int) -> str:
 
 
 def _decimal(value: Fraction) -> str:
-    """Format a fraction with two decimals, truncated as in the State's own example; seats never depend on this."""
+    """Format a fraction with a comma and two decimals, truncated as in the official example of the Cerfa form.
+
+    The allocation of seats never depends on this.
+    """
     whole, hundredths = divmod(int(100 * value), 100)
     return f"{whole},{hundredths:02}"
 
@@ -163,7 +168,7 @@ def _average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
 
 
 def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
-    """Yield a row for each candidate of a list; the first row also has the list's figures."""
+    """Yield a Cerfa form row for each candidate of a list; the first row also has the figures of the whole list."""
     party, won = result.lists[index]
     votes = [won.votes - struck for struck in result.struck(index)]
     averages = [_average_cell(result, index, step) for step in result.outcome.steps]

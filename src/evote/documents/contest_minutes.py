@@ -40,7 +40,7 @@ _FIGURES = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=T
 
 
 def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
-    """Return the minutes of a contest as a chapter.
+    """Return the chapter of the election's minutes that reports on one contest.
 
     Spec: DOC-5
     """
@@ -82,7 +82,10 @@ def _blocks_without_candidates(counted: ContestResult) -> Iterator[Block]:
 
 
 def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterator[Section]:
-    """Yield a section for each question; a single vote for lists has one for each of its steps."""
+    """Yield the result sections of a contest's minutes: one for each question, or several for a single vote for lists.
+
+    The latter has a section for each stage, such as the votes, the allocation of seats and the elected.
+    """
     questions = counted.questions
     twice = describe_double_mandates(reading.election.manifest, reading.outcomes, counted.contest.id)
     mandates = [
@@ -102,7 +105,7 @@ def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterato
 
 
 def turnout(counted: ContestResult) -> Ratio:
-    """Return a contest's turnout, which is not rounded across a quorum."""
+    """Return a contest's turnout as a percentage to print, which rounding never moves across a quorum or majority."""
     limits = tuple(limit for question in counted.contest.questions for limit in decision_thresholds(question))
     return Ratio(counted.minutes.voters, counted.minutes.registered, percent=True, thresholds=limits)
 
@@ -161,7 +164,7 @@ def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator
 
 
 def _reconciliation(counted: ContestResult, outcome: SeatsRecord) -> Paragraph:
-    """Return a paragraph that says whether valid and blank votes add up to the attendance marks."""
+    """Return a paragraph on whether valid and blank votes add up to the number, or weight, of those who voted."""
     cast, blank, weight = outcome.votes_cast, outcome.blank, counted.minutes.weight
     figures = {"cast": cast, "blank": blank, "weight": weight}
     if cast + blank != weight:
@@ -181,7 +184,7 @@ def _reconciliation(counted: ContestResult, outcome: SeatsRecord) -> Paragraph:
 
 
 def _why_withheld(reading: RecordContents, counted: ContestResult) -> Phrase:
-    """Say why a contest was not opened: few ballots in all, or few of some weight.
+    """Say why a contest's result was not decrypted: too few ballots in all, or too few with one voting weight.
 
     Spec: SUM-2, WGT-6
     """

@@ -51,7 +51,7 @@ _FORMATS: Final[dict[Language, _LocaleFormats]] = {
 
 @dataclass(frozen=True)
 class LocaleFormatter:
-    """Formats values for a language and time zone."""
+    """Formats a document's phrases, numbers and times for one language and time zone."""
 
     language: Language
     zone: ZoneInfo
@@ -121,7 +121,7 @@ class LocaleFormatter:
         return f"{'=' if fractions.Fraction(shown) == exact else '≈'}\u00a0{number}"
 
     def local(self, seconds: int) -> datetime:
-        """Convert POSIX seconds to the reader's time zone."""
+        """Convert POSIX seconds to a `datetime` in the document's time zone."""
         return datetime.fromtimestamp(seconds, self.zone)
 
     def day(self, seconds: int) -> str:
@@ -163,7 +163,9 @@ THRESHOLDS: Final = tuple(fractions.Fraction(percent, 100) for percent in (0, 10
 def rounded_percent(
     share: fractions.Fraction, thresholds: Iterable[fractions.Fraction] = (), *, places: int = 2
 ) -> Decimal:
-    """Return a share in percent, rounded half up, with more decimals where fewer would mislead: 9.999, not 10.00.
+    """Return a fraction as a percentage, rounded half up, with extra decimals if rounding would reach a threshold.
+
+    For example, 9.999 is not shown as 10.00.
 
     Args:
         thresholds: Besides 0, 10, 30, 50 and 100 %, such as a question's majority and quorum.

@@ -76,7 +76,7 @@ OPERATIONS: Final = {
 
 
 def display_name(words: dict[str, Phrase], name: str) -> Phrase | str:
-    """Return an identifier's display name, or the identifier itself if it comes from a later release."""
+    """Look up the display name of an identifier, such as a role; one that is unknown, from a later release, is kept."""
     return words.get(name, name)
 
 

@@ -43,7 +43,10 @@ from evote.seats.union_votes import union_parts, votes_of_unions
 
 
 def list_sections(result: QuestionResult, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:
-    """Yield the sections of a question under the rule `seats`; `mandates` follow the table of the elected."""
+    """Yield the sections of the minutes for a vote that shares seats among candidate lists.
+
+    `mandates` are notes, such as on people elected twice, to print after the table of the elected.
+    """
     yield Section(_title(result), tuple(_vote_blocks(result)))
     if result.question.strike:
         yield Section(Phrase("Strike-outs"), tuple(_strike_out_blocks(result, rule)))
@@ -98,7 +101,7 @@ def _candidates_table(result: QuestionResult, index: int) -> Table:
 
 
 def _title(result: QuestionResult) -> Phrase:
-    """Return the title of the table of lists: ballots if names can be struck out, otherwise votes."""
+    """Return the title of the table of results per list: "Ballots by list" with strike-outs, else "Votes by list"."""
     return Phrase("Ballots by list") if result.question.strike else Phrase("Votes by list")
 
 
@@ -185,7 +188,7 @@ _MOST_CELLS: Final = 400
 
 
 def seat_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
-    """Yield the seat allocation of a counted contest.
+    """Yield the paragraphs and tables of the minutes that show how seats were allocated among candidate lists.
 
     Spec: DOC-5
     """

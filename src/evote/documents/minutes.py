@@ -52,7 +52,9 @@ from evote.seats.union_votes import UnionAudience, union_audience
 def minutes_printout(
     reading: RecordContents, contests: Sequence[str] | None = None, *, operations: bool = True
 ) -> Printout:
-    """Return the minutes of the given contests (default: all); an unknown id is refused (MAN-1).
+    """Return the printable minutes of the election, covering the given contests (default: all).
+
+    An unknown contest id raises `ParameterError` (MAN-1).
 
     Spec: DOC-4
     """
@@ -174,7 +176,7 @@ def _contest_row(reading: RecordContents, counted: ContestResult) -> tuple[Cell,
 
 
 def _question_label(reading: RecordContents, counted: ContestResult, question: Question) -> Phrase | str:
-    """Return a question's title, with its contest if another question has the same title."""
+    """Return a question's title, prefixed with its contest's name if another question has the same title."""
     manifest = reading.election.manifest
     name = contest_name(manifest, counted.contest.id)
     if question.title == counted.contest.title:
@@ -200,7 +202,7 @@ def _elected_rows(reading: RecordContents) -> tuple[tuple[Cell, ...], ...]:
 
 
 def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
-    """Yield the results that the table of lists does not show."""
+    """Yield summary rows for results other than seats per list: motions, people elected, ties, undecrypted contests."""
     for counted in reading.contests:
         if counted.is_withheld:
             yield (

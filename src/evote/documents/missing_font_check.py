@@ -29,7 +29,7 @@ _MOST_EXAMPLES: Final = 3
 
 
 def printed_texts(value: object) -> Iterator[str]:
-    """Yield every text of a draft, a part of one, or a composed document."""
+    """Yield every string nested in a draft manifest, a part of one, or a laid-out document, to check fonts for them."""
     if isinstance(value, str):
         yield value
     elif isinstance(value, Part | Mapping):
@@ -58,7 +58,7 @@ def missing_fonts(content: object) -> list[Phrase]:
 
 
 def missing_packages(texts: Iterable[str]) -> dict[str, list[str]]:
-    """Return the font packages to install, each with a few short texts that need it."""
+    """Return the font packages that this machine lacks to print `texts`, each with a few short texts that need it."""
     rest = {text: rare for text in texts if (rare := _BUILT_IN.sub("", text))}
     found = {}
     for package, script in _PACKAGES.items():
@@ -74,7 +74,7 @@ def missing_packages(texts: Iterable[str]) -> dict[str, list[str]]:
 
 
 def _unprintable(texts: Sequence[tuple[str, str]]) -> Iterator[str]:
-    """Yield the texts whose characters cannot all be printed, by bisection: each trial takes milliseconds."""
+    """Yield the texts that have a character for which there is no font, found by bisection with trial compilations."""
     if not texts or _can_print(
         " ".join(sorted({character for _, characters in texts for character in characters}))
     ):
@@ -87,7 +87,10 @@ def _unprintable(texts: Sequence[tuple[str, str]]) -> Iterator[str]:
 
 
 def _can_print(characters: str) -> bool:
-    """Tell whether typst has a glyph for every character; only in PDF/UA does it refuse a missing one."""
+    """Tell whether the PDF typesetter, typst, has a glyph for every character; True if it is not installed.
+
+    The trial uses PDF/UA, the only mode in which typst refuses a missing glyph.
+    """
     try:
         import typst
     except ImportError:

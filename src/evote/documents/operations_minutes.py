@@ -34,7 +34,7 @@ from evote.record.incidents import Incident, incidents, incidents_of
 
 
 def operations_chapter(reading: RecordContents) -> Chapter:
-    """Return the minutes of the operations as a chapter.
+    """Return the chapter of the minutes on how the election was run: bureau and key, timeline, incidents and log.
 
     Spec: DOC-6
     """
@@ -182,7 +182,7 @@ def _destruction_blocks(reading: RecordContents) -> Iterator[Block]:
 
 
 def _event_detail(event: Event, election: bytes) -> Phrase | str:
-    """Return an operation's detail and reason, omitting a detail that only names this election."""
+    """Return a logged operation's detail and reason, omitting a detail that only names this election."""
     if not event.detail or event.detail == f"Election {election.hex()[:16]}.":
         return event.reason
     detail = translate_event_detail(event.detail, DateTime)
@@ -193,7 +193,7 @@ _LINES = 3
 
 
 def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Block]:
-    """Yield the departures from the planned procedure, for one contest or by default for all.
+    """Yield the part of the minutes that lists incidents and changes to the procedure, for one contest or for all.
 
     Spec: DOC-5
     """
@@ -250,7 +250,7 @@ def _incident_detail(incident: Incident) -> Value:
 
 
 def observation_blocks(reading: RecordContents) -> Iterator[Block]:
-    """Yield the bureau's remarks, or blank lines for them.
+    """Yield the bureau's observations as paragraphs of the minutes, or ruled lines if the minutes are not adopted yet.
 
     Spec: DOC-5
     """
@@ -265,9 +265,9 @@ def observation_blocks(reading: RecordContents) -> Iterator[Block]:
 
 
 def signature_blocks(reading: RecordContents) -> Iterator[Block]:
-    """Yield a note of the electronic signatures, and a signature box for each member of the bureau.
+    """Yield the end of the minutes: a note of the electronic signatures, and a signature box for each bureau member.
 
-    A substitute has one only after taking part in the count or signing.
+    A substitute member gets a box only after taking part in the count or signing.
 
     Spec: DOC-5
     """

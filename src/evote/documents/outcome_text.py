@@ -22,7 +22,7 @@ from evote.seats.majority import MotionResult, abstention_votes, majority_of, mo
 
 
 def decision_thresholds(question: Question) -> tuple[Fraction, ...]:
-    """Return a question's majority and quorum as fractions, to pass to `rounded_percent` (SEA-21)."""
+    """Return a question's majority and quorum as fractions: limits that rounded percentages must not cross (SEA-21)."""
     rule = question.result
     majority = (rule.majority.fraction,) if isinstance(rule, AnswerRule | MostVotesRule) else ()
     return (*majority, rule.quorum.fraction) if isinstance(rule, AnswerRule | SeatsRule) else majority
@@ -38,7 +38,7 @@ def quorum_needed(question: Question, registered: int) -> int:
 
 
 def votes_to_win(question: Question, outcome: QuestionOutcome, registered: int) -> int:
-    """Return the fewest votes that adopt a motion or are a majority; 0 if no majority is required (SEA-16)."""
+    """Return the fewest votes needed to adopt a motion or win a majority; 0 if no majority is required (SEA-16)."""
     rule, motion = question.result, motion_result(question, outcome, registered)
     if motion is not None:
         return motion.needed
@@ -47,7 +47,7 @@ def votes_to_win(question: Question, outcome: QuestionOutcome, registered: int) 
 
 
 def winning_options(question: Question, outcome: QuestionOutcome) -> tuple[str, ...]:
-    """Return the ids of a question's winning options, leaving out an abstention that an old record may name."""
+    """Return the ids of a question's winning options, leaving out "abstain", which old records may list as a winner."""
     return tuple(option_id for option_id in outcome.winners if option_id not in abstention_options(question))
 
 
@@ -56,7 +56,10 @@ def _counts_abstentions(question: Question) -> bool:
 
 
 def valid_votes_label(question: Question) -> Phrase:
-    """Return the label for `outcome.votes_cast`: "Valid votes", and whether empty ballots or abstentions count."""
+    """Return the label "Valid votes" for a question, adding whether that includes empty ballots or abstentions.
+
+    An empty ballot selects no option, where the question allows that; it differs from an explicit blank vote.
+    """
     if not question.least:
         return Phrase("Valid votes, including empty ballots")
     if _counts_abstentions(question):
@@ -65,7 +68,7 @@ def valid_votes_label(question: Question) -> Phrase:
 
 
 def describe_valid_votes(question: Question) -> Iterator[Phrase]:
-    """Yield a sentence if the question counts empty ballots as valid votes, and one if it counts abstentions."""
+    """Yield sentences that say so if a question counts abstentions, or ballots that select nothing, as valid votes."""
     if question.empty_ballots_raise_majority:
         yield Phrase("Under the sealed rule, empty ballots count as valid votes and raise the majority.")
     elif not question.least:
@@ -101,7 +104,7 @@ def describe_verdict(question: Question, outcome: QuestionOutcome, registered: i
 
 
 def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    """Yield a sentence for each seat that a tie between lists decided, unless every tied list won one anyway."""
+    """Yield a sentence for each seat for which candidate lists were tied, unless each of them won a seat anyway."""
     for place, step in enumerate(outcome.steps):
         served = {later.winner for later in outcome.steps[place:]}
         if step.decided_by != "no-effect" and not served.issuperset(step.tied):
@@ -115,7 +118,7 @@ def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator
 
 
 def describe_candidate_tie(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    """Yield a sentence on who was tied for the last seats of a most-votes question, and how it was settled."""
+    """Yield a sentence on which candidates tied for the last seats in a plurality vote, and how that was settled."""
     if outcome.tied:
         tied = ", ".join(_option(question, option_id).name for option_id in outcome.tied)
         how = Phrase("Lots were drawn." if outcome.lots else "The oldest candidate goes first.")
@@ -123,7 +126,7 @@ def describe_candidate_tie(question: Question, outcome: QuestionOutcome) -> Iter
 
 
 def describe_vacancies(question: Question, number: int) -> Phrase:
-    """Return a sentence that gives the number of seats or pairs left vacant."""
+    """Return a sentence that says how many seats, or pairs of candidates, remain to be filled."""
     if elects_pairs(question):
         return Phrase("{number} pair remains to be elected.", "{number} pairs remain to be elected.", number)
     return Phrase("{number} seat remains vacant.", "{number} seats remain vacant.", number)
@@ -181,7 +184,7 @@ def _describe_winning_answer(question: Question, outcome: QuestionOutcome, regis
 
 
 def _candidate_names(option: Option) -> str:
-    """Return an option's name if it contains its candidates' names, and otherwise those names."""
+    """Return the names of a ballot option's candidates, or just the option's own name if that contains them all."""
     names = [candidate.name for candidate in option.candidates]
     return option.name if all(name in option.name for name in names) else " / ".join(names)
 
@@ -199,7 +202,10 @@ def _describe_elected(question: Question, outcome: QuestionOutcome) -> Iterator[
 
 
 def describe_outcome(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
-    """Yield a question's votes per option and its result, as lines to read aloud; not for a withheld contest."""
+    """Yield a question's votes per option and its result, as lines to read aloud.
+
+    Do not call it for a contest that was left undecrypted for having too few ballots.
+    """
     if question.options:
         totals = [Phrase("{name}: {detail}.", name=valid_votes_label(question), detail=outcome.votes_cast)]
         if question.blank:

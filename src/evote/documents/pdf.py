@@ -21,7 +21,7 @@ _LAYOUT = "document.typ"
 
 
 def render_pdf(document: LayoutData) -> bytes:
-    """Render the output of `compose` as tagged PDF, treating all text as data and never as markup.
+    """Render a laid-out document as tagged PDF, treating all text as data and never as markup.
 
     The result is PDF/UA-1 unless this machine lacks a font for one of its scripts; its first page then says so.
 
@@ -31,7 +31,7 @@ def render_pdf(document: LayoutData) -> bytes:
 
 
 def render_png(document: LayoutData, pixels_per_inch: int = PIXELS_PER_INCH) -> list[bytes]:
-    """Render the output of `compose` as one PNG per page.
+    """Render a laid-out document, as returned by `compose`, as one PNG image per page.
 
     Spec: DOC-3
     """
@@ -39,7 +39,10 @@ def render_png(document: LayoutData, pixels_per_inch: int = PIXELS_PER_INCH) -> 
 
 
 def _with_font_warning(document: LayoutData) -> LayoutData:
-    """Say in the document itself that names are missing from it, since its reader may not be who made it."""
+    """Add a warning to a document's first page if this machine lacks a font for some of its characters.
+
+    The warning is in the document itself, because its reader may not be the person who made it.
+    """
     packages = missing_packages(printed_texts(document))
     if not packages:
         return document

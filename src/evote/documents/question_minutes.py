@@ -58,7 +58,10 @@ def text_blocks(question: Question) -> Iterator[Block]:
 
 
 def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block]:
-    """Yield a question's rule and figures; under the rule `seats`, the lists follow in sections of their own."""
+    """Yield the part of the minutes with a question's text, winning rule, figures and result.
+
+    If seats are shared among candidate lists, their results are left to separate sections.
+    """
     yield from text_blocks(result.question)
     if rules := [*describe_winning_rule(result.question), *describe_valid_votes(result.question)]:
         yield Paragraph(join_sentences(rules))

@@ -49,7 +49,7 @@ def contest_name(election: Election, contest_id: str) -> str:
 
 
 def describe_second_round(election: Election) -> Iterator[Phrase]:
-    """Yield a note that the results cover only a second round; nothing for any other election."""
+    """Yield a note that the results cover only an election's second round; nothing if this is not a second round."""
     if is_second_round(election):
         yield Phrase(
             "This is a second round, for the seats that the first left vacant. Anybody elected in the first round is "
@@ -58,7 +58,7 @@ def describe_second_round(election: Election) -> Iterator[Phrase]:
 
 
 def percent_in_words(share: Fraction, *, places: int = 2) -> Phrase:
-    """Return a share as a percentage that is not rounded across a threshold (SEA-21)."""
+    """Format a fraction as a percentage, with extra decimals if rounding would reach a legal threshold (SEA-21)."""
     whole, _, decimals = f"{rounded_percent(share, places=places):f}".partition(".")
     if not decimals:
         return Phrase("{whole}%", whole=whole)
@@ -81,13 +81,13 @@ def seats_in_words(number: int) -> Phrase:
 
 
 def elects_pairs(question: Question) -> bool:
-    """Tell whether each seat of a question goes to two people who stand together."""
+    """Tell whether the candidates of a question stand in pairs, so that each seat goes to two people."""
     sizes = {len(option.candidates) for option in question.options}
     return isinstance(question.result, MostVotesRule) and sizes == {2}
 
 
 def describe_seats(question: Question, number: int | None = None) -> Phrase:
-    """Return "3 seats" or "3 pairs", as fits the question; `number` defaults to all that it fills."""
+    """Return "3 seats", or "3 pairs" if the question elects pairs; `number` defaults to all the question's seats."""
     number = question.seats if number is None else number
     if elects_pairs(question):
         return Phrase("{number} pair", "{number} pairs", number)
@@ -95,7 +95,7 @@ def describe_seats(question: Question, number: int | None = None) -> Phrase:
 
 
 def option_label(option: Option) -> Phrase | str:
-    """Return an option's name, with its affiliation and candidates unless the name already gives them."""
+    """Return a ballot option's name, with its affiliation and candidates unless the name already gives them."""
     name = option.name if option.affiliation == option.name else f"{option.name} ({option.affiliation})"
     names = [candidate.name for candidate in option.candidates]
     if all(name in option.name for name in names):
@@ -115,7 +115,7 @@ def describe_joint_list(option: Option) -> Iterator[Phrase]:
 
 
 def describe_affiliation(option: Option) -> Iterator[Phrase]:
-    """Yield a list's union affiliation, unless that is its name, and how a joint list divides its votes."""
+    """Yield sentences on a candidate list's union, unless it is named after it, and on a joint list's vote split."""
     if option.affiliation != option.name:
         yield Phrase("Affiliation: {union}.", union=option.affiliation)
     yield from describe_joint_list(option)
@@ -195,6 +195,6 @@ def describe_question(question: Question) -> Iterator[Phrase]:
 
 
 def describe_strike_out_rule(question: Question) -> Iterator[Phrase]:
-    """Yield the sentence on how strike-outs reorder a list's candidates; nothing if names cannot be struck out."""
+    """Yield a sentence on how striking out names affects who on a list is elected; nothing if that is not allowed."""
     if isinstance(question.result, SeatsRule) and question.strike and question.options:
         yield STRIKE_OUT_RULES[question.result.struck]

@@ -35,7 +35,7 @@ from evote.verify.tally_checks import read_ties
 
 @dataclass(frozen=True, slots=True)
 class QuestionResult:
-    """A question with its counted outcome.
+    """A ballot question together with its counted outcome, as documents show it.
 
     Attributes:
         drawing: The drawing of lots that broke a tie, if any.
@@ -49,7 +49,7 @@ class QuestionResult:
 
     @property
     def lists(self) -> tuple[tuple[Option, ListOutcome], ...]:
-        """Each list with its votes and seats, in ballot order; empty unless seats are shared among lists."""
+        """Each candidate list with its votes and seats, in ballot order; empty unless seats are shared among lists."""
         return tuple(zip(self.question.options, self.outcome.lists, strict=False))
 
     def number_of(self, option: str) -> int:
@@ -68,7 +68,10 @@ class QuestionResult:
         return (0,) * len(self.question.options[index].candidates)
 
     def order(self, index: int) -> tuple[int, ...]:
-        """Return the positions (from 0) of a list's candidates, in the order in which they take seats (SEA-14)."""
+        """Return the positions (from 0) of a list's candidates, in the order in which they take seats (SEA-14).
+
+        Voters can change that order by striking out names.
+        """
         rule = self.question.result
         return order_names(
             self.struck(index), self.outcome.votes[index], rule.struck if isinstance(rule, SeatsRule) else ""
@@ -79,7 +82,7 @@ class QuestionResult:
         return elected_places(self.question, self.outcome, index)
 
     def seats_won(self, index: int) -> int:
-        """Return how many seats the option at `index` (from 0) fills."""
+        """Return how many seats the list or candidate at ballot position `index` (from 0) has won."""
         if self.outcome.lists:
             return self.outcome.lists[index].seats
         return int(bool(self.question.seats) and self.question.ids[index] in self.outcome.winners)
@@ -104,7 +107,7 @@ class QuestionResult:
 
 @dataclass(frozen=True, slots=True)
 class ContestResult:
-    """A counted contest.
+    """A contest together with its published result, as documents show it.
 
     Attributes:
         minutes: Its published minutes, with the numbers of registered and actual voters.
@@ -129,7 +132,7 @@ class ContestResult:
 
     @property
     def questions(self) -> tuple[QuestionResult, ...]:
-        """The result of each question, in ballot order; a contest of lists has one."""
+        """The result of each of the contest's questions, in ballot order; a vote for lists is one question."""
         both = zip(self.contest.by_name.items(), self.outcome.questions, strict=True)
         return tuple(
             QuestionResult(question, outcome, self.drawings.get(name), self.registered)
@@ -139,7 +142,7 @@ class ContestResult:
 
 @dataclass(frozen=True, slots=True)
 class RecordContents:
-    """The contents of a record that documents use.
+    """The parts of a published election record that the minutes and result files are made from.
 
     Attributes:
         checkpoint: The log's checkpoint at the closing.
@@ -164,13 +167,13 @@ class RecordContents:
         return {contest.contest.id: contest.outcome for contest in self.contests}
 
     def contest(self, contest_id: str) -> ContestResult:
-        """Return a contest with its minutes, or raise `ParameterError` (MAN-1)."""
+        """Return the result of the contest with this id; raise `ParameterError` if there is no such contest (MAN-1)."""
         place = self.election.manifest.contests.index(self.election.manifest.contest(contest_id))
         return self.contests[place]
 
 
 def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> Report:
-    """Verify an untrusted record: in full if it is final, otherwise up to the closing plus any published count.
+    """Verify an untrusted election record: in full if final, otherwise up to the closing plus any published count.
 
     Spec: DOC-4
     """
@@ -192,14 +195,14 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
 
 
 def _folder_with_count(record: RecordFolder, election: PublicElection) -> RecordFolder:
-    """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
+    """Return the folder that holds the results: the record, or a folder beside it if the log was unwritable (RES-5)."""
     if record.has(paths.minutes_path(election.manifest.contests[0].id)):
         return record
     return fallback_count_folder(record.path.parent, election.manifest) or record
 
 
 def read_record(path: Location, report: Report) -> RecordContents:
-    """Read an untrusted record strictly and within size limits, and attach its verification report.
+    """Read an untrusted election record for documents, strictly and within size limits; attach its verification report.
 
     Raises:
         StateError: The count is not finished (DOC-4).
@@ -250,12 +253,12 @@ def read_contest_result(folder: RecordFolder, election: PublicElection, contest:
 
 
 def _drawing_fits(drawing: Drawing, question: Question) -> bool:
-    """Tell whether a drawing can be shown for this question."""
+    """Tell whether a tie-breaking drawing of lots names only this question's options and has enough data to print."""
     return set(drawing.order) <= set(question.ids) and (drawing.method == "by-hand" or bool(drawing.attempts))
 
 
 def _outcome_fits(question: Question, outcome: QuestionOutcome) -> bool:
-    """Tell whether an outcome has the shape of a question and names only its options, so that it can be shown."""
+    """Tell whether a published outcome has this question's shape and names only its options, so it can be printed."""
     named = {*outcome.winners, *outcome.tied, *outcome.median}
     named.update(option_id for step in outcome.steps for option_id in (step.winner, *step.tied))
     return (

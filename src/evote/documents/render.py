@@ -37,7 +37,10 @@ from evote.verify.report import Report, no_progress
 
 
 def find_record(folder: RecordSource) -> Location:
-    """Return the record, given either it or its election folder; raise `StateError` if nothing is sealed (ACT-1)."""
+    """Return the path of the published record, given that path or its election folder.
+
+    Raise `StateError` if it holds no sealed election (ACT-1).
+    """
     top = as_location(folder)
     for record in (top, ElectionFolder(top).record.path):
         if is_file(record / paths.SEAL):
@@ -48,7 +51,7 @@ def find_record(folder: RecordSource) -> Location:
 def read_verified(
     folder: RecordSource, workers: int | None = None, progress: Progress = no_progress
 ) -> RecordContents:
-    """Verify and read a record, given it or its election folder."""
+    """Verify a published record, given its path or its election folder, and return its contents with the report."""
     record = find_record(folder)
     with local_engine(workers if isinstance(record, Path) else 1) as engine:
         return read_record(record, verify_so_far(record, progress, VerifyOptions(engine)))
@@ -103,7 +106,7 @@ def render_candidate_lists(
 
 
 def render(document: LayoutData, form: str, name: str) -> list[tuple[str, bytes]]:
-    """Return a document as «html», «pdf» or «png»: the name and the bytes of each file."""
+    """Render a laid-out document as «html», «pdf» or «png», and return the name and the bytes of each file."""
     if form == "html":
         return [(f"{name}.html", render_html(document))]
     if form == "pdf":
@@ -115,7 +118,10 @@ def render(document: LayoutData, form: str, name: str) -> list[tuple[str, bytes]
 def write_minutes(
     folder: RecordSource, file: Location, language: Language | None, workers: int | None, progress: Progress
 ) -> Report:
-    """Write the minutes as one file; see `Office.write_minutes`."""
+    """Verify a record, write its minutes to one HTML or PDF file, and return the verification report.
+
+    See `Office.write_minutes` for the arguments.
+    """
     form = suffix_of(file).lower()[1:]
     if form not in ("html", "pdf"):
         raise ParameterError("The file name must end in .html or .pdf.")
@@ -132,18 +138,21 @@ def write_minutes(
 
 
 def would_replace(report: Report, files: Iterable[Location]) -> bool:
-    """Tell whether an unverified record's documents would overwrite existing files, which may be good (DOC-4)."""
+    """Tell whether a record failed verification and its documents would overwrite existing files (DOC-4).
+
+    Those files may be valid documents.
+    """
     return not report.verified and any(map(exists, files))
 
 
 def as_unverified(file: Location) -> Location:
-    """Return the name under which a document that is not verified is written beside an earlier one."""
+    """Insert `.unverified` before a file's extension, so that an unverified document does not replace an older one."""
     suffix = suffix_of(file)
     return file.with_name(f"{file.name.removesuffix(suffix)}.unverified{suffix}")
 
 
 def render_minutes(reading: RecordContents, form: str, language: Language | None) -> bytes:
-    """Return the minutes as «html» or «pdf», by default in the election's first language."""
+    """Return the bytes of the election's minutes as «html» or «pdf», by default in the election's first language."""
     wording = LocaleFormatter(language or reading.election.manifest.languages[0], display_zone())
     return render(compose(minutes_printout(reading), wording), form, "minutes")[0][1]
 
@@ -170,7 +179,7 @@ def css_text(text: str) -> str:
 
 
 def render_html(document: LayoutData) -> bytes:
-    """Render the output of `compose` as UTF-8 HTML, escaping all text.
+    """Render a laid-out document, as returned by `compose`, as UTF-8 HTML, escaping all text.
 
     Spec: DOC-3
     """

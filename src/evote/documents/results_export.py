@@ -47,7 +47,7 @@ _OF_QUESTIONS: Final = ("question", "question_title", "quorum", "wins", "median"
 
 
 def results_json(reading: RecordContents) -> bytes:
-    """Return the results as one JSON object.
+    """Return the results of all contests of an election as one JSON object, encoded in UTF-8.
 
     Spec: DOC-7
     """
@@ -199,7 +199,9 @@ _Row = dict[str, object]
 
 
 def results_table(reading: RecordContents, language: Language) -> bytes:
-    """Return one line for each list or choice, as CSV with the separator and decimal mark of a language.
+    """Return the election results as a translated CSV table for a spreadsheet, with one line per list or choice.
+
+    It uses the separator and decimal mark of `language`.
 
     Every cell is quoted, and text that looks like a formula gets a leading apostrophe.
 

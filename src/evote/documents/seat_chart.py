@@ -38,7 +38,7 @@ class SeatLayout:
 
 
 def lay_out_wedges(seats: int) -> SeatLayout:
-    """Lay out 1 to `MAX_WEDGES` seats as parts of a ring; the radius is the size of their labels."""
+    """Lay out 1 to `MAX_WEDGES` seats as wedges of a half ring for the seat chart; `radius` is the labels' size."""
     centre, steps = WIDTH // 2, _SEGMENTS // seats
 
     def point(radius: float, place: float) -> tuple[int, int]:
@@ -81,7 +81,7 @@ def lay_out_seats(seats: int) -> SeatLayout:
 
 
 def _seats_per_row(seats: int, radii: list[float]) -> list[int]:
-    """Divide seats among rows in proportion to their lengths."""
+    """Divide the seats of a half-circle chart among its rows, in proportion to the rows' lengths."""
     shares = []
     left, length = seats, sum(radii)
     for radius in radii:

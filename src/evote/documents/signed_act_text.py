@@ -51,9 +51,10 @@ Lines = Iterator[Phrase | bytes]
 def describe_act(
     act: SignedAct, election: PublicElection, record: RecordFolder, circle: CircleRecord | None = None
 ) -> Lines:
-    """Yield the sentences and digests that describe a verified act, ending with the digest to be signed.
+    """Yield the text that trustees read before signing an act of the bureau, ending with the digest to be signed.
 
-    For a seal, `election` is the proposed one, and `circle` is the record of its dealerless key generation, if any.
+    The act is a seal, opening, closing, amendment or the minutes, and is already verified. For a seal, `election` is
+    the proposed one, and `circle` is the record of its distributed key generation, if any.
     """
     if isinstance(act, Seal):
         yield from _describe_seal(act, election, circle)
@@ -133,7 +134,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
 
 
 def describe_hours(manifest: Manifest) -> Lines:
-    """Yield a sentence with the opening time, the closing time and the end of the grace period."""
+    """Yield a sentence that says when the vote opens, when it closes, and when the grace period ends."""
     hours = manifest.timetable
     yield Phrase(
         "Opens {opens}, closes {closes}, grace until {grace}.",
@@ -144,13 +145,13 @@ def describe_hours(manifest: Manifest) -> Lines:
 
 
 def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
-    """Yield each warning about a possible mistake as an indented line marked [CHECK]."""
+    """Yield each warning about a possible mistake in the election's set-up as an indented line marked [CHECK]."""
     for doubt in doubts:
         yield Phrase("  [CHECK] {doubt}.", doubt=doubt)
 
 
 def describe_minimum(manifest: Manifest) -> Lines:
-    """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
+    """Yield sentences on the fewest ballots for which a result is decrypted, and where that rule is waived (WGT)."""
     least = ballots_in_words(manifest.counting.minimum)
     held = [contest for contest in manifest.contests if contest.has_candidates]
     small = [contest_name(manifest, contest.id) for contest in held if contest.accept_small]
@@ -166,7 +167,7 @@ def describe_minimum(manifest: Manifest) -> Lines:
 
 
 def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
-    """Yield each group of contests that share the same lists, with a line describing each list."""
+    """Group contests that have the same candidate lists; yield each group with a line describing each of its lists."""
     groups: dict[tuple[CandidateList, ...], list[Contest]] = {}
     for contest in contests:
         if isinstance(contest, Contest):
@@ -182,7 +183,7 @@ def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contes
 
 
 def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
-    """Yield each question of a contest, with its rules and options."""
+    """Yield lines that describe each question of a contest: its title, text, voting rules and options."""
     for question in contest.questions:
         if question.title != contest.title:
             yield Phrase("{text}", text=question.title)
@@ -203,7 +204,7 @@ def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
 
 
 def _unit_name(manifest: Manifest, unit_id: str) -> str:
-    """Return the name of a unit's contest, with its sections if the contest has other units."""
+    """Return a counting unit's name: that of its contest, plus its sections if the contest has several units."""
     unit = next(unit for unit in manifest.counting.units if unit.id == unit_id)
     name = contest_name(manifest, unit.contest)
     sections = [
@@ -309,7 +310,7 @@ def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Chan
 
 
 def name_contests(contests: frozenset[str]) -> Lines:
-    """Yield contest ids, one per line."""
+    """Yield the given contest ids, sorted, as indented lines of text."""
     for contest in sorted(contests):
         yield Phrase("  {contest}", contest=contest)
 

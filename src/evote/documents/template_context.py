@@ -43,7 +43,7 @@ LayoutData = dict[str, Any]
 
 
 def compose(paper: Printout, wording: LocaleFormatter) -> LayoutData:
-    """Return a document as plain data: strings, lists and integers.
+    """Translate and format a printable document into the strings, lists and integers that HTML and PDF layouts take.
 
     Spec: DOC-1
     """
@@ -51,7 +51,7 @@ def compose(paper: Printout, wording: LocaleFormatter) -> LayoutData:
 
 
 def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:
-    """Return the colours of the lists that have seats, by their number."""
+    """Return the chart colour of each candidate list that has seats, by the list's number."""
     return dict(zip(dict.fromkeys(numbers), cycle(_SHADES), strict=False))
 
 

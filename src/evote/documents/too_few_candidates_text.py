@@ -26,7 +26,10 @@ def _passes_seats_on(result: QuestionResult) -> bool:
 
 
 def has_no_candidate_left(result: QuestionResult, index: int, seat: int) -> bool:
-    """Tell whether a list that has votes does not compete for a seat after the quotient, for lack of candidates."""
+    """Tell whether a list with votes cannot compete for a leftover seat because all its candidates have seats already.
+
+    Leftover seats are those that remain after the allocation by quotient.
+    """
     party, outcome = result.lists[index]
     won = outcome.by_quotient + sum(
         step.winner == party.id for step in result.outcome.steps if step.seat < seat

@@ -21,7 +21,7 @@ from evote.seats.union_votes import Audience, UnionAudience, union_audience
 
 
 def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:
-    """Yield, per list, who is skipped as a substitute for being elected a full member, and who gets the seat."""
+    """Yield, per list, a sentence on who loses a substitute's seat by being elected a full member, and who gets it."""
     question, counted = contest.questions[0], outcome.questions[0]
     for index, won in enumerate(counted.lists if contest.substitutes_of else ()):
         party = question.options[index]
@@ -53,7 +53,10 @@ def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[P
 def describe_double_mandates(
     election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str = ""
 ) -> Iterator[Phrase]:
-    """Yield a warning for each person elected both full member and substitute, in one contest or in any."""
+    """Yield a warning for each person elected to a works council both as a full member and as a substitute.
+
+    With `contest_id`, only the cases that involve that contest are reported.
+    """
     for mandate in double_mandates(election, outcomes):
         if not contest_id or contest_id in mandate.contests:
             yield Phrase(
@@ -88,7 +91,7 @@ def audience_title() -> Phrase:
 
 
 def describe_audience_basis(election: Election, audience: Audience) -> Phrase:
-    """Return a sentence on how many votes the unions' audience is based on, or why it is unknown."""
+    """Return a sentence on how many votes the unions' shares in a works council rest on, or why that is unknown."""
     if audience.withheld:
         return Phrase(
             "The audience cannot be stated, because too few ballots were cast to open: {contests}.",
@@ -120,7 +123,7 @@ def describe_union_audience(union: UnionAudience) -> Phrase:
 
 
 def describe_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
-    """Yield the unions' audience, line by line; nothing unless this is a works council's first round."""
+    """Yield lines that give each union's share of the votes; nothing unless this is a works council's first round."""
     audience = union_audience(election, outcomes)
     if audience is not None:
         yield describe_audience_basis(election, audience)

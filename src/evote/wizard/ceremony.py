@@ -59,7 +59,9 @@ from evote.wizard.ui import WizardUI, current_ui, using_ui
 
 
 def run_ceremony(office: Office, ui: WizardUI) -> None:
-    """Guide the bureau from the draft to the open vote: roll, order of the lists, key, drill, sealing and opening.
+    """Guide the bureau through setting up an election, from its draft manifest to the open vote.
+
+    The steps are the roll, the order of the lists, the key, a test decryption, the sealing and the opening.
 
     It resumes at the first unfinished step, and returns once the vote is open, or sealed and not yet due to open.
     A step that fails is reported through `ui`, with an offer to try again.
@@ -77,7 +79,7 @@ def run_ceremony(office: Office, ui: WizardUI) -> None:
 
 @dataclass(slots=True)
 class CeremonySession:
-    """The bureau's ceremony session, with the state that the folder does not record."""
+    """The guided session in which the bureau sets up an election, with the state that is not saved on disk."""
 
     office: Office
     share_prompt: SharePrompt
@@ -89,12 +91,12 @@ class CeremonySession:
         self.sealing = SealingSteps(self.office, self.share_prompt, self._change_menu)
 
     def run(self) -> None:
-        """Run the unfinished steps, then remind the bureau of share files that trustees have not collected."""
+        """Run the unfinished set-up steps, then remind the bureau of key share files not yet taken by trustees."""
         run_session(self.office, self.plan)
         remind_of_handover(unclaimed_share_files(self.office.folder))
 
     def plan(self, agenda: Agenda) -> SessionPlan:
-        """Return the draft and all steps of the ceremony, each marked as done or not according to the agenda."""
+        """Return the draft manifest and the steps of the guided set-up, each marked as done or not."""
         draft, done = self.office.draft, agenda.done
         for wait in (wait for wait in agenda.waits if wait.kind == "service"):
             raise StateError("Still missing: {what}", what=wait.text)
@@ -137,7 +139,7 @@ class CeremonySession:
         )
 
     def _change_menu(self, draft: Draft) -> list[MenuEntry]:
-        """Return menu entries for the changes still possible before sealing."""
+        """Return menu entries for what can still change before sealing: the roll, the key, or lots drawn by hand."""
         return [
             (Phrase("Import another electoral roll"), self._import_roll),
             (_NEW_KEY, partial(self._deal_anew, draft, current_keys(self.office.folder))),
@@ -234,7 +236,7 @@ class CeremonySession:
         )
 
     def _drill_steps(self, draft: Draft, keys: KeyRecord | None, agenda: Agenda) -> Iterator[GuidedStep]:
-        """Yield the two rounds of the drill, each with the trustees whose turn is still due."""
+        """Yield a guided step for each of the two rounds of the test decryption, naming the trustees still awaited."""
         due = agenda.missing("drill")
         names = names_at(keys, sorted({position_of(keys, who) for who in due})) if keys and due else ""
         next_turn = partial(self._offer_drill_turn, draft, due)
@@ -262,7 +264,7 @@ class CeremonySession:
         )
 
     def _offer_drill_turn(self, draft: Draft, missing: Sequence[str]) -> None:
-        """Offer the next turn in the drill, an exchange by stick, or a new deal."""
+        """Show the test decryption's menu: a trustee takes their turn, files go by USB drive, or a new key is made."""
         keys = read_verified_keys(self.office.folder, draft)
         due = [trustee for trustee in keys.trustees if trustee.id in missing]
         spare = [trustee for trustee in keys.trustees if trustee.role == "substitute" and trustee not in due]
@@ -303,7 +305,7 @@ class CeremonySession:
         show_key_fingerprint(keys)
 
     def _recover_from_failed_drill(self, draft: Draft, keys: KeyRecord, error: ProtocolError) -> None:
-        """After a failed drill, offer to redo the faulty drill shares or deal a new key."""
+        """After a failed test decryption, offer to generate a new key or have the faulty trustee redo their part."""
         tell("The drill failed: {reason}", reason=error)
         entries: list[MenuEntry] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
         if isinstance(error, FaultyTrustee):
@@ -334,12 +336,12 @@ _HELP_DRILL = Phrase(
 
 
 def _needs_list_order(draft: Draft) -> bool:
-    """Tell whether the order of some lists on the ballot must be drawn by lot."""
+    """Tell whether this is a real election in which the ballot order of some candidate lists must be drawn by lot."""
     return draft.mode == "REAL" and any(question.needs_drawing for question in draft.questions.values())
 
 
 def _sample_contests_cell(draft: Draft) -> str:
-    """Return a sample `contests` cell for a voter in up to two contests."""
+    """Return an example value for the `contests` column of an electoral roll file, naming up to two contests."""
     return ";".join(
         f"{contest.id}:{contest.sections[0].id}" if len(contest.sections) > 1 else contest.id
         for contest in draft.contests[:2]
@@ -347,7 +349,7 @@ def _sample_contests_cell(draft: Draft) -> str:
 
 
 def show_draft(draft: Draft) -> None:
-    """Show a draft's title, voting times, contests, trustees and quorum."""
+    """Show the title, voting times, contests, trustees and quorum of an election that is not sealed yet."""
     if draft.event == draft.title:
         tell(Phrase("{text}", text=draft.event))
     else:
@@ -361,7 +363,7 @@ def show_draft(draft: Draft) -> None:
 
 
 def _show_contests(draft: Draft) -> None:
-    """Print the contests, showing shared lists and candidates only once."""
+    """Show an election's contests with their candidate lists or questions; lists that contests share appear once."""
     for contests, lists in group_by_lists(draft.contests):
         tell("Contests:")
         tell_each(

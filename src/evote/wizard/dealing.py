@@ -44,7 +44,9 @@ _OLD_KEY: Final = Phrase(
 def deal_guided(
     directory: Path, draft: Draft, visitors: SharePrompt, actor: str, before: KeyRecord | None
 ) -> None:
-    """Guide the bureau through a deal for a checked draft, and record the share files' paths in `visitors`.
+    """Guide the bureau through generating the election key and giving each trustee a share of it.
+
+    `draft` is the checked draft manifest. The paths of the share files are recorded in `visitors`.
 
     Only `before`, the key that the bureau agreed to give up, may be replaced.
 
@@ -65,17 +67,20 @@ def deal_guided(
 
 
 def current_keys(directory: Path) -> KeyRecord | None:
-    """Return the dealt key, if any."""
+    """Return the election's public key record, or None if no key has been generated yet."""
     return read_keys(directory) if is_key_dealt(directory) else None
 
 
 class _NoDealerNeeded(Exception):
-    """Cancels `Office.deal_keys`: the trustees made the key together, or another window has dealt it."""
+    """Cancels key generation on this machine: the trustees generated the key jointly, or another window already has."""
 
 
 @dataclass
 class _GuidedDeal:
-    """The dialogues that `Office.deal_keys` calls while it holds the dealing lock."""
+    """The dialogues with the bureau while the election key is generated and split among the trustees.
+
+    `Office.deal_keys` calls them while it holds the dealing lock.
+    """
 
     directory: Path
     draft: Draft
@@ -88,7 +93,7 @@ class _GuidedDeal:
     _spinner: ExitStack = field(default_factory=ExitStack)
 
     def ask_codes(self) -> dict[str, str]:
-        """Ask how the key is made and where the share files go, then ask each trustee for a code."""
+        """Ask how to generate the election key and where its shares go, then ask for each trustee's activation code."""
         if current_keys(self.directory) != self.before:
             tell("A key has been dealt in another window; the session continues with that one.")
             self.dealt_elsewhere = True
@@ -116,7 +121,7 @@ class _GuidedDeal:
         return codes
 
     def write_share(self, file: KeyShareFile) -> Path:
-        """Write one trustee's share file, offering to retry on failure."""
+        """Write one trustee's key share file and return its path, offering to retry on failure."""
         self._spinner.close()
         _, member = self.draft.policy.find(file.header.trustee)
         self._files[member.id] = file
@@ -135,7 +140,7 @@ class _GuidedDeal:
         return self.visitors.files[member.id]
 
     def close(self) -> None:
-        """Stop the spinner, and remove the reachable share files if their key was not saved."""
+        """Stop the spinner; if the new election key was not saved, delete its share files where still reachable."""
         self._spinner.close()
         saved = current_keys(self.directory) if self._files else None
         if all(saved and saved.digest() == file.header.keys for file in self._files.values()):
@@ -166,7 +171,7 @@ def _ask_codes(draft: Draft) -> dict[str, str]:
 
 
 def _ask_folder_of(member: Member) -> Path:
-    """Ask for a trustee's folder, with a confirmation if it holds somebody else's share."""
+    """Ask where to write a trustee's key share file, with a confirmation if the folder holds somebody else's share."""
     current_ui().wait_for_usb_drive(describe_member(member))
     while True:
         folder = ask_folder("Its folder:", "share")
@@ -185,7 +190,7 @@ def _ask_folder_of(member: Member) -> Path:
 
 
 def hand_over_guided(directory: Path, draft: Draft, visitors: SharePrompt) -> bool:
-    """Let one trustee take their share file from the common folder; return False if the bureau puts that off."""
+    """Let one trustee take their key share file from the folder that holds them all; return False if postponed."""
     left = [
         (draft.policy.find(file.header.trustee)[1], path, file)
         for path, file in unclaimed_share_files(directory).items()
@@ -211,7 +216,7 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: SharePrompt) -> bo
 
 
 def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
-    """List the trustees whose share files are still in a common folder."""
+    """Remind the bureau which trustees have not yet taken their key share files from the folder that holds them all."""
     if left:
         tell(
             "Still to do: the share files of {names} are all in {folder}. Each trustee takes their own; then "

@@ -31,7 +31,10 @@ _HELP: Final = Phrase("Every attempt starts from nothing, so it is always safe t
 
 
 def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
-    """Let the bureau choose participants and transport, and host key generation. The caller holds the dealing lock."""
+    """Let the bureau choose the participants and transport for distributed key generation, then host it.
+
+    The caller holds the dealing lock.
+    """
     absent: dict[str, AbsentTrusteeKeys] = {}
     observers: list[str] = []
     first = draft.policy.members[0][1].id
@@ -103,7 +106,7 @@ def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
 
 
 def trustee_dkg_menu(directory: Path, draft: Draft) -> list[MenuEntry]:
-    """Return a trustee's menu entries before the key exists: join key generation, or prepare to be absent."""
+    """Return a trustee's menu entries for distributed key generation: join by network or USB drive, or be absent."""
     return [
         (
             Phrase("Join the circle over the local network"),
@@ -135,7 +138,7 @@ def _ask_share_folder(member: Member) -> Path:
 
 
 def _join(directory: Path, draft: Draft, transport: Transport) -> None:
-    """Guide a participant through key generation: accept the invitation, choose a code, run, and save the share."""
+    """Guide a participant through distributed key generation, from accepting the invitation to saving their share."""
     with dkg_steps.wait_indicator() as wait:
         invitation = await_invitation(transport, wait)
     dkg_steps.verify_invitation_matches(draft, invitation)
@@ -171,7 +174,7 @@ def _join(directory: Path, draft: Draft, transport: Transport) -> None:
 
 
 def confirm_attempt_fingerprint() -> None:
-    """Ask whether all machines show the same attempt fingerprint; raise `StateError` if they do not."""
+    """Ask whether all machines show the same fingerprint for this key generation run; raise `StateError` if not."""
     if not confirm("Is it the same on every machine?"):
         raise StateError(
             "Somebody else may be speaking for a participant. Begin a new attempt, by stick.", check="DKG-1"
@@ -187,7 +190,7 @@ def show_generated_key(keys: KeyRecord) -> None:
 
 
 def _prepare_absence(directory: Path, draft: Draft) -> None:
-    """Guide a trustee who will miss key generation through creating the keys that will receive their share."""
+    """Guide a trustee who will miss distributed key generation through creating keys to receive their share later."""
     members = [member for _, member in draft.policy.members]
     member = members[choose("Who are you?", list(map(describe_member, members)))]
     code = _ask_new_code(draft, member)
@@ -196,7 +199,10 @@ def _prepare_absence(directory: Path, draft: Draft) -> None:
 
 
 def fetch_share_guided(directory: Path) -> None:
-    """Guide a trustee who missed key generation through turning their `.expected` file into a share file."""
+    """Guide a trustee who missed distributed key generation through recovering their key share.
+
+    It is decrypted with the `.expected` file that they prepared beforehand.
+    """
 
     def find(folder: Path) -> Path | None:
         found = paths_in(folder, "*.expected")

@@ -46,12 +46,15 @@ _ATTEMPT_OVER: Final = Phrase(
 
 
 class DkgInterrupted(QuitSession):
-    """The user interrupted key generation. Unlike other work, an attempt cannot be resumed."""
+    """The user interrupted distributed key generation, which, unlike other steps, cannot be resumed."""
 
 
 @contextmanager
 def _on_interrupt(message: Phrase) -> Iterator[None]:
-    """Turn Ctrl-C or end of input into `DkgInterrupted` with this message, instead of the usual advice to resume."""
+    """Turn Ctrl-C or end of input during distributed key generation into `DkgInterrupted` with this message.
+
+    It replaces the usual advice on how to resume.
+    """
     try:
         yield
     except (KeyboardInterrupt, EOFError):
@@ -65,7 +68,7 @@ def show_dkg_participants(directory: Path, keys: KeyRecord) -> None:
 
 
 def show_trust_assumptions(invitation: Invitation) -> None:
-    """Show who takes part in key generation, and which coalitions could learn the private key."""
+    """Show who takes part in distributed key generation, and which coalitions could learn the private key."""
     tell("The key of '{event}' is made by these people, each on their own machine:", event=invitation.event)
     tell_each(
         person.name if person.trustee else Phrase("{name} (observer, without a share)", name=person.name)
@@ -102,7 +105,10 @@ def wait_indicator() -> Iterator[WaitCallback]:
 
 
 def _reject_reused_absent_keys(directory: Path, invitation: Invitation) -> None:
-    """Raise `StateError` if an absent trustee's keys served for the previous key: fetching destroyed their secrets."""
+    """Raise `StateError` if an absent trustee's keys for receiving a share were used in the previous key generation.
+
+    Fetching that share destroyed the secret keys, so they cannot be used again.
+    """
     path = ceremony_folder(directory) / SENT_FILE
     for absent in read_document(path, DealMessages).invitation.absent if is_file(path) else ():
         if absent in invitation.absent:
@@ -115,7 +121,10 @@ def _reject_reused_absent_keys(directory: Path, invitation: Invitation) -> None:
 
 
 def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str, port: int) -> None:
-    """Host key generation on an HTTP relay, and store the public result. The caller holds the dealing lock."""
+    """Host distributed key generation on an HTTP relay, and store the public result.
+
+    The caller holds the dealing lock.
+    """
     _reject_reused_absent_keys(directory, invitation)
     relay = Relay(invitation)
     with serve_relay(relay, host, port) as address:
@@ -133,14 +142,17 @@ def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str
 
 
 def _wait_for_readers(relay: Relay, message: Phrase, *, for_everybody: bool) -> bool:
-    """Keep the relay up while participants read the last round; return False if that times out."""
+    """Keep the key generation relay running until the participants have read the last round; False on a timeout."""
     with _on_interrupt(message), wait_indicator() as wait:
         pause = partial(wait, Phrase("Waiting until the participants have read the last step"))
         return relay.wait_for_readers(pause, for_everybody=for_everybody)
 
 
 def host_by_usb_drive(directory: Path, invitation: Invitation, actor: str, folder: Path) -> None:
-    """Host key generation on a USB drive, and store the public result. The caller holds the dealing lock."""
+    """Host distributed key generation on a USB drive that is passed around, and store the public result.
+
+    The caller holds the dealing lock.
+    """
     _reject_reused_absent_keys(directory, invitation)
     (drive := UsbTransport(folder)).invite(invitation)
     tell(
@@ -151,7 +163,7 @@ def host_by_usb_drive(directory: Path, invitation: Invitation, actor: str, folde
 
 
 def _host(directory: Path, transport: Transport, invitation: Invitation, actor: str) -> None:
-    """Follow key generation as the office, verifying every round, and store the public result."""
+    """Follow distributed key generation without taking part, verifying every round, and store the public result."""
     verifier = TranscriptVerifier(invitation)
     with _on_interrupt(_ATTEMPT_OVER), _blame_on_abort(directory, transport):
         _run_round(transport, verifier)
@@ -162,27 +174,30 @@ def _host(directory: Path, transport: Transport, invitation: Invitation, actor: 
 
 
 def _run_round(transport: Transport, party: TranscriptVerifier) -> None:
-    """Run one round of key generation, showing who is awaited."""
+    """Run one round of distributed key generation, showing whose messages are awaited."""
     with wait_indicator() as wait:
         RoundRunner(transport, party, wait).run_round()
 
 
 def _show_attempt_fingerprint(party: TranscriptVerifier) -> None:
-    """Show the fingerprint that participants compare aloud to authenticate each other's keys."""
+    """Show the fingerprint of this key generation run, which participants compare aloud to authenticate each other."""
     show_fingerprint(
         "Fingerprint of this attempt", party.transcript.attempt, "It must be the same on every machine."
     )
 
 
 def _store_result(directory: Path, result: DkgResult, actor: str) -> None:
-    """Save the public key and the participants' signatures, and the encrypted subshares if a trustee is absent."""
+    """Save the result of distributed key generation: the public key and the participants' signatures.
+
+    If a trustee is absent, the encrypted subshares from which they will recover their share are saved too.
+    """
     beside = {paths.CIRCLE: result.circle.to_bytes()}
     beside |= {SENT_FILE: result.sent.to_bytes()} if result.sent.invitation.absent else {}
     save_deal(directory, result.keys, actor=actor, beside=beside)
 
 
 def verify_invitation_matches(draft: Draft, invitation: Invitation) -> None:
-    """Raise `ParameterError` unless a key generation invitation has this draft's mode, parameters and key policy."""
+    """Raise `ParameterError` unless a key generation invitation has this election's mode, parameters and key policy."""
     expected = (draft.mode, draft.parameters, draft.policy)
     if (invitation.mode, invitation.parameters, invitation.policy) != expected:
         raise ParameterError(
@@ -211,7 +226,7 @@ def join_dkg(
     agree: Callable[[], object],
     save: Callable[[KeyShareFile], Path],
 ) -> DkgResult:
-    """Take part in key generation, and return the public result.
+    """Take part in distributed key generation, and return its public result.
 
     Nothing secret is written before all have accepted the key, and then only encrypted under the activation code.
 
@@ -265,7 +280,7 @@ def _argon2_cost(sizes: ParameterSet) -> PasswordCost:
 
 @contextmanager
 def _blame_on_abort(directory: Path, transport: Transport) -> Iterator[None]:
-    """If key generation aborts in this block, save the revealed secrets and show who is to blame."""
+    """If distributed key generation aborts in this block, save the secrets revealed and show who is to blame."""
     try:
         yield
     except AttemptAborted as aborted:
@@ -282,14 +297,14 @@ def _blame_on_abort(directory: Path, transport: Transport) -> Iterator[None]:
 
 
 def read_opened(directory: Path) -> OpenedAttempt:
-    """Read a folder's evidence of the last aborted key generation; raise `StateError` if there is none."""
+    """Read the saved evidence of the last aborted distributed key generation; raise `StateError` if there is none."""
     if not is_file(path := ceremony_folder(directory) / OPENED_FILE):
         raise StateError("{folder} holds no refused attempt.", folder=printable(directory), check="DKG-1")
     return read_document(path, OpenedAttempt)
 
 
 def show_blame_verdict(opened: OpenedAttempt) -> bool:
-    """Replay an aborted key generation and show who is to blame; return whether anybody is named."""
+    """Replay an aborted distributed key generation and show who is to blame; return whether anybody is named."""
     with waiting("Computing every message again"):
         verdict = assign_blame(opened)
     names = ", ".join(map(opened.invitation.name, verdict.named))
@@ -326,7 +341,9 @@ def show_blame_verdict(opened: OpenedAttempt) -> bool:
 
 
 def prepare_absent_keys(directory: Path, draft: Draft, trustee: str, code: str, folder: Path) -> Path:
-    """Create an absent trustee's keys: the public ones in `directory`, and the encrypted secret ones in `folder`.
+    """Create the keys with which a trustee who will miss distributed key generation receives their share later.
+
+    The public keys are written to `directory`, and the encrypted secret ones to `folder`.
 
     Returns:
         The path of the secret `.expected` file.
@@ -342,7 +359,7 @@ def prepare_absent_keys(directory: Path, draft: Draft, trustee: str, code: str, 
 
 
 def read_absent_keys(folder: Path) -> list[AbsentTrusteeKeys]:
-    """Read the public keys of absent trustees from a copy of the election, or from one file."""
+    """Read the public keys of trustees who will miss key generation, from a copy of the election or from one file."""
     key_paths = [folder] if is_file(folder) else paths_in(folder / ABSENT_KEYS_FOLDER, "*.json")
     if not key_paths:
         raise StateError(
@@ -352,7 +369,10 @@ def read_absent_keys(folder: Path) -> list[AbsentTrusteeKeys]:
 
 
 def fetch_share_file(directory: Path, path: Path, code: str) -> Path:
-    """Replace an absent trustee's `.expected` file with their share file, under the same code; return its path."""
+    """Recover the key share of a trustee who missed distributed key generation, and return the share file's path.
+
+    It replaces their `.expected` file, and is encrypted under the same activation code.
+    """
     draft = read_draft(directory)
     if not is_key_dealt(directory):
         raise StateError("This copy is older than the circle; ask the office for a new one.", check="KEY-8")
@@ -371,7 +391,7 @@ def fetch_share_file(directory: Path, path: Path, code: str) -> Path:
 
 
 def show_key_fingerprint(keys: KeyRecord) -> None:
-    """Show the fingerprint of the public key for comparison."""
+    """Show the fingerprint of the election's public key, for everybody to write down and compare."""
     show_fingerprint(
         "Fingerprint of the public key",
         keys.digest(),

@@ -79,7 +79,7 @@ def export_to_usb_drive(directory: Path, trustees_command: Phrase) -> None:
 
 
 def show_collected(found: Collected) -> None:
-    """Show which trustees' files were collected, already present, or refused."""
+    """Show which of the trustees' files on a USB drive were imported, were already present, or were refused."""
     for name, file in found.brought:
         if not name:
             tell("Collected: {file}.", file=file)

@@ -22,7 +22,10 @@ from evote.wizard.ui import current_ui
 
 
 def run_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
-    """Run or resume drawings until all are finished. Contests with the same lists get one order (LOT-9)."""
+    """Guide the bureau through drawings of lots until all are finished.
+
+    When the ballot order is drawn, contests with the same candidate lists get the same order (LOT-9).
+    """
     if not tables:
         return
     election, ordering = election_of(directory, tables[0].subject), tables[0].subject.purpose == "lists"
@@ -56,14 +59,14 @@ def _finished(tables: Sequence[DrawingTable]) -> list[Drawing]:
 
 @dataclass(slots=True)
 class _DrawingSession:
-    """The drawings of lots of one session; with `together`, contests that have the same lists get one order."""
+    """The dialogue for drawing lots; with `together`, contests with the same candidate lists get the same order."""
 
     directory: Path
     election: Election
     together: bool
 
     def advance(self, left: Sequence[DrawingTable]) -> None:
-        """Take the next step of the first drawing, and of all that are in the same state."""
+        """Take the next step of the first unfinished drawing of lots, and of all others that are in the same state."""
         held = drawings_to_hold(self.election, left) if self.together else left
         state = held[0].state()
         tables = [table for table in held if table.state() == state]
@@ -102,7 +105,10 @@ class _DrawingSession:
 
 
 def _commit_and_reveal_in_turn(tables: Sequence[DrawingTable]) -> None:
-    """Ask each participant to commit and then to reveal, without menus; menus resume after an error."""
+    """Draw lots by asking each participant in turn to commit to a secret, and then each to reveal it.
+
+    There are no menus on the way; they return after an error.
+    """
     names = ask_names(Phrase("Who takes part (two names or more, separated by commas):"))
     for name in names:
         _commit(tables, name)
@@ -129,7 +135,7 @@ def _commit(tables: Sequence[DrawingTable], name: str) -> None:
 
 
 def _announce(tables: Sequence[DrawingTable]) -> None:
-    """Close the commitments and show their joint fingerprint, to be written down before anybody reveals."""
+    """Close the commitments of a drawing of lots, and show their fingerprint to note before any secret is revealed."""
     announced = [table.announce()[0].announced_digest() for table in tables]
     show_fingerprint(
         "All commitments together",
@@ -139,7 +145,7 @@ def _announce(tables: Sequence[DrawingTable]) -> None:
 
 
 def _offer_reveals(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
-    """Ask which participant reveals their secret next, or finish the drawings if none is missing."""
+    """Ask who reveals their secret next in the drawings of lots, or finish the drawings if everybody has revealed."""
     if not missing:
         for table in tables:
             table.finish()

@@ -24,14 +24,14 @@ from evote.wizard.ui import current_ui
 
 
 def election_of(directory: Path, subject: DrawingSubject) -> Election:
-    """Return the election that a drawing belongs to: the draft for an order of lists, the manifest for a tie."""
+    """Return the manifest for a drawing of lots: the draft when ordering lists, the sealed one when breaking a tie."""
     if subject.purpose == "lists":
         return read_draft(directory)
     return ElectionFolder(directory).election().manifest
 
 
 def ask_names(question: Phrase) -> list[str]:
-    """Ask for one or more names on a line."""
+    """Ask for the names of one or more people, separated by commas or semicolons."""
     while True:
         typed = re.split("[,;]", ask(question))
         if names := list(dict.fromkeys(filter(None, map(tidy_name, typed)))):
@@ -40,13 +40,16 @@ def ask_names(question: Phrase) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class _ManualDraw:
-    """One draw of paper slips, for one or more contests. Lists of the same name share a slip."""
+    """One drawing of lots by hand, with a paper slip per candidate list, for one or more contests.
+
+    Lists of the same name share a slip.
+    """
 
     election: Election
     subjects: Sequence[DrawingSubject]
 
     def slips_of(self, subject: DrawingSubject) -> dict[str, str]:
-        """Map the id of each list in a drawing to the key of its paper slip."""
+        """Map the id of each candidate list in a drawing of lots to the key that identifies its paper slip."""
         names = list_names(self.election, subject)
         is_clear = len({names[list_id].casefold() for list_id in subject.items}) == len(subject.items)
         return {
@@ -56,7 +59,7 @@ class _ManualDraw:
 
     @property
     def slips(self) -> dict[str, Phrase]:
-        """The display label of every paper slip, by its key."""
+        """Map each paper slip in the drawing of lots to the label of its candidate list."""
         found: dict[str, Phrase] = {}
         for subject in self.subjects:
             for item, slip in self.slips_of(subject).items():
@@ -64,12 +67,12 @@ class _ManualDraw:
         return found
 
     def order_of(self, subject: DrawingSubject, drawn: Sequence[str]) -> list[str]:
-        """Return the ids of one contest's lists in the order in which their slips were drawn."""
+        """Return the ids of one contest's candidate lists in the order in which their paper slips were drawn by lot."""
         slips = self.slips_of(subject)
         return sorted(slips, key=lambda key: drawn.index(slips[key]))
 
     def ask_order(self) -> list[str]:
-        """Ask for the order in which the slips were drawn, until the bureau confirms what it entered."""
+        """Ask in which order the candidate lists' paper slips were drawn by lot, until the bureau confirms it."""
         slips = self.slips
         while True:
             order: list[str] = []
@@ -85,7 +88,7 @@ class _ManualDraw:
 
 
 def _list_label(election: Election, subject: DrawingSubject, item: str) -> Phrase:
-    """Return a list's name, with its id in a terminal or if two lists have the same name."""
+    """Return a candidate list's name for display, adding its id on a terminal or if two lists have the same name."""
     names = list_names(election, subject)
     name = names.get(item, "?")
     with_id = current_ui().is_terminal or list(names.values()).count(name) > 1
@@ -93,7 +96,7 @@ def _list_label(election: Election, subject: DrawingSubject, item: str) -> Phras
 
 
 def titles_of(election: Election, subjects: Iterable[DrawingSubject]) -> str:
-    """Return the titles of the contests or questions of some drawings, separated by commas."""
+    """Return the titles of the contests or questions for which lots are drawn, separated by commas."""
     return ", ".join(drawing_title(election, subject) for subject in subjects)
 
 
@@ -108,7 +111,7 @@ def _confirm_entered_order(
 
 
 def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]) -> bool:
-    """Show an order as it was entered, and ask whether it is the one that was drawn."""
+    """Show the result of a drawing of lots as the bureau entered it, and ask whether that is the order drawn."""
     election = election_of(directory, subject)
     return _confirm_entered_order(election, [subject], [_list_label(election, subject, key) for key in order])
 
@@ -116,7 +119,10 @@ def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]
 def _group_into_draws(
     election: Election, subjects: Sequence[DrawingSubject], *, together: bool
 ) -> list[_ManualDraw]:
-    """Group drawings into paper draws; with `together`, contests that have a list in common share one."""
+    """Group drawings of lots into those that are drawn from the same hat of paper slips.
+
+    With `together`, contests that have a candidate list in common share a hat; otherwise each has its own.
+    """
     hats: list[_ManualDraw] = []
     for subject in subjects:
         own = _ManualDraw(election, [subject])
@@ -127,7 +133,7 @@ def _group_into_draws(
 
 
 def enter_manual_draw(directory: Path, tables: Sequence[DrawingTable], *, together: bool) -> None:
-    """Ask for the witnesses and the order of a paper draw, and record it for every contest concerned."""
+    """Ask for the witnesses and result of lots drawn by hand, and record them for every contest concerned."""
     names = ask_names(Phrase("Who drew and who watched (names, separated by commas):"))
     remark = ask("How it was done (published):")
     subjects = [table.subject for table in tables]
@@ -141,7 +147,7 @@ def enter_manual_draw(directory: Path, tables: Sequence[DrawingTable], *, togeth
 
 
 def _recorded_draws(election: Election, drawings: Sequence[Drawing]) -> list[_ManualDraw]:
-    """Regroup recorded drawings into the paper draws that made them: same witnesses and consistent orders."""
+    """Group recorded drawings of lots that were drawn from the same hat: same witnesses and consistent orders."""
     by_subject = {drawing.subject: drawing for drawing in drawings}
 
     def is_one_draw(hat: _ManualDraw) -> bool:
@@ -163,7 +169,7 @@ def _recorded_draws(election: Election, drawings: Sequence[Drawing]) -> list[_Ma
 
 
 def correction_menu(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[MenuEntry]:
-    """Return a menu entry for correcting a drawing by hand, if there is such a drawing."""
+    """Return a menu entry for correcting the result of lots drawn by hand; no entry if none were drawn that way."""
     drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
     by_hand = [
         drawing for drawing in drawings if drawing.method == "by-hand" and not is_copied_drawing(drawing)

@@ -43,12 +43,12 @@ def wording_for_ui(*, terminal: Phrase, page: Phrase) -> Phrase:
 
 
 def tell_each(items: Iterable[Phrase | str]) -> None:
-    """Show a list to the user, one item per line."""
+    """Show several items to the user, one per line."""
     current_ui().show_list(list(items))
 
 
 def show_lines(lines: Iterable[Phrase | bytes]) -> None:
-    """Show each phrase as a paragraph, and each digest as a fingerprint to read aloud."""
+    """Show lines of text to the user: each phrase as a paragraph, and each digest as a fingerprint to read aloud."""
     for line in lines:
         current_ui().show_digest(line) if isinstance(line, bytes) else tell(line)
 
@@ -69,13 +69,13 @@ def waiting(title: LiteralString | Phrase) -> AbstractContextManager[None]:
 
 
 def working(sentence: LiteralString | Phrase) -> AbstractContextManager[None]:
-    """Announce short work: a terminal keeps the sentence, and a page shows it only meanwhile."""
+    """Say that a short task is running: a terminal prints the sentence, a web page shows it until the block ends."""
     tell_in_terminal(sentence)
     return nullcontext() if current_ui().is_terminal else waiting(sentence)
 
 
 def progress_bar(title: LiteralString | Phrase) -> AbstractContextManager[Callable[[str, int, int], None]]:
-    """Show progress, and yield its callback (what, done, total)."""
+    """Return a context manager that shows a progress bar and yields its callback (what, done, total)."""
     return current_ui().progress(_phrase(title))
 
 
@@ -100,7 +100,7 @@ def offer(question: LiteralString | Phrase, entries: Sequence[MenuEntry]) -> obj
 
 
 def ask(question: LiteralString | Phrase) -> str:
-    """Ask for a line of text, again and again until it is not empty, not too long, and has no hidden characters."""
+    """Ask for a line of text, repeating the question if the answer is empty, too long or has invisible characters."""
     while True:
         found = " ".join(strip_invisible_marks(current_ui().ask(_phrase(question))).split())
         if not found:

@@ -42,7 +42,7 @@ _HELP_DESTROY: Final = Phrase("A read-only stick must be destroyed by hand: evot
 
 @dataclass(slots=True)
 class ResultSteps:
-    """The steps from the opening of the counts to the verified end.
+    """The last steps of the guided tally, from decrypting the totals to verifying the finished record.
 
     Attributes:
         shown: The result shown in this session.
@@ -62,7 +62,7 @@ class ResultSteps:
     verified: bool = False
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
-        """Return the steps from showing the result to the final verification; `ended` says the log is complete."""
+        """Return the tally's steps from showing the result to the last verification; `ended` if the log is complete."""
         keeps = keeps_shares(self.election.manifest) and not self.expert_agrees and self._undestroyed()
         return (
             self._result_step(),
@@ -77,7 +77,7 @@ class ResultSteps:
             return self.office.count(remarks=remarks, progress=progress)
 
     def _count_with_lots(self) -> Outcome:
-        """Open the counts, first drawing lots for any ties."""
+        """Decrypt the totals and count the votes, first drawing lots for any tied seats."""
         while True:
             try:
                 return self._count()
@@ -149,7 +149,7 @@ class ResultSteps:
         )
 
     def _enter_remarks(self) -> None:
-        """Let the bureau write its observations, and propose minutes that hold them."""
+        """Let the bureau write its observations, and propose minutes that include them for signing."""
         folder, remarks = ActsFolder(self.office.folder), Remarks(self.office.folder)
         with remarks.editing():
             text = current_ui().ask_remarks(remarks)
@@ -165,7 +165,7 @@ class ResultSteps:
             remarks.discard_draft()
 
     def show_late_remarks(self) -> None:
-        """Say where observations are that the minutes could not take."""
+        """Tell the bureau which files hold observations that came too late for the minutes, to attach by hand."""
         remarks = Remarks(self.office.folder)
         for file in filter(is_file, (remarks.late, remarks.file)):
             tell(
@@ -175,7 +175,7 @@ class ResultSteps:
             )
 
     def _undestroyed(self) -> list[TrusteeRecord]:
-        """Return the trustees who have posted no statement that their share is destroyed."""
+        """Return the trustees who have not yet submitted a statement that their key share is destroyed."""
         folder, trustees = self.office.folder, self.election.keys.trustees
         return [trustee for trustee in trustees if not is_file(inbox_folder(folder, trustee.id) / DESTROYED)]
 

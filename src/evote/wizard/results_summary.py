@@ -18,7 +18,7 @@ from evote.wizard.prompts import tell, tell_each, tell_in_terminal
 
 
 def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
-    """Show the votes and seats of every contest, and the unions' audience if it is measured."""
+    """Show every contest's votes and seats and, in a works council's first round, each union's share of the votes."""
     for contest in manifest.contests:
         show_contest_result(manifest, contest, outcome.seats[contest.id])
         for sentence in describe_mandates(manifest, outcome.seats, contest.id):
@@ -45,7 +45,7 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
 
 
 def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:
-    """Show a contest's totals, then each list's votes, seats and elected candidates."""
+    """Show a contest's vote totals, then each candidate list's votes, seats and elected candidates."""
     tell_in_terminal("")
     tell(Phrase("{text}", text=", ".join(dict.fromkeys((contest.title, contest.college)))))
     if seats.withheld and contest.has_candidates:

@@ -61,7 +61,7 @@ SessionPlan = tuple[Election, Sequence[GuidedStep]]
 
 
 def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
-    """Run the unfinished steps in order, planning again from the agenda after each; may raise `QuitSession`."""
+    """Run a guided session's unfinished steps in order, recomputing the steps after each; may raise `QuitSession`."""
     shown = ""
     while True:
         election, steps = _plan_with_retry(lambda: plan(office.agenda()))
@@ -80,7 +80,7 @@ def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
 
 
 def _plan_with_retry(plan: Callable[[], SessionPlan]) -> SessionPlan:
-    """Return the plan, offering to retry if the folder cannot be read."""
+    """Compute the steps of a guided session, offering to retry if the election folder cannot be read."""
     found: list[SessionPlan] = []
     run_with_retry(
         lambda: found.append(plan()),
@@ -135,7 +135,7 @@ def run_with_retry(
 
 @contextmanager
 def _showing_notices() -> Iterator[None]:
-    """Print a step's notices as soon as it ends, while the bureau can still act on them."""
+    """Collect the notices issued during a guided step, and show them as soon as it ends, while they can be acted on."""
     with collect_notices(alone=True) as noticed:
         try:
             yield
@@ -146,7 +146,7 @@ def _showing_notices() -> Iterator[None]:
 
 
 def _ask_after_failure(help_text: Phrase, another: Phrase | None, later: Phrase) -> bool:
-    """Offer to retry, get help or quit; return True if the user chose the extra entry `another`."""
+    """After a failed step, offer to retry, get help or quit; return True if the user picks the entry `another`."""
     try_again, help_me = Phrase("Try again"), Phrase("Help")
     entries = [try_again, *((another,) if another else ()), later, help_me]
     while (chosen := entries[choose("What now?", entries)]) is help_me:

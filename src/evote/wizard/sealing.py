@@ -36,7 +36,7 @@ from evote.wizard.ui import current_ui
 
 
 def show_check_list(items: Iterable[CheckItem]) -> None:
-    """Print each item of the check list with its outcome."""
+    """Show each of the checks made before sealing the election, with its outcome and any warnings."""
     for item in items:
         current_ui().show_check(item.name, item.found if item.right else item.failure, right=item.right)
         show_lines(describe_warnings(item.doubts))
@@ -44,7 +44,7 @@ def show_check_list(items: Iterable[CheckItem]) -> None:
 
 @dataclass(slots=True)
 class SealingSteps:
-    """The steps from the check list to the open vote.
+    """The last steps of the guided set-up: the final checks, sealing the election, and opening the vote.
 
     Attributes:
         changes: Returns menu entries for the changes still possible.
@@ -57,7 +57,7 @@ class SealingSteps:
     listed: bool = False
 
     def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
-        """Return the steps for the check list, the sealing and the opening, each marked as done or not."""
+        """Return the guided steps for the final checks, sealing and opening the vote, each marked as done or not."""
         sealed = "seal" in agenda.done
         due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
         proposed = ActsFolder(self.office.folder).has(SEAL)
@@ -149,7 +149,7 @@ class SealingSteps:
 
 
 def show_election_id(election: PublicElection) -> None:
-    """Show the election id for comparison."""
+    """Show the election id, for everybody to write down and compare."""
     show_fingerprint(
         "Election id",
         election.id,

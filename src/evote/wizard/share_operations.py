@@ -33,7 +33,7 @@ from evote.wizard.ui import GoBack, current_ui
 def show_pending_act(
     directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
 ) -> Proposal:
-    """Verify an act that awaits signatures, show its contents, and return it for signing."""
+    """Verify an act of the bureau that awaits signatures, such as the seal or the closing; show it and return it."""
     with progress_bar("Verifying the acts to sign") as progress:
         proposal = Proposal.read(directory, name, workers=workers, progress=progress)
     if introduction:
@@ -43,7 +43,7 @@ def show_pending_act(
 
 
 def take_part_in_drill(trustee: Trustee) -> None:
-    """Run and report the trustee's next step in the drill."""
+    """Do a trustee's next part in the test decryption that checks the key shares before the vote, and report it."""
     with waiting("Processing the share"):
         contributed, posted = trustee.drill()
     if contributed:
@@ -76,18 +76,21 @@ RETENTION_ADVICE: Final = Phrase(
 
 
 def keeps_shares(election: Election) -> bool:
-    """Tell whether the key shares must be kept after the count: in a works council, known by its strike-outs."""
+    """Tell whether the trustees' key shares must be kept after the count, as in a works council election.
+
+    Such an election is recognised by a question that lets voters strike out names.
+    """
     return any(question.strike for question in election.questions.values())
 
 
 def warn_before_destroying(election: Election) -> None:
-    """Warn against destroying key shares if the election is a works council's."""
+    """Warn against destroying the trustees' key shares if this is a works council election, where they must be kept."""
     if keeps_shares(election):
         tell(RETENTION_ADVICE)
 
 
 def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
-    """Ask for a trustee's code until it opens their share.
+    """Ask for a trustee's activation code until it decrypts their key share file, and return the `Trustee`.
 
     Raises:
         GoBack: The trustee entered nothing.
@@ -105,12 +108,12 @@ def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: Truste
 
 
 class ConcurrentChange(Exception):
-    """Another window changed the key or act that this session was working on."""
+    """Another window changed the election key, or the act to be signed, while this guided session was working on it."""
 
 
 @dataclass(slots=True)
 class SharePrompt:
-    """Asks trustees for their share files and activation codes, and remembers where the files were.
+    """Asks trustees for their key share files and activation codes, and remembers where the files were.
 
     Attributes:
         directory: The election folder.
@@ -125,7 +128,7 @@ class SharePrompt:
     warned: bool = False
 
     def ask_share_file(self, keys: KeyRecord, trustee: TrusteeRecord) -> Path:
-        """Ask a trustee for their share file; given a folder, find their file for this key."""
+        """Ask a trustee for their key share file; if they give a folder, find their file for this key in it."""
 
         def find(folder: Path) -> Path | None:
             for path, file in read_share_files(folder):
@@ -147,7 +150,9 @@ class SharePrompt:
     def open_share(
         self, keys: KeyRecord, trustee: TrusteeRecord, verify: Callable[[], None] = lambda: None
     ) -> Trustee:
-        """Ask a trustee for their share file and code, and check the share's owner (KEY-8) and commitment (KEY-5).
+        """Ask a trustee for their key share file and activation code, decrypt the share, and return the `Trustee`.
+
+        The share's owner (KEY-8) and its public commitment (KEY-5) are checked.
 
         `verify` runs before and after they type, and raises if another window has changed their task. `GoBack` is
         raised if the trustee gives up.

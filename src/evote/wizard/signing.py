@@ -31,7 +31,7 @@ AT_THIS_MACHINE = Phrase("{who}, at this machine")
 def trustee_menu(
     line: Phrase, people: Iterable[TrusteeRecord], visit: Callable[[TrusteeRecord], object], help_text: Phrase
 ) -> list[MenuEntry]:
-    """Return a menu entry per trustee that runs `visit`; after a failure, another trustee may go first."""
+    """Return one menu entry per trustee, which calls `visit` for them; after a failure, another may go first."""
     tried = partial(run_with_retry, help_text=help_text, other=OTHER_TRUSTEE)
     return [
         (line.filled(who=describe_member(trustee)), partial(tried, partial(visit, trustee)))
@@ -40,7 +40,7 @@ def trustee_menu(
 
 
 def usb_drive_entry(directory: Path, command: Phrase, help_text: Phrase = HELP_SHARES) -> MenuEntry:
-    """Return the menu entry that exchanges files by USB drive with trustees who run `command` at home."""
+    """Return the menu entry for exchanging files by USB drive with trustees who run `command` on their own machines."""
     return USB_DRIVE_LABEL, partial(
         run_with_retry, partial(exchange_files, directory, command), help_text=help_text, other=OTHER_TRUSTEE
     )
@@ -49,7 +49,10 @@ def usb_drive_entry(directory: Path, command: Phrase, help_text: Phrase = HELP_S
 def with_signatures(
     directory: Path, share_prompt: SharePrompt, act: Callable[[], None], changes: Sequence[MenuEntry] = ()
 ) -> None:
-    """Call `act` to propose an act, collect any missing signatures, then call it again to put the act into force."""
+    """Run an operation that the bureau must sign, such as sealing; if signatures are missing, collect them and retry.
+
+    Return the result of `act`, or None if the proposal changed before a quorum had signed it.
+    """
     while True:
         try:
             return act()
@@ -64,7 +67,9 @@ def with_signatures(
 def collect_signatures(
     directory: Path, name: str, share_prompt: SharePrompt, changes: Sequence[MenuEntry] = ()
 ) -> bool:
-    """Read out an act and collect signatures on that exact act, here or by stick, until a quorum has signed.
+    """Show a proposed act of the bureau, such as the minutes, and collect signatures until a quorum has signed.
+
+    Trustees sign that exact act, on this machine or by USB drive.
 
     Return False if it was changed, through the `changes` menu entries or elsewhere, and must be read out again.
     """
@@ -81,7 +86,7 @@ def collect_signatures(
 def _signature_round(
     folder: ActsFolder[Path], proposal: Proposal, share_prompt: SharePrompt, changes: Sequence[MenuEntry]
 ) -> bool:
-    """Collect trustees' signatures on an act; raise `ConcurrentChange` if it differs from the one that was shown."""
+    """Collect trustees' signatures on a proposed act of the bureau; raise `ConcurrentChange` if its text changes."""
     keys, usb_drive = proposal.election.keys, usb_drive_entry(folder.directory, Phrase("evote tally FOLDER"))
 
     def verify_unchanged() -> None:

@@ -65,7 +65,7 @@ def run_tally(office: Office, ui: WizardUI) -> None:
 
 @dataclass(slots=True)
 class TallySession:
-    """The bureau's tally session, with the state that the folder does not record.
+    """The guided session in which the bureau closes the vote and counts it, with the state that is not saved on disk.
 
     Attributes:
         closing: Set once this session has verified it.
@@ -85,13 +85,13 @@ class TallySession:
         self.counted = ResultSteps(self.office, self.election, self.share_prompt)
 
     def run(self) -> None:
-        """Run the unfinished steps of the tally, then mention any observations that came too late."""
+        """Run the guided tally's unfinished steps, then mention any observations that came too late for the minutes."""
         run_session(self.office, self.plan)
         tell("Done: the count is finished and verified.")
         self.counted.show_late_remarks()
 
     def plan(self, agenda: Agenda) -> SessionPlan:
-        """Return the manifest and all steps of the tally, each marked as done or not according to the agenda."""
+        """Return the manifest and all steps of the guided tally, each marked as done or not."""
         manifest, done = self.election.manifest, agenda.done
         return manifest, (
             self._close_step(done="closing" in done),
@@ -227,7 +227,7 @@ class TallySession:
         )
 
     def _declare_lost(self, holders: Sequence[TrusteeRecord], given: Sequence[str]) -> None:
-        """Ask whose share is lost, and say who can act instead, or that no quorum is left."""
+        """Ask which trustee lost their key share or code, and say who can replace them, or that no quorum is left."""
         keys = self.election.keys
         entries = [*map(describe_member, holders), BACK]
         if entries[chosen := choose("Whose share or code?", entries)] is BACK:

@@ -60,7 +60,9 @@ ShareAction = Callable[[Trustee], None]
 
 
 def run_trustee_session(directory: Path, ui: WizardUI) -> None:
-    """Guide one trustee, on their own machine, through whatever is due: the drill, signing, decrypting, destroying.
+    """Guide one trustee, on their own machine, through whichever of their tasks are due.
+
+    These are the test decryption, signing the bureau's acts, decrypting the totals, and destroying their key share.
 
     Everything is verified and shown before the activation code is asked for.
 
@@ -78,7 +80,10 @@ def run_trustee_session(directory: Path, ui: WizardUI) -> None:
 
 
 def _run_session(directory: Path) -> None:
-    """Ask for the share file and perform its duties; before a dealerless key is sealed, offer a menu instead."""
+    """Ask a trustee for their key share file, and perform the tasks that are due for them.
+
+    A menu is offered instead while there is no key yet, or the key was generated jointly and no seal is proposed yet.
+    """
     record = ElectionFolder(directory).record
     sealed = record.has(paths.SEAL)
     mode = record.election().manifest.mode if sealed else read_draft(directory).mode
@@ -133,7 +138,7 @@ def _perform_duties(directory: Path, path: Path, file: KeyShareFile) -> None:
 
 
 def _ask_share_file(directory: Path, known: Path | None) -> Path:
-    """Ask for a share file, or a folder that holds exactly one for this election."""
+    """Ask a trustee for their key share file, or for a folder that holds exactly one share of this election."""
     path = current_ui().ask_share_file(Phrase("Your share file:"), known, lambda _: None)
     right = []
     for share_path, file in read_share_files(path) if is_folder(path) else ():
@@ -162,7 +167,7 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
 
 
 def _prepare_duty(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> ShareAction:
-    """Verify and show a duty; return the action to run once the share is open."""
+    """Verify and show a task that is due for a trustee; return the action to run once their key share is decrypted."""
     match duty.step:
         case "drill":
             show_dkg_participants(directory, keys)

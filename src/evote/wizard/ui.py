@@ -32,10 +32,10 @@ class RemarksDraft(Protocol):
     """The bureau's observations for the minutes, kept in the election folder while they are typed."""
 
     def load_draft(self) -> str:
-        """Return the text so far, including that of an interrupted session."""
+        """Return the bureau's observations typed so far, including those of an interrupted session."""
 
     def save_draft(self, text: str) -> None:
-        """Replace the text so far."""
+        """Save this text as the bureau's draft observations for the minutes, replacing the previous draft."""
 
 
 class WizardUI(ABC):
@@ -53,11 +53,14 @@ class WizardUI(ABC):
     @property
     @abstractmethod
     def language(self) -> Language:
-        """The language of texts that the session publishes."""
+        """The language in which the session writes texts that go into the public record."""
 
     @abstractmethod
     def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
-        """Show the heading of a new step. `steps` has the titles of all steps, or is empty if there is just one."""
+        """Show the heading of a new step of the guided session.
+
+        `steps` has the titles of all steps, or is empty if there is just one.
+        """
 
     @abstractmethod
     def set_current_person(self, who: Phrase) -> None:
@@ -85,7 +88,7 @@ class WizardUI(ABC):
 
     @abstractmethod
     def show_check(self, item: object, found: object, *, right: bool) -> None:
-        """Show an item of a checklist: its name, and what was found or, unless `right`, what is wrong.
+        """Show the outcome of one check before sealing: its name, and what was found if `right`, or else what is wrong.
 
         `item` and `found` are phrases, errors or plain text.
         """
@@ -104,7 +107,7 @@ class WizardUI(ABC):
 
     @abstractmethod
     def pause(self, seconds: float) -> None:
-        """Sleep between two polls for other trustees' messages; raise `QuitSession` if the user has left."""
+        """Sleep between two polls for key generation messages; raise `QuitSession` if the user has left."""
 
     @abstractmethod
     def confirm(self, question: Phrase) -> bool:
@@ -136,7 +139,7 @@ class WizardUI(ABC):
 
     @abstractmethod
     def ask_remarks(self, remarks: RemarksDraft) -> str:
-        """Let the bureau edit its observations for the minutes, saving the draft as it types.
+        """Let the bureau edit its observations for the minutes, saving the draft text as it is typed.
 
         Return the final text, as `evote.office.publishable_remarks` returns it.
         """
@@ -147,7 +150,7 @@ class WizardUI(ABC):
 
     @abstractmethod
     def ask_share_file(self, question: Phrase, known: Path | None, find: ShareFinder) -> Path:
-        """Ask for a trustee's share file or its folder; raise `GoBack` if the user cancels.
+        """Ask for a trustee's key share file or its folder; raise `GoBack` if the user cancels.
 
         `known` is the file to suggest, if any. `find` searches a folder, such as a USB drive, for the right file.
         """
@@ -158,18 +161,18 @@ class WizardUI(ABC):
 
     @abstractmethod
     def deliver_share(self, who: Phrase, share: Path) -> None:
-        """Tell a trustee where their share file was written, or let them download it from there."""
+        """Tell a trustee where their key share file was written, or let them download it from there."""
 
     @abstractmethod
     def is_temporary_copy(self, share: Path) -> bool:
-        """Tell whether a share file is only an uploaded copy, whose original the trustee must destroy."""
+        """Tell whether a key share file is only an uploaded copy, whose original the trustee must destroy."""
 
 
 _current: Final = ContextVar[WizardUI]("front")
 
 
 def current_ui() -> WizardUI:
-    """Return the user interface that `using_ui` set for this thread."""
+    """Return the guided sessions' user interface that `using_ui` set for this thread."""
     return _current.get()
 
 

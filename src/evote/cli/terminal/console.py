@@ -23,7 +23,7 @@ class _Console(Console):
     """A rich console that raises `BrokenPipeError` when its output pipe is closed."""
 
     def on_broken_pipe(self) -> None:
-        """Raise instead of exiting, so that the command chooses the exit status."""
+        """Raise `BrokenPipeError` instead of exiting, so that the command chooses the exit status."""
         raise BrokenPipeError
 
 
@@ -34,7 +34,7 @@ _GROUPS_PER_LINE = 4
 def say(
     text: LiteralString | Phrase = "", plural: LiteralString = "", number: int = 1, /, **values: object
 ) -> None:
-    """Translate a message and print it on one line, unwrapped; the arguments are those of `translated`."""
+    """Translate a message template with its values, and print it on one line without wrapping."""
     console.print(translated(text, plural, number, **values), markup=False)
 
 
@@ -64,7 +64,7 @@ def format_time(seconds: int) -> str:
 
 
 def verify_not_a_record(directory: Path) -> None:
-    """Raise `ParameterError` if a record was given instead of an election folder."""
+    """Raise `ParameterError` if the user gave a published record's folder instead of the election folder."""
     if is_file(directory / paths.SEAL):
         raise ParameterError(
             "{directory} is a record; give the folder that contains it.", directory=printable(directory)

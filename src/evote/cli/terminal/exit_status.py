@@ -43,7 +43,7 @@ def converting_errors() -> Iterator[None]:
 
 
 def _as_refusal(error: BaseException) -> Refusal | None:
-    """Return the click exception that reports an error, or None for an unforeseen one, which keeps its traceback."""
+    """Convert an error into the click exception that reports it; None for an unforeseen one, to keep its traceback."""
     if isinstance(error, KeyboardInterrupt) and error.args:  # a step that cannot be resumed says what to do
         return Unchecked(error.args[0])
     if interrupts.received or any(
@@ -63,7 +63,10 @@ def _as_refusal(error: BaseException) -> Refusal | None:
 
 @contextmanager
 def running_command(context: click.Context) -> Iterator[None]:
-    """Run a command with the terminal UI and print its notices; with `--json`, also print a failure as JSON."""
+    """Context for running a command: set the terminal UI, convert errors, and print the collected notices at the end.
+
+    With `--json`, a failure is also printed as JSON.
+    """
     wants_json = "--json" in context.args  # a usage error comes before the option is parsed
     with collect_notices() as noticed:
         try:
@@ -110,7 +113,10 @@ def _print_notices(noticed: Notices) -> None:
 
 @contextmanager
 def standalone_process() -> Iterator[None]:
-    """Set up and flush the standard streams, and keep a crash from exiting with the status that means "invalid"."""
+    """Context for the whole `evote` process: prepare and flush the standard streams, and exit with 3 on a crash.
+
+    Python's own status after a crash, 1, would mean "invalid".
+    """
     for name in ("stdin", "stdout", "stderr"):
         if getattr(sys, name) is None:  # closed: the next file opened would take its descriptor
             descriptor = os.open(os.devnull, os.O_RDWR)

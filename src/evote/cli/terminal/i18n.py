@@ -33,7 +33,10 @@ _OPTION: Final = "--lang"
 
 
 class Refusal(click.ClickException):
-    """A command's refusal: one sentence on standard error, exit status 1. `reason` is its English text."""
+    """The error with which a command refuses a request: one sentence on standard error, and exit status 1.
+
+    `reason` is its English text.
+    """
 
     exit_code = 1
 
@@ -43,12 +46,12 @@ class Refusal(click.ClickException):
         self.error = text if isinstance(text, EvoteError) else None
 
     def show(self, file: Any = None) -> None:
-        """Print the message to standard error, or to `file`."""
+        """Print this error's message to standard error, or to `file`."""
         click.echo(f"evote: {escape_controls(self.message)}", file=file or sys.stderr)
 
 
 class Misuse(Refusal):
-    """A wrong argument, reported with exit status 2 because the command uses 1 for "invalid".
+    """A wrong command-line argument, reported with exit status 2 because status 1 means that evidence is invalid.
 
     Spec: ANS-7
     """
@@ -57,7 +60,7 @@ class Misuse(Refusal):
 
 
 class Unchecked(Refusal):
-    """A command that could not finish or reach a verdict, as when a disk fails: exit status 3.
+    """The error of a command that could not finish or reach a verdict, as when a disk fails: exit status 3.
 
     Spec: ANS-2
     """
@@ -71,7 +74,7 @@ class Unchecked(Refusal):
 
 
 def format_error(error: EvoteError) -> str:
-    """Format an error as one translated line, with the file or person concerned and the rule's id."""
+    """Format an error as one translated line, with the file or person concerned and the id of the broken rule."""
     text = translated(error)
     told = error.subject in text or error.subject in str(error)
     where = "" if told else f"{error.subject}: "
@@ -86,7 +89,7 @@ def escape_controls(text: str) -> str:
 
 
 def set_language(language: Language | None) -> None:
-    """Set the output language; None selects the locale's."""
+    """Set the command line's output language; None selects the language of the system locale."""
     global _language  # noqa: PLW0603 - one process speaks to one person
     _language = language
 
@@ -104,7 +107,7 @@ def language_in_use() -> Language:
 def translated(
     text: LiteralString | Phrase | Exception, plural: LiteralString = "", number: int = 1, /, **values: object
 ) -> str:
-    """Return a template, phrase or error in the output language; `number` selects `text` or `plural`."""
+    """Translate a template, phrase or error into the output language; `number` selects `text` or `plural`."""
     phrase = Phrase(text, plural, number, **values) if isinstance(text, str) else text
     return translate(language_in_use(), phrase)
 
@@ -142,7 +145,7 @@ def _language_argument(arguments: Sequence[str]) -> Language | None:
 
 @contextmanager
 def command_language(arguments: Sequence[str]) -> Iterator[None]:
-    """Use the language of the arguments or the locale in this block, including for click's messages.
+    """Within the block, use the language of `--lang`, or else of the locale, for all output, including click's own.
 
     Spec: LNG-2
     """

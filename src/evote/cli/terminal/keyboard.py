@@ -43,10 +43,10 @@ _PARTIAL_ESCAPE: Final = re.compile(r"\x1b(\[[0-?]*|O)?\Z")
 
 
 class Keyboard(ABC):
-    """Line editing on a terminal that this process reads key by key. Subclasses supply the keys."""
+    """A line editor that reads the terminal key by key; subclasses supply the keystrokes for each operating system."""
 
     def __init__(self, write: Callable[[str], object], encoding: str) -> None:
-        """`write` shows text on the terminal, and `encoding` is that of the bytes from `_read`."""
+        """Set up the line editor: `write` shows text on the terminal, and `encoding` decodes the bytes from `_read`."""
         self._write = write
         self._decoder = codecs.getincrementaldecoder(encoding)("replace")
         self._keys = deque[str]()
@@ -82,7 +82,7 @@ class Keyboard(ABC):
 
     @contextmanager
     def released(self) -> Iterator[None]:
-        """Leave the terminal, and Ctrl-C, to another program such as an editor."""
+        """Restore the terminal's normal mode and Ctrl-C during the block, for another program such as an editor."""
         with signal_handler("SIGCONT", signal.SIG_DFL), signal_handler("SIGINT", lambda *_: None):
             try:
                 self._reset(raw=False)
@@ -98,7 +98,7 @@ class Keyboard(ABC):
         return lines[0]
 
     def text(self, prompt: str, keep: Callable[[str], None]) -> None:
-        """Read lines until Ctrl-D, or an empty line with no input after it.
+        """Read several lines of typed or pasted text, until Ctrl-D or an empty line with no input after it.
 
         `keep` receives the whole text so far, before new input is echoed.
         """
@@ -122,7 +122,7 @@ class Keyboard(ABC):
         self._resumed = False
 
     def _edit_line(self, prompt: str, lines: list[str], shown: Echo, save: Callable[[], None]) -> str:
-        """Read keys into `lines[-1]` until Enter, echoing them through `shown`; return that line."""
+        """Read keystrokes into `lines[-1]` until Enter, and return that line; `shown` maps it to what is displayed."""
         self._write(prompt)
         while True:
             heard, before = self._poll(), shown(lines[-1])
@@ -146,7 +146,7 @@ class Keyboard(ABC):
             self._write(_redraw(before, shown(lines[-1])))
 
     def _poll(self) -> bool:
-        """Queue the keys that arrive within `_PAUSE`, and tell whether any are queued."""
+        """Queue the keystrokes that arrive within `_PAUSE` seconds, and tell whether any are queued."""
         typed = ""
         while not self._keys and (not typed or _PARTIAL_ESCAPE.search(typed)):
             if interrupts.received:  # Python may have dropped it
@@ -162,7 +162,7 @@ class Keyboard(ABC):
 
 
 class PosixKeyboard(Keyboard):
-    """The keys of a POSIX terminal, given by its file descriptor."""
+    """Reads keystrokes from a POSIX terminal, given by its file descriptor."""
 
     def __init__(self, descriptor: int, write: Callable[[str], object]) -> None:
         import termios
@@ -191,7 +191,9 @@ class PosixKeyboard(Keyboard):
 
 
 class WindowsKeyboard(Keyboard):
-    """The keys of a Windows console, read as events. A console echoes only while it reads a line, so never here.
+    """Reads keystrokes from a Windows console, as input events.
+
+    A console echoes only while it reads a line, so never here.
 
     `msvcrt.getwch` would be shorter, but it reports an arrow key as "à" and a letter.
     """
@@ -222,7 +224,7 @@ class WindowsKeyboard(Keyboard):
 
 
 def _apply_key(line: str, key: str) -> str:
-    """Apply a key to a line, ignoring arrows and other non-editing control keys."""
+    """Apply a keystroke to the line being edited, ignoring arrows and other non-editing control keys."""
     if key in ("\x7f", "\b"):
         return line[:-1]
     if key == "\x17":  # Ctrl-W
@@ -249,7 +251,7 @@ def _redraw(before: str, after: str) -> str:
 
 @contextmanager
 def signal_handler(name: str, handler: Any) -> Iterator[None]:
-    """Handle the signal of this name in the block; do nothing outside the main thread, or if the system lacks it."""
+    """Install a handler for the named signal in the block; do nothing off the main thread or for an unknown signal."""
     with ExitStack() as stack:
         if (number := getattr(signal, name, None)) and threading.current_thread() is threading.main_thread():
             stack.callback(signal.signal, number, signal.signal(number, handler))
@@ -274,7 +276,7 @@ def keyboard(*, even_if_piped: bool = False) -> Iterator[Keyboard | None]:
 
 
 def _open_keyboard(stack: ExitStack, *, even_if_piped: bool) -> Keyboard | None:
-    """Return the keyboard of this process's terminal, or None; `stack` closes the files that it opens."""
+    """Return a `Keyboard` for this process's terminal, or None if there is none; `stack` closes the files opened."""
     typed, encoding = sys.stdin.isatty(), sys.stdin.encoding
     if sys.stdin is not sys.__stdin__ or not (typed or even_if_piped):
         return None

@@ -28,7 +28,7 @@ FOLDER_PATH = click.Path(file_okay=False, path_type=Path)
 
 
 def _disable_echo(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
-    """Turn terminal echo off unless `--code-file` is given, in case a code is typed before its prompt."""
+    """Turn terminal echo off unless `--code-file` is given, in case an activation code is typed before its prompt."""
     if code_file is None:
         context.find_root().with_resource(keyboard())
     return code_file
@@ -49,7 +49,7 @@ code_file_option = click.option(
 
 
 def share_arguments(command: Callable[..., None]) -> Callable[..., None]:
-    """Add what every command that opens a share takes: DIR, `--share` and `--code-file`."""
+    """Add the parameters of every command that unlocks a trustee's key share: DIR, `--share` and `--code-file`."""
     share_option = click.option("--share", "share_file", required=True, type=FILE_PATH, help="Share file.")
     return folder_argument(share_option(code_file_option(command)))
 
@@ -95,7 +95,7 @@ workers_option = click.option(
 
 
 class DefaultCommandGroup(OrderedGroup):
-    """A click group that passes a first argument that is no command, such as a folder, to `DEFAULT`."""
+    """A click group that runs its `DEFAULT` subcommand if the first argument, such as a folder, names no subcommand."""
 
     DEFAULT: ClassVar[str] = "guided"
 
@@ -123,7 +123,7 @@ record_option = click.option("--record", required=True, type=FOLDER_PATH, help="
 
 
 def open_record_argument(path: Path) -> RecordFolder:
-    """Return the record folder at a path given by the user; raise `Misuse` if there is none."""
+    """Open the published election record at a path given by the user; raise `Misuse` if there is none."""
     folder = RecordFolder(path)
     try:
         folder.verify_is_record()
@@ -140,7 +140,7 @@ def verify_exist(*given_paths: Path | None) -> None:
 
 
 def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
-    """Raise `Misuse` unless `directory` is an election folder or a copy; with `sealed`, a sealed one."""
+    """Raise `Misuse` unless `directory` is an election folder or a trustee's copy; with `sealed`, it must be sealed."""
     verify_exist(directory)
     folder = ElectionFolder(directory)
     is_record = exists(directory / paths.SEAL)

@@ -40,7 +40,7 @@ _BACK: Final = "0"
 
 
 def heading(title: LiteralString | Phrase, mode: Mode) -> None:
-    """Print the mode and a title between two rules."""
+    """Print a heading between two horizontal lines: whether this is a rehearsal or a real election, then the title."""
     line = "-" * _WIDTH
     say()
     say(line)
@@ -87,9 +87,9 @@ def show_command(text: LiteralString | Phrase, **values: object) -> None:
 
 
 def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
-    """Ask for a possibly empty line, with an already translated prompt.
+    """Show an already translated prompt, and return the line that the user types, which may be empty.
 
-    Input that `fits` rejects as the start of an answer is shown as stars, since it may be a code.
+    Input that `fits` rejects as the start of an answer is shown as stars, since it may be a secret activation code.
     """
     return _read(prompt, lambda typed: typed if fits(typed.strip()) else "*" * len(typed)).strip()
 
@@ -112,9 +112,9 @@ def _format_prompt(prompt: str) -> str:
 def ask_path(
     question: LiteralString | Phrase, default: Path | None = None, *, before_a_code: bool = False
 ) -> Path:
-    """Ask for a path, typed or pasted from a file manager; raise `Back` if the user cancels.
+    """Ask for a path, typed or pasted from a file manager; raise `GoBack` if the user cancels.
 
-    With `before_a_code`, input that does not look like a path is masked, since it may be a code typed too early.
+    With `before_a_code`, input that does not look like a path is masked: it may be an activation code typed too early.
     """
     prompt = translated("{question} (0 = back)", question=_phrase(question))
     prompt += f" [{printable(default)}]" if default else ""
@@ -129,7 +129,10 @@ def ask_path(
 
 
 def _looks_like_a_path(typed: str) -> bool:
-    """Tell whether typed text is a share file's name or starts with an existing path, and so is not a code."""
+    """Tell whether typed text looks like a path rather than a secret activation code, and so may be shown.
+
+    It does if it ends in `.share`, starts with an existing file or folder, or is the answer that means "back".
+    """
     path = pasted_path(typed)
     first = Path(*path.parts[: 1 + path.is_absolute()])
     return typed == _BACK or path.suffix == ".share" or _may_exist(first)
@@ -144,7 +147,7 @@ def _may_exist(path: Path) -> bool:
 
 
 def pasted_path(typed: str) -> Path:
-    """Unquote a pasted path; return the first interpretation that exists, or else the likeliest."""
+    """Turn pasted text into a path, removing quotes, escapes or `file://`; prefer a reading that exists on disk."""
     bare = typed.strip("'\"«»“”‘’ \u00a0\u202f\u202a\u202c")
     if bare.startswith("file://"):
         bare = re.sub(r"^/(?=[A-Z]:)", "", unquote(bare.removeprefix("file://").removeprefix("localhost")))
@@ -206,7 +209,7 @@ def press_enter(what: LiteralString | Phrase) -> None:
 def ask_new_code(
     name: str | Phrase, verify: Callable[[str], None], ask: Callable[[Phrase], str] = ask_hidden
 ) -> str:
-    """Return a person's new secret code, random or chosen, once it is accepted and typed twice.
+    """Let a person choose a new activation code or get a random one; return it once it is accepted and typed twice.
 
     Args:
         verify: Raises an `EvoteError` that explains why a code is refused.
@@ -240,7 +243,7 @@ def ask_new_code(
 
 
 def _show_once(name: str | Phrase, code: str) -> None:
-    """Show a code on the alternate screen, so that it leaves no trace in the scrollback."""
+    """Show a new activation code on the terminal's alternate screen, so that it leaves no trace in the scrollback."""
     # Ctrl-Z would leave the code on the screen.
     with signal_handler("SIGTSTP", signal.SIG_IGN), console.screen(hide_cursor=False):
         try:

@@ -22,7 +22,7 @@ from evote.wizard.runner import QUIT_ENTRY, run_with_retry
 
 
 def write_observations(remarks: Remarks) -> str:
-    """Let the bureau edit its observations until it confirms them, and return the text."""
+    """Let the bureau edit its observations for the minutes until it confirms them, and return the text."""
     if remarks.has_draft():
         tell("These observations were saved earlier; they are not in the minutes yet.")
     elif not remarks.proposed():
@@ -52,7 +52,7 @@ def write_observations(remarks: Remarks) -> str:
 
 
 def _saved_lines(remarks: Remarks) -> list[str]:
-    """Return the non-empty lines of the draft observations, after replacing unpublishable characters."""
+    """Return the non-empty lines of the bureau's draft observations, after replacing unpublishable characters."""
     text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.load_draft().splitlines())))
     for line in faulty:
         tell("Line {line} held a character that cannot be published; it was replaced by a space.", line=line)
@@ -61,7 +61,7 @@ def _saved_lines(remarks: Remarks) -> list[str]:
 
 
 def _add_typed(remarks: Remarks) -> None:
-    """Append typed or pasted lines to the draft observations, saving after every key."""
+    """Append typed or pasted lines to the bureau's draft observations for the minutes, saving after every keystroke."""
     lines = _saved_lines(remarks)
     tell("Type or paste them; finish with an empty line. You can then use a file or an editor.")
     with keyboard() as keys:
@@ -70,13 +70,13 @@ def _add_typed(remarks: Remarks) -> None:
 
 
 def _add_file(remarks: Remarks) -> None:
-    """Ask for a text file and append its lines to the draft observations."""
+    """Ask for a text file and append its lines to the bureau's draft observations for the minutes."""
     lines = _saved_lines(remarks)
     remarks.save_draft("\n".join([*lines, read_text(ask_path("Text file:"))]))
 
 
 def _remove(remarks: Remarks) -> None:
-    """Ask which line to remove from the draft observations, and remove it once confirmed."""
+    """Ask which line to remove from the bureau's draft observations for the minutes, and remove it once confirmed."""
     lines = _saved_lines(remarks)
     chosen = choose(
         "Which one?", [*(Phrase("{text}", text=shorten(line, 70, placeholder="…")) for line in lines), BACK]
@@ -86,7 +86,7 @@ def _remove(remarks: Remarks) -> None:
 
 
 def _edit(remarks: Remarks) -> None:
-    """Open the draft observations in the user's text editor, or ask the user to do so."""
+    """Open the bureau's draft observations for the minutes in a text editor, or ask the user to do so."""
     file = local_path(remarks.file).absolute()
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR") or shutil.which("nano")
     with keyboard() as keys, suppress(click.ClickException):  # the editor did not start

@@ -56,14 +56,14 @@ def print_steps(report: Report) -> None:
 
 
 def print_finding(finding: Finding) -> None:
-    """Print a failed check with its rule id and the file concerned."""
+    """Print a failed check of a record's verification, with the id of the broken rule and the file concerned."""
     where = "" if finding.subject in finding.detail else f"{finding.subject}: "
     detail = escape_controls(translated(finding.phrase))
     tell("FAILED {rule}  {where}{detail}", rule=finding.check, where=where, detail=detail)
 
 
 def report_data(report: Report) -> dict[str, object]:
-    """Return a report as JSON data."""
+    """Return the report of a record's verification as JSON data."""
     return {
         "verified": report.verified,
         "stage": report.stage,

@@ -20,7 +20,7 @@ _MAX_TEXT_FILE = 512 << 10
 
 
 def ask_code(name: str | Phrase, code_file: Path | None) -> str:
-    """Return an activation code: the only line of a file, or typed without echo."""
+    """Return a trustee's activation code, read from `code_file` if given and otherwise from a hidden prompt."""
     if code_file is not None:
         return read_text(code_file).strip("\r\n")
     while not (code := ask_without_echo(Phrase("Activation code for {name}:", name=name), "--code-file")):
@@ -29,7 +29,7 @@ def ask_code(name: str | Phrase, code_file: Path | None) -> str:
 
 
 def ask_without_echo(text: Phrase, option: str) -> str:
-    """Read a line without echo, which stays off until the command ends; suggest `option` if there is no terminal."""
+    """Prompt for a secret line, with echo off until the command ends; if there is no terminal, suggest `option`."""
     question = translated(text)
     keys = click.get_current_context().find_root().with_resource(keyboard(even_if_piped=True))
     if keys is not None:
@@ -60,7 +60,7 @@ def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
 
 
 def read_codes(path: Path) -> dict[str, str]:
-    """Read `name<TAB>code` lines; raise `ParameterError` for a malformed one (KEY-9)."""
+    """Read a file of `name<TAB>activation code` lines into a dict; a malformed line raises `ParameterError` (KEY-9)."""
     codes = {}
     for number, line in enumerate(read_text(path).splitlines(), 1):
         name, tab, code = line.partition("\t")

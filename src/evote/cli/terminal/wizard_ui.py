@@ -22,7 +22,7 @@ if TYPE_CHECKING:  # every command loads this module
 
 
 class TerminalUI(WizardUI):
-    """The wizards' user interface on a terminal: plain text in reading order, and typed answers."""
+    """The terminal user interface of the guided sessions: plain text in reading order, and typed answers."""
 
     is_terminal = True
     show_digest = staticmethod(console.say_digest)
@@ -46,7 +46,7 @@ class TerminalUI(WizardUI):
         prompts.tell(description)
 
     def set_current_person(self, who: Phrase) -> None:
-        """Every prompt names the person already."""
+        """Do nothing: on a terminal, every prompt already names the trustee who is to answer."""
 
     def show_text(self, text: Phrase) -> None:
         prompts.tell(text)

@@ -137,7 +137,9 @@ def _parse_election_id(expected: str | None) -> bytes:
 
 
 def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *, as_json: bool) -> int:
-    """Print a rule and, given a record, the values that it compares; return the exit status of `evote verify`.
+    """Print a rule of the specification and, given a record, the values that the rule compares in it.
+
+    Return the exit status of `evote verify`.
 
     `rule` is an id (`SEL-4`) or a family (`SEL`), in either case. JSON output gives numbers in full.
 
@@ -218,11 +220,11 @@ class _Workers:
         self._seen: dict[str, float] = {}
 
     def all(self) -> dict[str, Any]:
-        """Return the scheduler's information on each worker, by address."""
+        """Return the Dask scheduler's information on each worker, by worker address."""
         return dict(_with_timeout(lambda: self._client.sync(self._client.scheduler.identity))["workers"])
 
     def are_alive(self) -> bool:
-        """Tell whether every worker with tasks is running and has sent a heartbeat since the last call."""
+        """Tell whether every Dask worker that has tasks is running and has sent a heartbeat since the last call."""
         try:
             workers, held = self.all(), _with_timeout(self._client.processing)
         except Exception:  # noqa: BLE001 - the scheduler is gone, however that shows
@@ -233,7 +235,7 @@ class _Workers:
 
 
 def _running_threads(workers: dict[str, Any]) -> dict[str, int]:
-    """Return the number of threads of each worker that is not paused."""
+    """Return the number of threads of each Dask worker that is not paused."""
     return {name: worker["nthreads"] for name, worker in workers.items() if worker["status"] == "running"}
 
 

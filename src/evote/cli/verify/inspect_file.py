@@ -79,7 +79,7 @@ _Formatter = Callable[[Path, bytes, int], Iterator[str]]
 
 
 def _formatter_for(file: Path) -> _Formatter:
-    """Choose the function that formats a record's file, from the file's path."""
+    """Choose the function that formats a file of the election record for `evote inspect`, from the file's path."""
     parts = file.absolute().parts
     if "ballots" in parts and file.suffix != ".json":
         return _format_ballot_bundle
@@ -119,7 +119,7 @@ def _format_json(name: str, value: object, most: int, depth: int = 0) -> Iterato
 
 
 def _omitted_line(margin: str, number: int) -> Iterator[str]:
-    """Yield the line that says how many items were left out, if any were."""
+    """Yield a line that says how many items were left out of a shortened listing, if any were."""
     if number > 0:
         yield margin + translated("… and {number} more (--all shows them)", number=number)
 
@@ -141,7 +141,7 @@ def _format_scalar(name: str, value: object) -> str:
 
 
 def _format_bytes(data: bytes) -> str:
-    """Format bytes in hexadecimal; of more than 32, show only the size, start and end."""
+    """Format bytes in hexadecimal; if there are more than 32, show only their count, start and end."""
     if len(data) <= 2 * _SHORT_BYTES:
         return format_digest(data)
     return translated(
@@ -179,7 +179,7 @@ def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
-    """Format a bundle of log entries, with one entry's kind and digest per line."""
+    """Format a file of consecutive public log entries, with one entry's kind and digest per line."""
     _, number, width = parse_tile_path(file.as_posix())
     yield translated("A bundle of {entries} of the log (BRD-11).", entries=entries_in_words(width))
     for place, line in enumerate(unpack_entries(data, width)[:most], number * TILE_WIDTH):
@@ -189,7 +189,7 @@ def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _format_ballot_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
-    """Format the first `most` ballots of a ballot bundle."""
+    """Format the first `most` ballots in one of the record's files of encrypted ballots."""
     _, number, width = parse_tile_path(file.as_posix())
     yield translated(
         "A bundle of the ballots named in {entries} of the log (BRD-12).", entries=entries_in_words(width)

@@ -38,7 +38,7 @@ _VERDICTS: Final = {0: True, 1: False}
 
 @dataclass(frozen=True, slots=True)
 class Specimen:
-    """A valid or forged test record from the self-test archive.
+    """One of the sample election records, valid or forged, on which `evote selftest` tests a verifier.
 
     Attributes:
         name: Its folder.
@@ -63,7 +63,7 @@ class Specimen:
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """A verifier's result for one test record.
+    """A verifier's answer for one sample election record of the self-test.
 
     Attributes:
         verified: The verdict, or None if it gave none.
@@ -104,7 +104,7 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
 
 
 def run_own_verifier(folder: Path, specimen: Specimen) -> Judgement:
-    """Verify a test record with this installation."""
+    """Verify one sample record of the self-test with this installation's own verifier."""
     report = audit_record(
         folder / specimen.name, until=specimen.until, election=bytes.fromhex(specimen.election)
     )
@@ -112,7 +112,10 @@ def run_own_verifier(folder: Path, specimen: Specimen) -> Judgement:
 
 
 def run_external_verifier(command: Sequence[str], folder: Path, specimen: Specimen) -> Judgement:
-    """Run another verifier with the options of `evote verify`; raise `Refusal` if it cannot be started."""
+    """Run an external verifier on one sample record of the self-test; raise `Refusal` if it cannot be started.
+
+    It is given the same options as `evote verify`.
+    """
     options = ["--until", specimen.until] if specimen.until != "end" else []
     options += ["--election", specimen.election] if specimen.election else []
     try:
@@ -133,7 +136,10 @@ def run_external_verifier(command: Sequence[str], folder: Path, specimen: Specim
 
 
 def is_judged_correctly(specimen: Specimen, answer: Judgement) -> bool:
-    """Tell whether a verifier's verdict is the expected one and, if it names checks, by an expected check."""
+    """Tell whether a verifier gave the expected verdict on a self-test record.
+
+    If the verifier names the checks that failed, at least one of them must be an expected one.
+    """
     if answer.verified is not specimen.right:
         return False
     return not answer.checks or not set(answer.checks).isdisjoint(specimen.checks)
