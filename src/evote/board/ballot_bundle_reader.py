@@ -21,7 +21,7 @@ _TIMEOUT_SECONDS: Final = 60  # timeout for a silent web server
 
 
 def open_file(source: Location | str, path: str) -> BinaryIO:
-    """Open one of a record's files for reading, from its folder or from an http(s) address."""
+    """Open a file of an election's public record for reading, from a folder or from an http(s) address."""
     if not isinstance(source, str) or not source.startswith(("http://", "https://")):
         return open_plain(as_location(source) / path)
     address = source.rstrip("/")
@@ -40,7 +40,7 @@ def open_file(source: Location | str, path: str) -> BinaryIO:
 def read_ballots(
     source: Location | str, number: int, width: int, skip: int, digests: Sequence[bytes]
 ) -> Iterator[bytes]:
-    """Yield the ballots of one bundle file, each checked against the digest in its log entry.
+    """Yield the ballots stored in one file of the public log, each checked against the digest in its log entry.
 
     Args:
         source: The record's folder or address; untrusted.
@@ -76,7 +76,10 @@ def read_ballots(
 def bundle_error(
     path: str, sentence: LiteralString, kind: type[EvoteError] = BoardInconsistency
 ) -> EvoteError:
-    """Return the error for a damaged file of ballots; `sentence` names it as `{path}` (BRD-12)."""
+    """Return the error for a damaged file of published ballots (BRD-12).
+
+    The message template `sentence` names the file as `{path}`.
+    """
     return kind(sentence, path=path, check="BRD-12", subject=path)
 
 

@@ -120,7 +120,7 @@ class ReferenceVerdict:
 
     @property
     def signature_phrase(self) -> Phrase:
-        """The verdict on the reference's signature, as a translatable text."""
+        """The verdict on the ballot reference's signature, as a translatable text."""
         if self.withdrawn:
             return Phrase("The signature is valid, but this election has since withdrawn the key.")
         if self.signature:
@@ -129,7 +129,7 @@ class ReferenceVerdict:
 
     @property
     def signature_sentence(self) -> str:
-        """The verdict on the reference's signature, in English."""
+        """The verdict on the ballot reference's signature, in English."""
         return str(self.signature_phrase)
 
     @property
@@ -145,12 +145,12 @@ class ReferenceVerdict:
         return _OVERDUE if self.overdue else _PRESENCE[self.presence]
 
     def to_dict(self) -> dict[str, object]:
-        """Return the verdict's fields as a dictionary that can be written as JSON."""
+        """Return the verdict on a ballot reference as a dictionary that can be written as JSON."""
         return asdict(self)
 
 
 class _IncompleteVerdict(ReferenceVerdict):
-    """The verdict on a text that is too short for a reference."""
+    """The verdict on a pasted text that is too short to be a ballot reference."""
 
     __slots__ = ()
     _invalid: ClassVar[Phrase] = Phrase(
@@ -159,7 +159,7 @@ class _IncompleteVerdict(ReferenceVerdict):
 
 
 class _ForeignVerdict(ReferenceVerdict):
-    """The verdict on a reference that names another election."""
+    """The verdict on a ballot reference that names another election."""
 
     __slots__ = ()
     _invalid: ClassVar[Phrase] = Phrase(
@@ -260,7 +260,7 @@ def _latest_event_time(folder: RecordFolder, acts: list[Entry]) -> int:
 def _verified_reference(
     folder: RecordFolder, election: PublicElection, reference: Reference, known: LogCache | None
 ) -> SignedReference | None:
-    """Return the verified reference, or None if no key of this election signed it."""
+    """Return the ballot reference with its signature verified, or None if no key of this election signed it."""
     try:
         return verify_reference(election, reference)
     except VerificationError:
@@ -329,7 +329,7 @@ def _index_of(log: LogReader, leaf: bytes, known: LogCache | None) -> int:
 
 
 def _leaf_tiles(log: LogReader) -> Iterator[tuple[int, bytes]]:
-    """Yield the first index and the leaf hashes of each tile; unverified, for searching only."""
+    """Yield the first log index and the leaf hashes of each Merkle tile; unverified, for searching only."""
     for number, width in tile_widths(log.checkpoint.size):
         yield number * TILE_WIDTH, read_bounded(log.folder / tile_path(0, number, width), TILE_BYTES)
 
@@ -372,7 +372,7 @@ def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes
 
 
 def _nth_ballot(bundle: bytes, offset: int) -> bytes:
-    """Return the ballot at an offset in a bundle file, unverified; the caller compares its digest."""
+    """Return the n-th ballot in a file of published ballots, unverified; the caller compares its digest."""
     position = 0
     for _ in range(offset + 1):
         start = position + BALLOT_LENGTH_BYTES

@@ -34,7 +34,10 @@ def ceremony_folder(directory: LocationLike) -> Location:
 
 
 def read_keys(directory: Location) -> KeyRecord:
-    """Read the ceremony's key record, unverified; raise `StateError` if no key was dealt (KEY-8)."""
+    """Read the election's public key record as the key ceremony left it, unverified.
+
+    Raises `StateError` if no key has been generated yet (KEY-8).
+    """
     path = ceremony_folder(directory) / KEYS_FILE
     if not is_file(path):
         raise StateError(
@@ -49,5 +52,5 @@ def is_key_dealt(directory: Location) -> bool:
 
 
 def is_dealt_anew(directory: Location, sealed: KeyRecord) -> bool:
-    """Tell whether the key ceremony has produced a key other than the sealed one."""
+    """Tell whether the key ceremony has produced an election key other than the one that was sealed."""
     return is_key_dealt(directory) and read_keys(directory) != sealed

@@ -63,7 +63,9 @@ def record_fetcher(source: str) -> Fetch:
 
 
 def sealed_log_key(fetch: Fetch) -> NoteKey:
-    """Fetch a record's seal and return the log's public key from it; the seal is not verified.
+    """Fetch an election's seal (the signed act that fixes its setup) and return the log's public key from it.
+
+    The seal is not verified.
 
     Raises:
         StorageError: There is no seal.
@@ -141,7 +143,7 @@ def _save_conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> B
 
 
 def _read_saved(path: Path, key: NoteKey) -> Checkpoint:
-    """Read and verify a checkpoint that an earlier run saved; errors name the file."""
+    """Read and verify the log checkpoint that an earlier monitoring run saved; errors name the file."""
     name = printable(path)
     try:
         return Checkpoint.from_note(read_bounded(path, MAX_NOTE_BYTES), key)

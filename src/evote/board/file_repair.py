@@ -68,7 +68,7 @@ def restore_signed_file(record: Location, name: str, data: bytes) -> None:
 
 
 def read_intact_entries(folder: Location, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
-    """Return the entries of a bundle file; None if it is missing or they do not have these leaf hashes."""
+    """Return the log entries stored in one file; None if it is missing or they lack the expected leaf hashes."""
     with suppress(*REFUSALS):
         data = read_bounded(folder / entries_path(number, len(leaves)), MAX_ENTRY_BUNDLE_BYTES)
         lines = unpack_entries(data, len(leaves))
@@ -78,7 +78,7 @@ def read_intact_entries(folder: Location, number: int, leaves: Sequence[bytes]) 
 
 
 def read_intact_ballots(folder: Location, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
-    """Return the ballots of a bundle file; None if it is missing or they do not match these entries."""
+    """Return the ballots stored in one file of the log; None if it is missing or they do not match their entries."""
     digests = [entry.ballot_digest for entry in entries]
     with suppress(*REFUSALS):
         return list(read_ballots(folder, number, len(entries), 0, digests))
@@ -86,7 +86,7 @@ def read_intact_ballots(folder: Location, number: int, entries: Sequence[Entry])
 
 
 def read_intact_bundles(folder: Location, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
-    """Return the bytes of an entry bundle and its ballot bundle; raise StateError if either is damaged (ANS-4)."""
+    """Return the bytes of a file of log entries and of its file of ballots; raise StateError on damage (ANS-4)."""
     if (entries := read_intact_entries(folder, number, leaves)) is None:
         raise damaged_file_error(folder / entries_path(number, len(leaves)))
     if (ballots := read_intact_ballots(folder, number, entries)) is None:
@@ -95,7 +95,9 @@ def read_intact_bundles(folder: Location, number: int, leaves: Sequence[bytes]) 
 
 
 def repair_acts(directory: Location) -> None:
-    """Restore each truncated act from its backup; in the record, only if the signed log names the backup's digest.
+    """Restore truncated files of signed acts (seal, opening, closing and so on) from their backups.
+
+    A file in the public record is restored only if the signed log names the backup's digest.
 
     An altered file is left as it is, for the verifier to report.
     """

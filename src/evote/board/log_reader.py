@@ -80,12 +80,12 @@ class Bundle:
 
     @property
     def end(self) -> int:
-        """The log index that follows the bundle's last entry."""
+        """The log index that follows the last entry in this file of log entries."""
         return self.first + len(self.entries)
 
     @property
     def digests(self) -> tuple[bytes, ...]:
-        """The digest of each entry's ballot; b"" for an entry that is not a ballot."""
+        """The ballot digest of each log entry in this file; b"" for an entry that is not a ballot."""
         return tuple(entry.ballot_digest for entry in self.entries)
 
 
@@ -193,7 +193,7 @@ class LogReader:
             pass
 
     def bundles(self, prefix: LogPrefix = LogPrefix()) -> Iterator[Bundle]:
-        """Yield the log's entries bundle by bundle, without ballots; then verify the Merkle root and the set of files.
+        """Yield the log's entries one file at a time, without ballots; then verify the Merkle root and file set.
 
         Args:
             prefix: The part of the log that is already verified; only later entries are read.
@@ -294,7 +294,7 @@ class LogReader:
         return tile_nodes(self.checkpoint.size, self._read_tile)
 
     def root_at(self, size: int) -> bytes:
-        """Return the root that this log had at an earlier size, proven against the checkpoint.
+        """Return the Merkle root that this log had at an earlier size, proven against the checkpoint.
 
         Raises:
             ParameterError: More entries than the log has (BRD-3).

@@ -62,7 +62,7 @@ LogLine = tuple[Entry, bytes]
 
 
 def _rollback_error(reason: LiteralString, /, **values: object) -> StateError:
-    """Return the error for a writer's state that is older than the published log, or conflicts with it."""
+    """Return the error for a log writer whose saved state is behind the published log, or conflicts with it."""
     return StateError(
         "The log refuses to sign: {reason}. Was a backup restored? Restore the latest state.",
         reason=Phrase(reason, **values),
@@ -138,7 +138,7 @@ class LogWriter:
         self.close()
 
     def close(self) -> None:
-        """Release the writer's lock; nothing can be appended afterwards."""
+        """Release the log writer's lock; nothing can be appended afterwards."""
         lock, self._lock = self._lock, None
         if lock is not None:
             lock.close()
@@ -159,7 +159,10 @@ class LogWriter:
         return Checkpoint(self.signer.name, self._state.size, self._state.root)
 
     def signed_checkpoint(self) -> bytes:
-        """Return the log's current checkpoint as a signed note; the state that it signs is already durable."""
+        """Return the log's current checkpoint (size and Merkle root) as a signed note.
+
+        The state that it signs is already durable.
+        """
         return self.checkpoint.sign(self.signer)
 
     def append(self, lines: Sequence[LogLine], *, at: int | None = None) -> Checkpoint:
@@ -200,7 +203,7 @@ class LogWriter:
         return self.checkpoint
 
     def entries(self, start: int, end: int) -> Iterator[Entry]:
-        """Yield the entries [start, end) of this log from its bundles.
+        """Yield the log's entries from index `start` up to, but not including, `end`.
 
         Raises:
             EncodingError: A bundle is damaged (BRD-8, BRD-11).
@@ -212,7 +215,7 @@ class LogWriter:
             yield from map(Entry.from_bytes, lines)
 
     def acts(self) -> Iterator[Entry]:
-        """Yield every log entry that is not a ballot, skipping bundles that contain only ballots.
+        """Yield every log entry that is not a ballot, skipping the files that contain only ballot entries.
 
         Raises:
             EncodingError: A bundle is damaged (BRD-8, BRD-11).
@@ -225,12 +228,12 @@ class LogWriter:
                 yield from (Entry.from_bytes(line) for line in lines if not line.startswith(BALLOT_LINE))
 
     def _bundle(self, number: int) -> tuple[bytes, int]:
-        """Return the bytes of an entry bundle and the number of entries that it must hold."""
+        """Return the bytes of one file of log entries and the number of entries that it must hold."""
         width = width_at(0, number, self.size)
         return read_bounded(self.folder / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
 
     def _not_yet_logged(self, lines: Sequence[LogLine], at: int) -> Sequence[LogLine]:
-        """Return the lines that are still to be appended, given that the first belongs at index `at`."""
+        """Return those of the given entries that are not in the log yet; the first one belongs at index `at`."""
         if not 0 <= at <= self.size:
             raise StateError("The log has {size} entries, not {at}.", size=self.size, at=at, check="BRD-16")
         there = list(self.entries(at, min(self.size, at + len(lines))))
@@ -239,7 +242,7 @@ class LogWriter:
         return lines[len(there) :]
 
     def _write_bundles(self, lines: Sequence[LogLine]) -> TileEdge:
-        """Write the bundles and Merkle tiles for the appended lines, and return the tree's new right edge."""
+        """Write the files of entries, ballots and Merkle hashes for new log entries; return the tree's right edge."""
         edge = self._edge.fork()
         number, width = divmod(edge.size, TILE_WIDTH)
         entries, ballots = read_intact_bundles(self.folder, number, edge.levels[0]) if width else (b"", b"")
@@ -268,7 +271,7 @@ class LogWriter:
         self._state, self._edge = state, edge
 
     def _publish(self) -> None:
-        """Sign and publish the log's checkpoint, then remove the partial tiles and bundles that it no longer needs."""
+        """Sign and publish the log's checkpoint, then remove the partial log files that it supersedes."""
         if self._published != self.checkpoint:
             with checkpoint_lock(self._state_path.parent):  # somebody may be adding cosignatures
                 self._write(CHECKPOINT, self.signed_checkpoint())
@@ -288,7 +291,10 @@ class LogWriter:
         return [path for path in stored if not is_log_path(name_below(self.folder, path), self.size)]
 
     def _verify_published(self, witnessed_size: int) -> Checkpoint | None:
-        """Return the published checkpoint, if any; raise StateError if the state is behind it or conflicts."""
+        """Return the log's published checkpoint, or None if there is none yet.
+
+        Raises StateError if the writer's saved state is behind it or conflicts with it.
+        """
         if witnessed_size > self.size:
             raise _rollback_error(
                 "witnesses have seen {known} entries, but the state has {size}",
@@ -313,7 +319,7 @@ class LogWriter:
         return published
 
     def _load_edge(self) -> TileEdge:
-        """Load the right edge of the Merkle tree from the tiles, and check it against the state's root."""
+        """Load the right edge of the log's Merkle tree from its files, and check it against the saved root."""
         try:
             edge = TileEdge.load(self.size, self._read_tile)
         except (BoardInconsistency, WrongFile):
@@ -339,7 +345,7 @@ class LogWriter:
 
 
 def _verify_line(line: LogLine) -> None:
-    """Raise ParameterError unless a line has a ballot exactly if its entry names one, with that digest."""
+    """Raise ParameterError unless a new log entry comes with the ballot it names, or with none if it names none."""
     entry, ballot = line
     if entry.kind != Kind.BALLOT:
         if ballot:

@@ -25,7 +25,10 @@ _TIMETABLE_FIELDS: Final = ("opens", "closes", "grace_ends")
 
 
 def _times_as_written(directory: Location) -> list[datetime]:
-    """Return the draft's times with their offsets as written; none if it is missing or malformed."""
+    """Return the times in the draft manifest with their UTC offsets as written; empty if the file is unusable.
+
+    That is, if it is missing or malformed.
+    """
     try:
         data = decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)).encode()
         Draft.from_edited_text(data)  # arbitrary JSON could take fifty times its size (ENC-6)
@@ -38,7 +41,7 @@ def _times_as_written(directory: Location) -> list[datetime]:
 
 
 def odd_hours(directory: Location) -> list[Phrase]:
-    """Return a warning for each time in the draft whose UTC offset is not the local one on that day.
+    """Return a warning for each time in the draft manifest whose UTC offset is not the local one on that day.
 
     Spec: BOX-17
     """
@@ -50,7 +53,9 @@ def odd_hours(directory: Location) -> list[Phrase]:
 
 
 def write_draft(directory: LocationLike, draft: Draft) -> None:
-    """Write `manifest.json` for hand editing: indented, with ISO 8601 times and offsets.
+    """Write an election's draft manifest to `manifest.json` for hand editing: indented, with ISO 8601 times.
+
+    The times include their UTC offsets.
 
     Raises `EncodingError` if it is too large to seal (ENC-6).
     """
@@ -103,7 +108,7 @@ def read_draft(directory: LocationLike) -> Draft:
 
 
 def _verify_size(draft: Draft) -> None:
-    """Refuse a draft early if its manifest would be too large to seal.
+    """Raise `EncodingError` if a draft manifest would exceed the size limit once it is completed and sealed.
 
     Spec: ENC-6
     """

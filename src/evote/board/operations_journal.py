@@ -49,12 +49,14 @@ _PUBLISHING_PHASES: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
 def election_detail(election_id: bytes) -> str:
-    """Return the event detail that identifies an election, so that an act is recorded once per election."""
+    """Return the text that identifies an election in a journal event, so that an operation is recorded once for it."""
     return f"Election {election_id.hex()[:16]}."
 
 
 def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
-    """Yield each journal event in an untrusted folder with its bytes, verifying the hash chain; none if it is missing.
+    """Yield each event of a journal of operations with its bytes, verifying the hash chain.
+
+    The folder is untrusted; nothing is yielded if it is missing.
 
     Raises:
         VerificationError: An event is missing or out of sequence (EVT-1).
@@ -72,7 +74,7 @@ def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
 
 
 def _count_events(folder: Location) -> int:
-    """Count a folder's event files; raise VerificationError if their numbers have a gap (EVT-1)."""
+    """Count the event files of a journal of operations; raise VerificationError if one is missing (EVT-1)."""
     names = (entry.name for entry in entries_of(folder))
     numbers = {int(found[1]) for name in names if (found := _EVENT_FILE.fullmatch(name))}
     if missing := next((number for number in range(1, len(numbers) + 1) if number not in numbers), 0):
@@ -181,7 +183,9 @@ def _damaged_journal_error(error: EvoteError) -> StateError:
 
 
 def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> int:
-    """Copy the journal's new events into the record and the log, and return their number; safe to repeat.
+    """Copy new events from the private journal of operations to the public record and log; return their number.
+
+    Safe to repeat.
 
     Nothing is published before the seal or after the end.
 

@@ -52,29 +52,29 @@ AnyAct = TypeVar("AnyAct", bound=SignedAct)
 
 
 def amendment_name(number: int) -> str:
-    """Return the name under which an amendment is proposed, such as "amend-1"."""
+    """Return the name under which an amendment to the election is proposed for signing, such as "amend-1"."""
     return f"amend-{number}"
 
 
 def act_name(name: str) -> Phrase:
-    """Return the display name of an act, given its file stem."""
+    """Return the display name of a signed act (such as the seal or the closing), given its file stem."""
     number = amendment_number(name)
     return Phrase("amendment {amendment}", amendment=number) if number else _DISPLAY_NAMES[name]
 
 
 def amendment_number(name: str) -> int:
-    """Return the number in a pending amendment's name; 0 for other acts."""
+    """Return the number in a proposed amendment's name, such as 1 for "amend-1"; 0 for any other name."""
     found = _AMENDMENT.fullmatch(name)
     return int(found[1]) if found else 0
 
 
 def signature_file(name: str) -> str:
-    """Return the name of the inbox file that holds a trustee's signature of this act."""
+    """Return the name of the inbox file that holds a trustee's signature of a proposed act, such as the closing."""
     return f"sign-{name}.json"
 
 
 def act_of_signature(file: str) -> str:
-    """Return the name of the act that a posted signature file belongs to; "" for any other file."""
+    """Return the name of the proposed act (such as "close") that a signature file signs; "" for any other file."""
     found = _SIGNATURE.fullmatch(file)
     return found[1] if found and _is_act(found[1]) else ""
 
@@ -90,7 +90,7 @@ def _procedural_order(name: str) -> tuple[int, int]:
 
 @dataclass(slots=True)
 class CollectedSignatures:
-    """A proposed act with the valid bureau signatures received so far.
+    """A proposed act (such as the opening or closing of the vote) with the valid bureau signatures received so far.
 
     Attributes:
         need: Describes the signatures that are missing; empty once a lawful quorum has signed.
@@ -103,7 +103,10 @@ class CollectedSignatures:
 
 
 class ActsFolder(Generic[Location_co]):
-    """The acts that await the bureau's signatures, in an election folder or a trustee's copy; untrusted."""
+    """The folder of proposed acts (seal, opening, amendment, closing, minutes) that await the bureau's signatures.
+
+    It is part of an election folder or of a trustee's copy, and is untrusted.
+    """
 
     def __init__(self, directory: Location_co) -> None:
         self.directory = directory
@@ -115,7 +118,7 @@ class ActsFolder(Generic[Location_co]):
     # Pending acts
 
     def path(self, name: str) -> Location_co:
-        """Return the file of a pending act; raise ParameterError for an unknown name (ACT-8)."""
+        """Return the path of an act that awaits signatures; raise ParameterError for an unknown name (ACT-8)."""
         if not _is_act(name):
             raise ParameterError(
                 "There is no act {name}; choose seal, open, amend-1, close or minutes.",
@@ -125,27 +128,27 @@ class ActsFolder(Generic[Location_co]):
         return cast("Location_co", self._acts / f"{name}.json")
 
     def has(self, name: str) -> bool:
-        """Tell whether a proposal of this act exists, even if the act is already in force."""
+        """Tell whether this act (such as "close") has been proposed for signing, even if it is already in force."""
         return is_file(self.path(name))
 
     def proposed(self) -> tuple[str, ...]:
-        """Return the names of the pending acts, in procedural order."""
+        """Return the names of the acts that await the bureau's signatures, from the seal through to the minutes."""
         known = filter(_is_act, (path.name.removesuffix(".json") for path in paths_in(self._acts, "*.json")))
         return tuple(name for name in sorted(known, key=_procedural_order) if not self.is_in_force(name))
 
     def is_still_pending(self, name: str, act: SignedAct) -> bool:
-        """Tell whether the proposal of this name is still `act`, ignoring signatures added since."""
+        """Tell whether the act proposed for signing under this name is still `act`, ignoring added signatures."""
         return self.has(name) and self.read_any(name).signed_bytes() == act.signed_bytes()
 
     def verify_still_pending(self, name: str, act: SignedAct) -> None:
-        """Raise StateError if the proposal of this name was removed or no longer matches `act` (ACT-8)."""
+        """Raise StateError if the act proposed for signing under this name is gone or no longer `act` (ACT-8)."""
         if not self.is_still_pending(name, act):
             raise StateError(
                 "The act has changed since it was shown, so nothing was signed; read it again.", check="ACT-8"
             )
 
     def is_in_force(self, name: str) -> bool:
-        """Tell whether the act of this name has been published in the record."""
+        """Tell whether the signed act of this name (such as "close") has been published in the election's record."""
         if name == SEAL:
             sealed = self.record.read_if_present(paths.SEAL, Seal)
             return sealed is not None and sealed.signed_bytes() == self.read(SEAL, Seal).signed_bytes()
@@ -153,28 +156,34 @@ class ActsFolder(Generic[Location_co]):
         return self.record.has(paths.amendment_path(number) if number else f"{name}.json")
 
     def read(self, name: str, kind: type[AnyAct]) -> AnyAct:
-        """Read the proposal of this name as an act of class `kind`, without verifying it."""
+        """Read the act proposed for signing under this name as class `kind`, without verifying it."""
         return read_document(self.path(name), kind)
 
     def read_any(self, name: str) -> SignedAct:
-        """Read a pending act of any kind; raise StateError if there is none (ACT-8)."""
+        """Read the act proposed for signing under this name, whatever its class; raise StateError if absent (ACT-8)."""
         if not self.has(name):
             raise StateError("No act {name} is waiting for signatures here.", name=name, check="ACT-8")
         return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
 
     def election_of(self, name: str) -> PublicElection:
-        """Return the election that a proposed act belongs to; for a proposed seal, the election that it would seal."""
+        """Return the election that an act proposed for signing belongs to; for a seal, the one that it would seal."""
         return self.proposed_election()[0] if name == SEAL else self.record.election()
 
     def proposed_election(self) -> tuple[PublicElection, Drill]:
-        """Return the election that the proposed seal would seal, and its key drill; the digests must match (ACT-1)."""
+        """Return the election as the proposed seal would fix it, and the record of its test decryption.
+
+        The digests must match (ACT-1).
+        """
         folder = self._proposed
         manifest = folder.read(paths.MANIFEST, Manifest)
         keys, drill = folder.read(paths.KEYS, KeyRecord), folder.read(paths.DRILL, Drill)
         return PublicElection(self.read(SEAL, Seal), manifest, keys), drill
 
     def proposed_circle(self) -> CircleRecord | None:
-        """Read the proposed seal's record of distributed key generation, unverified; None if absent or dealt."""
+        """Read the record of distributed key generation that comes with the proposed seal, unverified.
+
+        Returns None if the file is absent or a single dealer generated the key.
+        """
         folder = self._proposed
         if not folder.has(paths.CIRCLE) or not folder.read(paths.KEYS, KeyRecord).is_distributed:
             return None  # a proposal with an earlier key may have left its file
@@ -183,7 +192,9 @@ class ActsFolder(Generic[Location_co]):
     # The office
 
     def propose(self, name: str, act: SignedAct, documents: Mapping[str, Document] | None = None) -> None:
-        """Write an act for the bureau to sign, replacing any earlier proposal, whose signatures then do not count.
+        """Write an act (such as the closing) for the bureau to sign, replacing any earlier proposal of it.
+
+        The signatures of the earlier proposal then do not count.
 
         Args:
             act: Without signatures.
@@ -199,9 +210,11 @@ class ActsFolder(Generic[Location_co]):
         write_durably(path, data)
 
     def first_not_withdrawn(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
-        """Return the act `make(time)` for the earliest time from `moment` on that matches no withdrawn proposal.
+        """Build an act to be signed, with the earliest time at which it differs from every withdrawn proposal.
 
-        Otherwise the signatures of a withdrawn proposal would be valid for the new one.
+        The act is `make(time)`, for a time from `moment` on.
+
+        If it matched a withdrawn proposal, that proposal's signatures would be valid for it.
 
         Raises:
             VerificationError: The log of operations is damaged (EVT-1).
@@ -212,14 +225,16 @@ class ActsFolder(Generic[Location_co]):
         return next(act for act in map(make, count(moment)) if withdrawal(name, act) not in withdrawn)
 
     def is_withdrawn(self, name: str) -> bool:
-        """Tell whether the pending act was withdrawn but left behind by a crash; a seal may be proposed again.
+        """Tell whether an act proposed for signing was withdrawn, but its file was left behind by a crash.
+
+        Always False for a seal, which may be proposed again.
 
         Spec: ACT-11
         """
         return name != SEAL and withdrawal(name, self.read_any(name)) in self._withdrawals()
 
     def verify_not_withdrawn(self, name: str) -> None:
-        """Raise StateError if the pending act was withdrawn.
+        """Raise StateError if the act proposed for signing under this name was withdrawn.
 
         Spec: ACT-11
         """
@@ -233,7 +248,7 @@ class ActsFolder(Generic[Location_co]):
             )
 
     def _withdrawals(self) -> set[str]:
-        """Return the details of all withdrawal events, private and published."""
+        """Return the details of all journal events, private and published, that withdrew a proposed act."""
         return {
             event.detail
             for folder in (self._election_folder.private, self.record.path)
@@ -242,7 +257,7 @@ class ActsFolder(Generic[Location_co]):
         }
 
     def signatures_received(self, name: str, keys: KeyRecord) -> CollectedSignatures:
-        """Return the pending act with the signatures received so far, without writing anything.
+        """Return a proposed act with the bureau's valid signatures received so far, without writing anything.
 
         An act that has a lawful quorum takes no more signatures, so its bytes stay fixed. `keys` must be verified.
 
@@ -266,7 +281,9 @@ class ActsFolder(Generic[Location_co]):
         return CollectedSignatures(act, describe_need(keys, act.signers), refused)
 
     def collect(self, name: str, keys: KeyRecord) -> CollectedSignatures:
-        """Add the valid signatures from the inbox to the proposal's file, and return them; see `signatures_received`.
+        """Add the trustees' valid signatures from the inbox to a proposed act's file; return the act with them.
+
+        They are selected by `signatures_received`.
 
         Spec: ACT-8
         """
@@ -276,7 +293,7 @@ class ActsFolder(Generic[Location_co]):
         return collected
 
     def require(self, name: str, keys: KeyRecord) -> SignedAct:
-        """Return the pending act once a lawful quorum has signed it.
+        """Return a proposed act (such as the closing) once a lawful quorum of the bureau has signed it.
 
         Raises:
             StateError: It lacks a quorum (ACT-8; the message lists missing and refused signatures) or was withdrawn
@@ -301,11 +318,14 @@ class ActsFolder(Generic[Location_co]):
         )
 
     def is_signed(self, name: str, keys: KeyRecord) -> bool:
-        """Tell whether the proposed act has at least one valid signature."""
+        """Tell whether an act proposed to the bureau has at least one valid signature."""
         return bool(self.signatures_received(name, keys).act.signatures)
 
     def clear(self, name: str) -> None:
-        """Remove a proposal, its backup and its signatures, once it is in force or withdrawn. Safe to repeat."""
+        """Remove an act proposed for signing, its backup and its signatures, once it is in force or withdrawn.
+
+        Safe to repeat.
+        """
         for folder in filter(is_folder, paths_in(self.directory / INBOX)):
             remove_file(folder / signature_file(name))
         documents = (*paths.SET_UP_FILES, paths.CIRCLE) if name == SEAL else ()
@@ -316,7 +336,10 @@ class ActsFolder(Generic[Location_co]):
     # The trustees
 
     def posted(self, name: str, trustee: str) -> ActSignature | None:
-        """Return a trustee's signature from the inbox, unverified, or None; refuse one under another name (ACT-8)."""
+        """Return a trustee's signature of a proposed act from the inbox, unverified; None if there is none.
+
+        Raises ParameterError if the file holds another trustee's signature (ACT-8).
+        """
         path = self.signature_path(name, trustee)
         if not is_file(path):
             return None
@@ -326,9 +349,9 @@ class ActsFolder(Generic[Location_co]):
         return found
 
     def post_signature(self, name: str, signature: ActSignature) -> Location_co:
-        """Write a trustee's signature of an act into the inbox, and return the file's path (EXC-1)."""
+        """Write a trustee's signature of a proposed act into the inbox, and return the file's path (EXC-1)."""
         return post(self.directory, signature.trustee, signature_file(name), signature)
 
     def signature_path(self, name: str, trustee: str) -> Location:
-        """Return the path in the inbox of a trustee's signature of an act."""
+        """Return the path of the inbox file for a trustee's signature of a proposed act."""
         return inbox_folder(self.directory, trustee) / signature_file(name)

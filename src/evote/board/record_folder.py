@@ -85,7 +85,7 @@ class RecordFolder(Generic[Location_co]):
 
     @property
     def office_private(self) -> Location | None:
-        """The `private` folder next to this record if the record is the office's own; None for a copy."""
+        """The `private` folder next to this public record if it is the election office's own; None for a copy."""
         election_folder = ElectionFolder(self.path.parent)
         # A root is its own parent, and a folder `private` inside a record must not pass for the office's.
         is_beside = election_folder.path != self.path
@@ -126,7 +126,7 @@ class RecordFolder(Generic[Location_co]):
             return kind.from_bytes(self.bytes_of(name, kind.max_bytes))
 
     def read_if_present(self, name: str, kind: type[AnyDocument]) -> AnyDocument | None:
-        """Read a document as `read` does; return None if the record has no such file."""
+        """Read and parse one of the record's documents; return None if the record has no such file."""
         return self.read(name, kind) if self.has(name) else None
 
     def write(self, name: str, document: Document) -> bytes:
@@ -171,7 +171,7 @@ class RecordFolder(Generic[Location_co]):
         )
 
     def _is_from_other_log_size(self, name: str, head: bytes) -> bool:
-        """Tell whether this is the office's record and the file belongs to its log at another size."""
+        """Tell whether a file in the election office's own record is a log file for another size of the log."""
         size = Checkpoint.from_text(head.decode() + "\n").size
         return is_tile_path(name) and not is_log_path(name, size) and self.office_private is not None
 
@@ -207,7 +207,7 @@ class RecordFolder(Generic[Location_co]):
         )
 
     def verify_is_record(self) -> None:
-        """Raise an error if the folder is clearly not a record; a record that has only lost its seal passes.
+        """Raise an error if the folder is clearly not an election's public record; a missing `seal.json` is allowed.
 
         Raises:
             TooEarly: It is the record of an election that is not sealed yet (ACT-1).
@@ -227,7 +227,7 @@ class RecordFolder(Generic[Location_co]):
         )
 
     def _explain_missing_seal(self) -> Phrase:
-        """Return the message for a path that holds no seal, with the likeliest cause."""
+        """Return the error message for a path that holds no sealed election, with the likeliest cause."""
         where = printable(self.path)
         if is_file(self.path):
             return Phrase(
@@ -256,7 +256,7 @@ class RecordFolder(Generic[Location_co]):
             yield amendment
 
     def log(self, election: PublicElection) -> LogReader:
-        """Open a reader of the record's log, verifying its checkpoint with the key that the seal pins."""
+        """Open a reader of the election's public log, verifying its checkpoint with the key fixed at sealing."""
         return LogReader(self.path, log_key(election))
 
     def log_files(self, election: PublicElection) -> Iterator[tuple[str, bytes]]:
@@ -270,12 +270,12 @@ class RecordFolder(Generic[Location_co]):
                 yield name, self.bytes_of(name)
 
     def closing_checkpoint(self, election: PublicElection) -> Checkpoint:
-        """Read the checkpoint saved at the closing and verify its signature, but not that the log extends it."""
+        """Read the log checkpoint saved when the vote closed; verify its signature, but not that the log extends it."""
         return read_checkpoint(self.path / paths.CLOSING_CHECKPOINT, log_key(election))
 
 
 class ElectionFolder(Generic[Location_co]):
-    """The layout of an election folder, the office's or a trustee's copy.
+    """The file layout of an election folder, whether it is the election office's own or a trustee's copy.
 
     Attributes:
         private: Keys, stores and the state of the log; a copy has none.
@@ -297,11 +297,11 @@ class ElectionFolder(Generic[Location_co]):
 
     @property
     def is_sealed(self) -> bool:
-        """Whether the record holds a seal."""
+        """Whether the election is sealed: its public record holds the signed act that fixes its setup."""
         return self.record.has(paths.SEAL)
 
     def election(self) -> PublicElection:
-        """Read the sealed election; see `RecordFolder.election`."""
+        """Read the sealed election's seal, manifest, keys and amendments from the folder's public record."""
         return self.record.election()
 
     def back_up(self, path: Location, data: bytes) -> None:
@@ -318,17 +318,17 @@ class ElectionFolder(Generic[Location_co]):
 
 
 class _BackedUpRecord(RecordFolder[Location_co]):
-    """The record inside an election folder; signed acts are backed up before they are written."""
+    """The public record inside an election folder, which backs up signed acts before it writes them."""
 
     def write(self, name: str, document: Document) -> bytes:
-        """Write a document durably and return its bytes, first backing it up if it is an act or a sealed file."""
+        """Write a document durably and return its bytes, first backing it up if it is a signed act or sealed file."""
         if name in _BACKED_UP or name.startswith(f"{paths.AMENDMENTS}/"):
             ElectionFolder(self.path.parent).back_up(self.path / name, document.to_bytes())
         return super().write(name, document)
 
 
 def fallback_count_folder(directory: Location, manifest: Manifest) -> RecordFolder | None:
-    """Return the folder of a count that was made while the log was unwritable; None until that count is complete.
+    """Return the folder of a vote count made while the public log was unwritable; None without a complete one.
 
     Spec: RES-5
     """
@@ -337,7 +337,10 @@ def fallback_count_folder(directory: Location, manifest: Manifest) -> RecordFold
 
 
 def log_key(election: PublicElection) -> NoteKey:
-    """Return the log's public key from the seal; raise VerificationError unless it has the origin's name (ACT-1)."""
+    """Return the log's public key as fixed at sealing.
+
+    Raises VerificationError unless the key is named after the manifest's origin (ACT-1).
+    """
     key = NoteKey.from_text(election.seal.log_key)
     if key.name != election.manifest.origin:
         raise VerificationError(

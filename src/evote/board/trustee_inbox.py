@@ -26,7 +26,7 @@ def inbox_folder(directory: AnyLocation, trustee: str) -> AnyLocation:
 
 
 def share_name(unit: str) -> str:
-    """Return the file name of the decryption share for a counting unit."""
+    """Return the name of the file that holds a trustee's decryption share for a counting unit."""
     return f"{unit}.json"
 
 

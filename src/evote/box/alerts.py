@@ -15,7 +15,7 @@ from evote.phrases import Phrase
 
 
 class AlertKind(StrEnum):
-    """The kind of a problem; the value is what appears in the log of operations.
+    """The kind of a problem found in the voting service; the value is what appears in the log of operations.
 
     Spec: BOX-13
     """
@@ -72,7 +72,7 @@ def log_alert(alert: Alert) -> None:
 
 @dataclass(frozen=True, slots=True)
 class IntegrityReport:
-    """The result of an integrity check; true only if it is `sound`.
+    """The result of an integrity check of the voting service; true only if the check raised no alert.
 
     Attributes:
         time: Its start, in POSIX seconds.
@@ -89,5 +89,5 @@ class IntegrityReport:
 
     @property
     def sound(self) -> bool:
-        """Whether the check raised no alert."""
+        """Whether the integrity check raised no alert."""
         return not self.alerts

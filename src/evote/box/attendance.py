@@ -66,7 +66,7 @@ def _empty_contests(context: BoxContext) -> list[str]:
 
 
 def sign_attendance_note(context: BoxContext, voter: str, contest: str) -> bytes:
-    """Return the register's signed statement that a voter has voted; see `BallotBox.attendance_note`.
+    """Return the voter register's signed statement that a voter has voted; see `BallotBox.attendance_note`.
 
     Spec: ATT-12
     """
@@ -78,7 +78,9 @@ def sign_attendance_note(context: BoxContext, voter: str, contest: str) -> bytes
 
 
 def prove_attendance(context: BoxContext, voter: str, contest: str) -> AttendanceProof:
-    """Return a voter's attendance proof, checked against the closing; see `BallotBox.prove_attendance`.
+    """Return a proof of whether a voter voted, verified against the signed act that closed the vote.
+
+    See `BallotBox.prove_attendance`.
 
     Spec: ATT-4 to ATT-6, ATT-11
     """
@@ -127,7 +129,7 @@ def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
 
 
 def verify_roll_file(lines: Iterable[AttendanceLine], roll: Roll) -> None:
-    """Check an untrusted attendance list against the bureau's own roll file, ignoring marks.
+    """Check that an untrusted attendance list has the same voters as the bureau's own roll file, voted or not.
 
     Raises `VerificationError`, with one voter as subject, if voters, names, sections or weights differ.
 
@@ -152,14 +154,14 @@ def verify_roll_file(lines: Iterable[AttendanceLine], roll: Roll) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Marks:
-    """The number and total weight of a unit's voters who have voted."""
+    """The number and total weight of the voters in a counting unit who have voted."""
 
     voters: int = 0
     weight: int = 0
 
 
 def marks_by_unit(election: Election, counts: Iterable[MarkCount]) -> dict[str, Marks]:
-    """Return the number and weight of attendance marks in every counting unit, in the plan's order."""
+    """Return the number and total weight of those who voted in each counting unit, in the counting plan's order."""
     marks = {unit.id: Marks() for unit in election.counting.units}
     for count in counts:
         have = marks.get(count.unit, Marks())
@@ -181,7 +183,10 @@ def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[s
 
 
 def turnout_by_hour(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
-    """Return how many voted in each hour, by contest; hours below the sealed minimum are left out."""
+    """Return how many voted in each hour, by contest, omitting hours with too few voters to preserve secrecy.
+
+    The minimum is fixed at sealing.
+    """
     return {
         contest: {hour: number for hour, number in hours.items() if number >= election.counting.minimum}
         for contest, hours in _hours_by_contest(election, counts).items()
@@ -191,7 +196,9 @@ def turnout_by_hour(election: Election, counts: Iterable[MarkCount]) -> dict[str
 def turnout_cells(
     election: Election, counts: Iterable[MarkCount], span: tuple[int, int]
 ) -> tuple[ContestTurnout, ...]:
-    """Return hourly turnout as the closing publishes it; `span` is the first and last hour of the vote.
+    """Return each contest's turnout by period, as published when the vote closes; sparse hours are merged.
+
+    `span` is the first and last hour of the vote.
 
     Spec: ACT-9
     """

@@ -42,11 +42,13 @@ _MINUTE: Final = 60
 
 
 class _Unsettled(Exception):
-    """Nothing was recorded, because other work must be settled before the cast is tried again."""
+    """Raised when casting a ballot recorded nothing, and can be retried once other unfinished work is settled."""
 
 
 def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
-    """Cast a ballot, as `BallotBox.cast` describes.
+    """Verify a voter's encrypted ballot, store it, mark the voter as having voted, and return the receipt.
+
+    See `BallotBox.cast`.
 
     Spec: BOX-6, BOX-7, BOX-8
     """
@@ -77,7 +79,7 @@ def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
 
 
 def connect_voter(context: BoxContext, voter: str, contest: str) -> Slot:
-    """Return the unit and weight of a voter's ballot, and mark the voter as connected; see `BallotBox.slot`.
+    """Mark a voter as connected, and return the counting unit and weight for their ballot; see `BallotBox.slot`.
 
     Spec: BOX-8, BOX-16
     """
@@ -90,13 +92,13 @@ def connect_voter(context: BoxContext, voter: str, contest: str) -> Slot:
 
 
 def _settled_entitlement(context: BoxContext, voter: str, contest: str) -> Entitlement:
-    """Return a voter's entitlement, after settling any unfinished cast of theirs."""
+    """Return a voter's entitlement in a contest, after finishing or undoing any unfinished cast of their ballot."""
     right = context.entitlement(voter, contest)
     return _settle(context, voter, contest) if right.in_flight else right
 
 
 def settled_state(context: BoxContext, voter: str, contest: str, right: Entitlement) -> Attendance:
-    """Return the state of a voter's entitlement; a mark counts only once its ballot is known to be in the box."""
+    """Return a voter's attendance state in a contest; VOTED only once their ballot is known to be in the box."""
     if right.in_flight:
         with suppress(StorageError):  # unsettled, it reads as in progress and never as voted
             right = _settle(context, voter, contest)
@@ -104,13 +106,15 @@ def settled_state(context: BoxContext, voter: str, contest: str, right: Entitlem
 
 
 def _settle(context: BoxContext, voter: str, contest: str) -> Entitlement:
-    """Wait for running casts, settle interrupted ones, and return the voter's entitlement afterwards."""
+    """Wait for running ballot casts, finish or undo interrupted ones, and return the voter's entitlement."""
     with context.exclusive_lock():
         return context.entitlement(voter, contest)
 
 
 def _store_mark_and_ballot(context: BoxContext, voter: str, contest: str, data: bytes, square: bytes) -> int:
-    """Store the attendance mark and the ballot durably; return the publication slot, or raise `_Unsettled`.
+    """Durably mark a voter as having voted and store their ballot; return the time at which it will be published.
+
+    Raises `_Unsettled` if nothing was recorded and the cast must be retried.
 
     Spec: BOX-6
     """
@@ -145,7 +149,7 @@ def _store_mark_and_ballot(context: BoxContext, voter: str, contest: str, data: 
 
 
 def floor_to_minute(now: float) -> int:
-    """Round a time down to the minute, as the register keeps it."""
+    """Round a time down to the minute, the precision at which the voter register stores times."""
     return int(now) // _MINUTE * _MINUTE
 
 
@@ -206,7 +210,9 @@ def _verify_may_cast_now(context: BoxContext, contest: str, right: Entitlement) 
 
 
 def _verify_ballot(context: BoxContext, ballot: Ballot, data: bytes, slot: Slot) -> bytes:
-    """Check a ballot's election, unit, weight and proof; return the digest of c^2, which identifies copies.
+    """Check a ballot's election, counting unit, weight and proof; return the digest that identifies copies of it.
+
+    That is the digest of its squared ciphertext, c^2.
 
     Spec: BAL-2, BAL-3, SEL
     """
@@ -221,7 +227,7 @@ def _verify_ballot(context: BoxContext, ballot: Ballot, data: bytes, slot: Slot)
 
 
 def _existing_receipt(context: BoxContext, data: bytes) -> Receipt:
-    """Return the receipt of a ballot that was sent again; raise `AlreadyVoted` if it is another ballot."""
+    """Return the receipt of a stored ballot that was sent again; raise `AlreadyVoted` if it is not in the box."""
     try:
         return find_receipt(context, data)
     except StateError as error:

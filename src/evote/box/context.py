@@ -68,7 +68,7 @@ def _is_unstorable(voter: str) -> bool:
 
 @dataclass
 class BoxContext:
-    """An election folder with its two open stores; the first argument of the ballot box's operations.
+    """An election folder with its open voter register and ballot store, passed to all ballot box operations.
 
     Attributes:
         directory: The election folder.
@@ -110,7 +110,10 @@ class BoxContext:
         proofs: Executor | None = None,
         alert: Callable[[Alert], object] = log_alert,
     ) -> BoxContext:
-        """Open the two stores (BOX-2); `resolve_locations` checks `places` and fills in the defaults."""
+        """Open an election folder's voter register and ballot store (BOX-2).
+
+        `resolve_locations` checks `places` and fills in the defaults.
+        """
         from evote.box.stores.connect import open_stores, resolve_locations  # loads SQLAlchemy
 
         require_posix(directory)
@@ -132,7 +135,7 @@ class BoxContext:
         self.close()
 
     def close(self) -> None:
-        """Close the two stores."""
+        """Close the voter register and the ballot store."""
         self.rollback_detector.join()  # a running count would reconnect
         self.register.close()
         self.ballots.store.close()
@@ -151,7 +154,7 @@ class BoxContext:
 
     @property
     def manifest(self) -> Manifest:
-        """The sealed manifest."""
+        """The election's sealed manifest: its contests, trustees and rules."""
         return self.election.manifest
 
     def verify_sealed(self) -> None:
@@ -159,7 +162,10 @@ class BoxContext:
         self.election  # noqa: B018 - reading it checks the seal
 
     def signer(self, file: str) -> NoteSigner:
-        """Return the secret signing key in one of `KEY_FILES`, unless it is missing, foreign or superseded (BOX-5)."""
+        """Load the service's secret key for signing the log, ballot references or the register's statements.
+
+        `file` is one of `KEY_FILES`. A key that is missing, foreign or superseded is refused (BOX-5).
+        """
         election = self.election
         found = load_service_key(self.private, file, election.manifest.origin)
         if file == REFERENCE_KEY and found.note_key != current_reference_key(election):
@@ -180,7 +186,7 @@ class BoxContext:
 
     @contextmanager
     def exclusive_lock(self) -> Iterator[None]:
-        """Lock the box and the register exclusively, after finishing or undoing any interrupted casts.
+        """Lock the ballot box and the voter register exclusively, after finishing or undoing any interrupted casts.
 
         Spec: BOX-6
         """
@@ -204,7 +210,7 @@ class BoxContext:
                     raise
 
     def settle(self) -> None:
-        """Wait for running casts, and finish or undo whatever a crash or a full disk interrupted."""
+        """Wait for ballots that are being cast, and finish or undo whatever a crash or a full disk interrupted."""
         with self.exclusive_lock():
             pass
 
@@ -222,7 +228,7 @@ class BoxContext:
             settle(unfinished.voter, unfinished.contest, unfinished.ticket)
 
     def roll(self, election: Election) -> Roll:
-        """Return the roll with an election's units; refuse an unknown contest or section (BOX-1)."""
+        """Return the electoral roll with counting units filled in; refuse an unknown contest or section (BOX-1)."""
         units = units_by_section(election)
         return Roll(tuple(_with_units(voter, units) for voter in self.register.voters()))
 
@@ -236,7 +242,7 @@ class BoxContext:
         return self.cosigned
 
     def ask_witnesses_again(self) -> None:
-        """Retry `ask_witnesses`, at most once a minute, while cosignatures are missing and the vote is open."""
+        """Ask the witnesses again to cosign the log, at most once a minute, while the open vote lacks their quorum."""
         if not self.manifest.witnesses or self.phase not in (Phase.OPEN, Phase.GRACE):
             return
         if time.monotonic() - self._asked_at < _WITNESS_RETRY_SECONDS:
@@ -261,7 +267,9 @@ class BoxContext:
         detail: str = "",
         once: bool = False,
     ) -> None:
-        """Record an operation and publish all pending events; `actor` and `reason` are public (`Journal.record`).
+        """Record an operation in the election's journal, and publish all pending journal events in the log.
+
+        `actor` and `reason` are public (`Journal.record`).
 
         Call it under the exclusive lock, after the last check that could refuse the operation and before its first
         irreversible step, so that a crash never leaves an operation unrecorded.
@@ -275,7 +283,9 @@ class BoxContext:
         self.publish_operations()
 
     def publish_operations(self) -> None:
-        """Append new events to the log if it is open; raise `StateError` for a damaged or foreign journal (EVT-1).
+        """Append the new events of the journal of operations to the public log, unless the log is empty or ended.
+
+        Raises `StateError` for a damaged or foreign journal (EVT-1).
 
         Spec: EVT-3
         """
@@ -284,7 +294,7 @@ class BoxContext:
                 publish_events(self.record, Journal(self.private), log)
 
     def log(self) -> LogWriter:
-        """Open the log for writing and repair its last bundles; refuse an outdated copy (BOX-4, BRD-18)."""
+        """Open the public log for writing and repair its last files; refuse an outdated copy (BOX-4, BRD-18)."""
         with ExitStack() as opened:
             try:
                 log = opened.enter_context(self._writer())
@@ -299,14 +309,17 @@ class BoxContext:
         return log
 
     def _writer(self) -> LogWriter:
-        """Open the log writer, unless the log lacks the box's checkpoint: it would sign two histories (BOX-4)."""
+        """Open the log writer; raise `StateError` if the log does not extend the last checkpoint that the box saw.
+
+        The writer would otherwise sign two histories (BOX-4).
+        """
         state = self.ballots.store.state()
         if state.log_size and not self._log_extends(state.log_size, state.log_root):
             raise rollback_error("the box refers to a different log, of {size} entries", size=state.log_size)
         return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
 
     def _log_extends(self, size: int, root: bytes) -> bool:
-        """Tell whether the published log had this root when it had `size` entries."""
+        """Tell whether the published log had this Merkle root when it had `size` entries."""
         reader = self.record.log(self.election)
         try:
             return size <= reader.checkpoint.size and reader.root_at(size) == root
@@ -314,13 +327,13 @@ class BoxContext:
             return False
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
-        """Return a voter's entitlements by contest; empty for an unknown voter."""
+        """Return a voter's right to vote and attendance in each contest, by contest id; empty for an unknown voter."""
         if not isinstance(cast("object", voter), str):
             raise ParameterError("Pass the voter id as a str, exactly as on the roll.", check="BOX-7")
         return {} if _is_unstorable(voter) else self.register.rights(voter)
 
     def entitlement(self, voter: str, contest: str) -> Entitlement:
-        """Return a voter's entitlement in a contest, or raise `NotEligible` or `UnknownContest` (BOX-7)."""
+        """Return a voter's right to vote in a contest, or raise `NotEligible` or `UnknownContest` (BOX-7)."""
         found = self.rights(voter).get(contest)
         if found is None:
             try:
@@ -337,7 +350,10 @@ class BoxContext:
 
 
 def _with_units(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) -> RegisteredVoter:
-    """Return a voter with the counting unit of each section filled in; after sealing, the register has them."""
+    """Return a voter with the counting unit filled in for each of their contests.
+
+    After sealing, the register already has the units.
+    """
     found = [units.get((slot.contest, slot.section)) for slot in voter.slots]
     if found == [slot.unit for slot in voter.slots]:
         return voter

@@ -40,7 +40,7 @@ _OF_THE_LOG: Final = {
 
 
 def log_phase(private: Location) -> LogPhase:
-    """Return the phase of the log; EMPTY if there is no log yet."""
+    """Return the election's phase according to the log writer's saved state; EMPTY if there is no log yet."""
     path = private / STATE_FILE
     if not exists(path):
         return LogPhase.EMPTY
@@ -48,7 +48,7 @@ def log_phase(private: Location) -> LogPhase:
 
 
 def phase_of(directory: Location) -> Phase:
-    """Return an election folder's phase without reading a clock, so GRACE is reported as OPEN."""
+    """Return an election's phase from its folder without reading a clock, so the grace period is reported as OPEN."""
     folder = ElectionFolder(directory)
     phase = log_phase(folder.private)
     if phase != LogPhase.VOTING:

@@ -47,7 +47,9 @@ _STAGES: Final[dict[Phase, Stage]] = {
 
 
 def check_integrity(context: BoxContext, *, actor: str, reason: str) -> IntegrityReport:
-    """Run every check while casts continue, and log the findings; see `BallotBox.check_integrity`.
+    """Run every integrity check of the voting service while voting continues, and log the findings.
+
+    See `BallotBox.check_integrity`.
 
     Spec: BOX-13
     """
@@ -66,7 +68,10 @@ def check_integrity(context: BoxContext, *, actor: str, reason: str) -> Integrit
 
 
 def _run_checks(context: BoxContext) -> list[Alert]:
-    """Run every check. One that cannot be completed does not hide the findings of the others."""
+    """Run every integrity check and return the alerts.
+
+    One that cannot be completed does not hide the findings of the others.
+    """
     with suppress(*REFUSALS):  # unrepaired damage is reported below
         with context.log() as log:
             repair_log(log, context.ballots)
@@ -85,7 +90,7 @@ def _run_checks(context: BoxContext) -> list[Alert]:
 
 
 def _check_machine(context: BoxContext) -> Iterator[Alert]:
-    """Check the software, the database roles, the spare folder and the clock."""
+    """Yield alerts for changed software, a shared database role, a missing spare key folder or a clock set back."""
     if software() != context.election.software:
         yield make_alert(
             AlertKind.SOFTWARE_CHANGED,
@@ -107,7 +112,7 @@ def _check_machine(context: BoxContext) -> Iterator[Alert]:
 
 
 def _verify_no_act_is_half_done(context: BoxContext) -> None:
-    """Raise `CouldNotCheck` if an act's file is written, but its command was interrupted before the end.
+    """Raise `CouldNotCheck` if opening, amending or closing the vote was interrupted after its signed act was written.
 
     Spec: ANS-1
     """
@@ -132,7 +137,7 @@ def _verify_no_act_is_half_done(context: BoxContext) -> None:
 
 
 def _check_keys(context: BoxContext) -> Iterator[Alert]:
-    """Check that the signing keys are present, and closed to other users."""
+    """Yield alerts if one of the service's signing keys is unusable, or other users can read the private folder."""
     protect(context.private)
     if is_exposed(context.private):
         yield make_alert(AlertKind.SECRETS_EXPOSED, "private", "Others on this machine can read the secrets.")
@@ -144,7 +149,7 @@ def _check_keys(context: BoxContext) -> Iterator[Alert]:
 
 
 def _check_stores(context: BoxContext) -> Iterator[Alert]:
-    """Compare register, box and log, blocking casts only while counting."""
+    """Yield alerts where voter register, ballot box and public log disagree; voting is blocked only while counting."""
     scan = BallotScan(context.ballots)
     try:
         high_water = context.high_water.read()
@@ -164,7 +169,10 @@ def _check_stores(context: BoxContext) -> Iterator[Alert]:
 
 
 def _compare_counts(context: BoxContext, scan: BallotScan) -> Iterator[Alert]:
-    """Compare each unit's marks and ballots while voting continues; on a mismatch, recount with casts blocked."""
+    """Yield an alert for each counting unit whose attendance marks and ballots differ in number or weight.
+
+    They are compared while voting continues, and on a mismatch recounted with casts blocked.
+    """
     if any(_counts_agree(context, scan) for _ in range(_COUNT_ATTEMPTS)):
         return
     with context.exclusive_lock():
@@ -185,7 +193,10 @@ def _compare_counts(context: BoxContext, scan: BallotScan) -> Iterator[Alert]:
 
 
 def _counts_agree(context: BoxContext, scan: BallotScan) -> bool:
-    """Tell whether the totals agree, and each unit's ballots fall between two counts of its marks."""
+    """Tell whether attendance marks and stored ballots agree, allowing for ballots cast during the count.
+
+    The totals must be equal, and each counting unit's ballots must fall between two counts of its marks.
+    """
     numbers = count_during_casts(context)
     before = marks_by_unit(context.manifest, context.register.marks())
     scan.read_sealed()
@@ -198,13 +209,13 @@ def _counts_agree(context: BoxContext, scan: BallotScan) -> bool:
 
 
 def _ballot_totals(scan: BallotScan, unit: str) -> Marks:
-    """Return the number and total weight of a unit's ballots."""
+    """Return the number and total weight of a counting unit's ballots."""
     weights = scan.of_unit(unit)
     return Marks(weights.total(), total_weight(weights))
 
 
 def _compare_log(context: BoxContext, scan: BallotScan, high_water: int) -> Iterator[Alert]:
-    """Compare the log's ballots with the box's, and check for an overdue publication."""
+    """Yield alerts if the public log and the ballot box hold different ballots, or a publication is overdue."""
     with context.log() as log:
         logged = set(logged_ballots(log))
     if lost := logged - scan.published - scan.sealed:
@@ -238,7 +249,7 @@ def _compare_log(context: BoxContext, scan: BallotScan, high_water: int) -> Iter
 
 
 def _check_record(context: BoxContext) -> Iterator[Alert]:
-    """Verify the record up to the current phase, and report evidence of altered files."""
+    """Verify the public record up to the election's current phase; yield alerts for failures and altered files."""
     if paths_in(context.private / EVIDENCE):
         yield make_alert(
             AlertKind.RECORD_WRONG,
@@ -255,7 +266,7 @@ def _check_record(context: BoxContext) -> Iterator[Alert]:
 
 
 def _check_witnesses(context: BoxContext) -> Iterator[Alert]:
-    """Check the witnesses' cosignatures once the vote has opened."""
+    """Once the vote has opened, yield alerts if too few witnesses cosign the log or one reports another history."""
     if context.phase == Phase.SEALED:
         return
     asked = context.ask_witnesses()

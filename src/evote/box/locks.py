@@ -27,7 +27,9 @@ _POLL_SECONDS: Final = 0.002  # seconds
 
 
 def sequencer_lock(private: Location) -> AbstractContextManager[None]:
-    """Lock the log for writing while casts continue. Take this before `exclusive_lock`, never inside it.
+    """Lock the public log for writing, while ballots can still be cast.
+
+    Take this before `exclusive_lock`, never inside it.
 
     Spec: BRD-17
     """
@@ -36,38 +38,41 @@ def sequencer_lock(private: Location) -> AbstractContextManager[None]:
 
 @contextmanager
 def try_sequencer_lock(private: Location) -> Iterator[bool]:
-    """Try for two seconds to take the sequencer lock; yield whether that succeeded."""
+    """Try for two seconds to take the lock for writing the public log; yield whether that succeeded."""
     with lock_file(private / _SEQUENCER) as acquire:
         yield _lock_within(acquire, _TRY_SECONDS)
 
 
 def shared_lock(private: Location) -> AbstractContextManager[None]:
-    """Take the box lock in shared mode, as casts do; this waits only for an exclusive holder."""
+    """Take the ballot box's lock in shared mode, as casting a ballot does; this waits only for an exclusive holder."""
     return _box_lock(private, shared=True)
 
 
 def exclusive_lock(private: Location) -> AbstractContextManager[None]:
-    """Take the box lock exclusively among this machine's threads and processes, waiting if necessary."""
+    """Take the ballot box's lock exclusively among this machine's threads and processes, waiting if necessary."""
     return _box_lock(private, shared=False)
 
 
 @contextmanager
 def all_locks(private: Location) -> Iterator[None]:
-    """Take the sequencer lock and then the exclusive box lock; the other order could deadlock."""
+    """Take the log's write lock and then the ballot box's exclusive lock; the other order could deadlock."""
     with sequencer_lock(private), exclusive_lock(private):
         yield
 
 
 @contextmanager
 def cast_in_progress(private: Location) -> Iterator[None]:
-    """Signal to `yield_to_casts` that a cast is running; this blocks no other cast."""
+    """Signal to background work (`yield_to_casts`) that a ballot is being cast; this blocks no other cast."""
     with lock_file(private / _CASTING) as acquire:
         acquire(shared=True)
         yield
 
 
 def yield_to_casts(private: Location, seconds: float) -> None:
-    """Sleep for `seconds`, then wait for running casts, but at most four times as long: they may never stop."""
+    """Pause background work for `seconds`, then wait for ballots that are being cast.
+
+    The wait lasts at most four times `seconds`, because casts may never stop.
+    """
     time.sleep(seconds)
     with lock_file(private / _CASTING) as acquire:
         _lock_within(acquire, _MAX_WAIT_FACTOR * seconds)
@@ -85,7 +90,10 @@ def _lock_within(acquire: Callable[..., bool], seconds: float) -> bool:
 
 @contextmanager
 def _box_lock(private: Location, *, shared: bool) -> Iterator[None]:
-    """Hold the box lock. A waiting exclusive caller holds the gate lock, which keeps new casts out."""
+    """Hold the ballot box's lock, shared or exclusive.
+
+    A waiting exclusive caller holds the gate lock, which keeps new casts out.
+    """
     with lock_file(private / _BOX) as acquire:
         with hold_lock(private / _GATE):
             acquire(shared=shared)

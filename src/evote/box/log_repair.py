@@ -51,13 +51,16 @@ from evote.storage.location import Location
 
 
 def repair_last_bundles(log: LogWriter, ballots: SealedBallots) -> None:
-    """Repair the log's last, partial bundles; raise `StateError` if they cannot be recovered (ANS-4)."""
+    """Repair the log's last, partly filled files of entries and ballots; raise `StateError` if impossible (ANS-4)."""
     if log.size % TILE_WIDTH:
         _repair_bundles(log, ballots, log.size // TILE_WIDTH)
 
 
 def repair_log(log: LogWriter, ballots: SealedBallots) -> None:
-    """Repair every tile, bundle, act and operation; raise `StateError` if a bundle cannot be recovered (ANS-4)."""
+    """Repair the public log's damaged files, and the files of signed acts and journal events.
+
+    Raises `StateError` if a file of entries or ballots cannot be recovered (ANS-4).
+    """
     repair_tiles(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
         _repair_bundles(log, ballots, number)
@@ -70,7 +73,10 @@ def repair_log(log: LogWriter, ballots: SealedBallots) -> None:
 
 
 def repair_tiles(record: Location, signer: NoteSigner) -> None:
-    """Repair tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
+    """Rebuild the log's Merkle hash files, and a damaged or outdated checkpoint, from the log's entries.
+
+    Nothing is changed unless the entries give the root saved in the log's state.
+    """
     private = ElectionFolder(record.parent).private
     with suppress(*REFUSALS):  # there is nothing reliable to repair from
         state = read_document(private / STATE_FILE, LogState)
@@ -94,7 +100,7 @@ def repair_tiles(record: Location, signer: NoteSigner) -> None:
 
 
 def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]]:
-    """Hash the log's entries again; return the root, and each tile by its path."""
+    """Hash the log's entries again; return the Merkle root, and the contents of each hash file (tile) by its path."""
     edge, tiles = TileEdge.load(0, lambda _: b""), list[Tile]()
     for number, width in tile_widths(size):
         bundle = read_bounded(record / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES)
@@ -104,7 +110,7 @@ def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]
 
 
 def _repair_bundles(log: LogWriter, ballots: SealedBallots, number: int) -> None:
-    """Rewrite the entry bundle and the ballot bundle of this number if they do not match their tile."""
+    """Rewrite one file of log entries and its file of ballots, if they do not match the log's leaf hashes."""
     width = min(TILE_WIDTH, log.size - number * TILE_WIDTH)
     tile = log.folder / tile_path(0, number, width)
     leaves = split_hashes(read_bounded(tile, TILE_BYTES))
@@ -131,7 +137,7 @@ def _repair_bundles(log: LogWriter, ballots: SealedBallots, number: int) -> None
 def _rebuild_entries(
     log: LogWriter, ballots: SealedBallots, number: int, leaves: Sequence[bytes]
 ) -> list[Entry]:
-    """Rewrite an entry bundle by finding the entry behind each leaf hash, and return the entries."""
+    """Rewrite a damaged file of log entries by finding the entry behind each leaf hash, and return the entries."""
     name, wanted = entries_path(number, len(leaves)), set(leaves)
     possible = _possible_entries(RecordFolder(log.folder), ballots)
     found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
@@ -153,7 +159,7 @@ def _possible_entries(record: RecordFolder, ballots: SealedBallots) -> Iterator[
 
 
 def _stored_ballot(ballots: SealedBallots, digest: bytes, bundle: Location) -> bytes:
-    """Return a ballot's bytes from the box; report `bundle` as damaged if they are missing or altered."""
+    """Return a ballot's bytes from the box; if they are missing or altered, report the log file `bundle` as damaged."""
     stored = ballots.get(digest)
     if stored is None or hashlib.sha256(stored.body).digest() != digest:
         raise damaged_file_error(bundle)

@@ -40,7 +40,7 @@ from evote.verify.signed_acts import verify_opening_act
 
 
 def _needs_signatures(context: BoxContext, name: str, *, signed: bool) -> bool:
-    """Tell whether the bureau must sign an act: in mode REAL, on request, or if it is already pending.
+    """Tell whether the bureau must sign the vote's opening or closing: in mode REAL, on request, or once proposed.
 
     Spec: ACT-8
     """
@@ -48,7 +48,7 @@ def _needs_signatures(context: BoxContext, name: str, *, signed: bool) -> bool:
 
 
 def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False) -> Opening:
-    """Open the vote, as `BallotBox.open_vote` describes.
+    """Open the vote and return the signed opening act; see `BallotBox.open_vote`.
 
     Spec: ACT-2, ACT-8
     """
@@ -73,7 +73,7 @@ def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False
 
 
 def propose_opening(context: BoxContext) -> Opening:
-    """Propose the opening, as `BallotBox.propose_opening` describes.
+    """Propose the act that opens the vote for the bureau to sign, and return it; see `BallotBox.propose_opening`.
 
     Spec: ACT-2, ACT-8
     """
@@ -85,13 +85,13 @@ def propose_opening(context: BoxContext) -> Opening:
 
 
 def _propose_if_changed(context: BoxContext, act: Opening) -> None:
-    """Propose an opening, unless the same one is pending: proposing again would drop its signatures."""
+    """Propose the act that opens the vote, unless the same one awaits signatures: proposing again would drop them."""
     if not context.acts.has(OPEN) or context.acts.read(OPEN, Opening) != act:
         context.acts.propose(OPEN, act)
 
 
 def _current_opening(context: BoxContext) -> Opening:
-    """Return the pending opening if it is still valid, otherwise a new one signed by the register's key."""
+    """Return the act that opens the vote: the proposed one if still valid, else a new one signed by the register."""
     verify_unchanged_since_sealing(context.directory, context.election)
     election, hours, now = context.election, context.election.timetable, int(context.clock())
     if now >= hours.closes:
@@ -110,7 +110,7 @@ def _current_opening(context: BoxContext) -> Opening:
 
 
 def _make_opening(context: BoxContext, moment: int) -> Opening:
-    """Build the opening act for a time, signed by the register's key only."""
+    """Build the act that opens the vote at a given time, signed only by the voter register's key."""
     election = context.election
     bare = Opening.make(
         election=election.id,
@@ -139,7 +139,10 @@ def verify_empty(context: BoxContext) -> None:
 
 
 def _verify_openable(context: BoxContext) -> PublicElection:
-    """Check that the vote is sealed, not open, and empty, and that its roll is the sealed one."""
+    """Check that the vote can be opened: it is sealed and not yet open, its box is empty and its roll unchanged.
+
+    No voter may have connected either.
+    """
     election = context.election
     if log_phase(context.private) != LogPhase.SEALED:
         if context.acts.has(OPEN) and context.record.has(paths.OPEN):
@@ -155,7 +158,7 @@ def _verify_openable(context: BoxContext) -> PublicElection:
 
 
 def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False) -> Closing:
-    """Close the vote, as `BallotBox.close_vote` describes.
+    """Close the vote and return the signed closing act; see `BallotBox.close_vote`.
 
     Spec: ACT-3 to ACT-5, ACT-8, BOX-10
     """
@@ -179,7 +182,7 @@ def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = Fals
 
 
 def propose_closing(context: BoxContext) -> Closing:
-    """Propose the closing, as `BallotBox.propose_closing` describes.
+    """Propose the act that closes the vote for the bureau to sign, and return it; see `BallotBox.propose_closing`.
 
     Spec: ACT-3, ACT-4, ACT-8
     """
@@ -193,7 +196,9 @@ def propose_closing(context: BoxContext) -> Closing:
 
 
 def is_pending_closing_valid(context: BoxContext) -> bool:
-    """Tell whether the pending closing still matches register, box and timetable; hold the exclusive lock.
+    """Tell whether the proposed act that closes the vote still matches the register, the ballots and the timetable.
+
+    The caller holds the exclusive lock.
 
     Spec: ACT-3, ACT-4
     """
@@ -207,7 +212,7 @@ def is_pending_closing_valid(context: BoxContext) -> bool:
 
 
 def _propose_once(context: BoxContext, act: Closing) -> None:
-    """Propose a closing, unless one is pending."""
+    """Propose the act that closes the vote, unless one already awaits signatures."""
     if not context.acts.has(CLOSE):
         context.acts.propose(CLOSE, act)
 
@@ -222,7 +227,7 @@ def _verify_closable(context: BoxContext) -> None:
 
 
 def _current_closing(context: BoxContext) -> Closing:
-    """Return the pending closing, or publish the remaining ballots and return a new one."""
+    """Return the proposed act that closes the vote; without one, publish the remaining ballots and build a new one."""
     pending = context.acts.read(CLOSE, Closing) if context.acts.has(CLOSE) else None
     _verify_closing_hour(context)
     trees = build_unit_trees(context)
@@ -249,7 +254,7 @@ def _current_closing(context: BoxContext) -> Closing:
 
 
 def _verify_closing_hour(context: BoxContext) -> None:
-    """In mode REAL, refuse to close before the closing time, or in the grace period while voters are connected."""
+    """In a real election, refuse to close the vote early, or in the grace period while voters are connected."""
     hours, now = context.election.timetable, context.clock()
     if context.manifest.mode != "REAL":
         return
@@ -265,7 +270,7 @@ def _verify_closing_hour(context: BoxContext) -> None:
 
 
 def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], scan: BallotScan) -> None:
-    """Raise `StateError` if a unit's ballots and attendance marks differ in number or weight.
+    """Raise `StateError` if a counting unit's ballots and attendance marks differ in number or weight.
 
     Spec: ACT-4
     """
@@ -286,7 +291,7 @@ def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], scan: Ba
 
 
 def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: int) -> Closing:
-    """Build the closing act for a time, signed by the register's key only."""
+    """Build the act that closes the vote at a given time, signed only by the voter register's key."""
     election, hours = context.election, context.election.timetable
     manifest = election.manifest
     opening = context.record.read(paths.OPEN, Opening)
@@ -310,7 +315,7 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
 
 
 def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
-    """Append the closing act to the log if it is missing, and save the checkpoint that ends with that entry.
+    """Append the act that closes the vote to the log if it is missing, and save the checkpoint that ends with it.
 
     Spec: ACT-5
     """
@@ -326,7 +331,7 @@ def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
 
 
 def _save_closing_checkpoint(context: BoxContext, log: LogWriter) -> None:
-    """Write the checkpoint that ends with the closing, even if the log has grown since."""
+    """Save the log checkpoint whose last entry is the closing of the vote, even if the log has grown since."""
     kinds = [entry.kind for entry in log.entries(0, log.size)]
     size = kinds.index(Kind.CLOSE) + 1
     root = context.record.log(context.election).root_at(size)

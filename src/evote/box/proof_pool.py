@@ -39,7 +39,7 @@ _NOT_STARTED: Final = (
 
 @dataclass(frozen=True, slots=True)
 class _Verdict:
-    """A worker process's result, as plain data.
+    """A worker process's verdict on a ballot's proof, as plain data.
 
     Attributes:
         square: Digest of c^2 mod n^2, if the ballot is valid.
@@ -70,7 +70,7 @@ class ProofProcesses(RespawningPool):
         super().__init__(count, lost=self._log_loss, first=first)
 
     def _log_loss(self) -> None:
-        """Log why the processes were replaced, and forget their deadlines."""
+        """Log why the worker processes were replaced, and forget their deadlines."""
         log_for_operator(self._why_lost)
         self._deadlines, self._answered, self._why_lost = {}, set(), _KILLED
 
@@ -101,7 +101,7 @@ class ProofProcesses(RespawningPool):
                 self._deadlines[process] = time.monotonic() + _TIMEOUT
 
     def _kill_unless_starting(self) -> None:
-        """Kill the worker processes, unless one is still within its deadline."""
+        """Kill the worker processes, unless at least one is still within its deadline."""
         with self._lock:
             self._set_start_deadlines()
             if self._deadlines and time.monotonic() >= max(self._deadlines.values()):
@@ -123,7 +123,7 @@ def with_restarts(proofs: Executor | None) -> Executor | None:
 def verify_proof(
     record: RecordFolder, election: PublicElection, data: bytes, processes: Executor | None
 ) -> bytes:
-    """Verify a ballot's proof; return the digest of its c^2 mod n^2.
+    """Verify a ballot's proof; return the digest of its squared ciphertext (c^2 mod n^2), which identifies copies.
 
     Workers read the election from `record`. Without `processes`, this thread verifies the proof and holds the GIL for
     about 9 ms (3072 bits, 11 options).
@@ -164,7 +164,7 @@ def _verify(election: PublicElection, data: bytes) -> bytes:
 
 @lru_cache(maxsize=2)
 def _election(source: _Source, identifier: bytes) -> PublicElection:
-    """Read an election once per process."""
+    """Read an election's seal, manifest and keys, cached so that each worker process reads them once."""
     found = RecordFolder(source if isinstance(source, str) else dict(source)).election()
     if found.id != identifier:
         raise CouldNotCheck("The record is from another election.", check="BAL-2")

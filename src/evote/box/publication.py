@@ -25,7 +25,9 @@ from evote.record.log_tiles import TILE_WIDTH
 
 
 def publication_slot(election: PublicElection, now: float, closed_until: int) -> int:
-    """Return when a ballot cast now is published: the next sealed time after `closed_until`, or the end of grace.
+    """Return when a ballot cast now will be published: at the next scheduled time, or else when the grace period ends.
+
+    Scheduled times up to `closed_until` are skipped.
 
     Spec: BOX-9
     """
@@ -36,7 +38,9 @@ def publication_slot(election: PublicElection, now: float, closed_until: int) ->
 
 
 def last_slot(election: PublicElection, now: float) -> int:
-    """Return the latest publication time that has passed, or -1. A postponed end of grace counts as one.
+    """Return the latest time for publishing ballots that has passed, or -1 if none has.
+
+    A postponed end of grace counts as one.
 
     Spec: AMD-4
     """
@@ -44,7 +48,9 @@ def last_slot(election: PublicElection, now: float) -> int:
 
 
 def publish_due(context: BoxContext, *, forced: bool = False) -> int:
-    """Publish the ballots that are due, as `BallotBox.publish` describes.
+    """Append the ballots whose publication time has come to the public log; return their number.
+
+    See `BallotBox.publish`.
 
     Spec: BOX-9
     """
@@ -80,7 +86,9 @@ def publish_due(context: BoxContext, *, forced: bool = False) -> int:
 def _drop_sealed_copies(
     context: BoxContext, published: AbstractSet[bytes], done: int, head: Checkpoint
 ) -> None:
-    """Remove the sealed copies of published ballots, then block casts only to replace the slot key.
+    """Remove the encrypted copies of ballots that are now published, and replace the key for unpublished ballots.
+
+    Casts are blocked only while that slot key is replaced.
 
     Spec: BOX-9
     """
@@ -94,7 +102,7 @@ def _drop_sealed_copies(
 
 
 def _is_due(context: BoxContext, *, forced: bool) -> bool:
-    """Tell whether the vote is open and a publication time has passed that is not yet served."""
+    """Tell whether ballots must be published: the vote is open, and a publication is forced or its time has come."""
     if context.phase not in (Phase.OPEN, Phase.GRACE):
         return False
     slot = last_slot(context.election, context.clock())

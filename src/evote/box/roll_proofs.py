@@ -60,7 +60,10 @@ TREES: Final = "trees"
 
 
 class RollProof(NamedTuple):
-    """A voter's index, 32-byte salt and inclusion proof on their unit's sealed roll; private to that voter."""
+    """The Merkle proof that a voter is on their counting unit's sealed roll, with their index and 32-byte salt.
+
+    It is private to that voter.
+    """
 
     place: int
     salt: bytes
@@ -89,7 +92,9 @@ def prove_roll_entry(context: BoxContext, contest: str, voter: str) -> RollProof
 
 
 def slot_with_proof(context: BoxContext, slot: Slot, voter: str) -> Slot:
-    """Add the proof of a voter's roll entry (ATT-3) to their slot if weights are sealed. Show it only to them.
+    """Add to a voter's slot (contest, counting unit, weight) the proof of their entry on the sealed roll (ATT-3).
+
+    The proof is added only if weights are sealed. Show it only to that voter.
 
     Spec: WGT-4
     """
@@ -101,7 +106,9 @@ def slot_with_proof(context: BoxContext, slot: Slot, voter: str) -> Slot:
 
 
 def prove_mark(context: BoxContext, unit: str, place: int, mark: bytes) -> tuple[bytes, ...]:
-    """Return the inclusion proof of a voter's mark; raise `VerificationError` if the closing disagrees (ATT-6).
+    """Return the Merkle proof of a voter's attendance mark (voted or not) against the act that closed the vote.
+
+    Raises `VerificationError` if that act disagrees (ATT-6).
 
     Spec: ATT-3, BOX-3
     """
@@ -134,7 +141,9 @@ def cache_missing_trees(context: BoxContext) -> None:
 
 
 def build_unit_trees(context: BoxContext) -> dict[str, UnitTrees]:
-    """Build each unit's trees with the current marks; raise `StateError` if the roll is not the sealed one.
+    """Build each counting unit's Merkle trees of roll entries and current attendance marks.
+
+    Raises `StateError` if the roll is not the sealed one.
 
     Spec: ATT-2, ATT-3
     """
@@ -159,7 +168,10 @@ def is_closed(context: BoxContext) -> bool:
 def _read_tree(
     context: BoxContext, root: bytes, unit: str, read: Callable[[CachedTree], Found], refusal: EvoteError
 ) -> Found:
-    """Apply `read` to a cached tree, rebuilding a missing or damaged one; raise `refusal` if the entry is absent."""
+    """Apply `read` to a cached Merkle tree of roll entries or attendance marks, rebuilding it if missing or damaged.
+
+    Raises `refusal` if the entry is absent.
+    """
     size = _sealed_roll(context, unit).voters
     for _ in range(_ATTEMPTS):
         with CachedTree.open(context.private, root, size) as tree:
@@ -175,7 +187,7 @@ def _read_tree(
 
 
 def _mark_roots(context: BoxContext) -> dict[str, bytes]:
-    """Return the Merkle root of each unit's attendance marks; empty before the closing."""
+    """Return the Merkle root of each counting unit's attendance marks; empty until the vote is closed."""
     if not is_closed(context):
         return {}
     return {marks.unit: marks.root for marks in context.record.read(paths.CLOSE, Closing).marks}
@@ -208,7 +220,7 @@ class CachedTree:
     @classmethod
     @contextmanager
     def open(cls, private: Location, root: bytes, size: int) -> Iterator[Self | None]:
-        """Open the tree whose root and size the seal or closing gives; yield None if it is not cached."""
+        """Open the cached Merkle tree with this root and size; yield None if it is not cached."""
         path = _path(private, root)
         try:
             file = open_plain(path)
@@ -219,11 +231,17 @@ class CachedTree:
             yield cls(path, file, root, size)
 
     def find(self, entry: bytes) -> int:
-        """Bisect a sorted tree for an entry; raise `BoardInconsistency` if the file is truncated (BRD-2)."""
+        """Return an entry's index in a Merkle tree of sorted entries, or where it would belong if it is absent.
+
+        Raises `BoardInconsistency` if the file is truncated (BRD-2).
+        """
         return bisect_left(range(self._size), entry, key=self._entry)
 
     def prove(self, place: int, entry: bytes) -> tuple[bytes, ...]:
-        """Return a verified inclusion proof; raise `BoardInconsistency` for a wrong entry or damaged file (BRD-2)."""
+        """Return a verified Merkle inclusion proof for the entry at an index.
+
+        Raises `BoardInconsistency` for a wrong entry or a damaged file (BRD-2).
+        """
         if not 0 <= place < self._size:
             raise _missing()
         proof = tree_inclusion(place, self._size, self._node)
@@ -231,18 +249,18 @@ class CachedTree:
         return tuple(proof)
 
     def is_intact(self) -> bool:
-        """Read the whole cache file and tell whether it matches the tree's root."""
+        """Read the whole cache file of a Merkle tree, and tell whether it matches the tree's root."""
         data = self._read(2 * self._size + 1, 0)
         entries = split_hashes(data)[: self._size]
         is_whole = len(entries) == self._size and data == _pack(entries)
         return is_whole and tree_root(self._size, self._node) == self._root
 
     def remove(self) -> None:
-        """Remove the cache file so that the tree is rebuilt."""
+        """Remove the Merkle tree's cache file, so that the tree is rebuilt."""
         remove_file(self._path)
 
     def _node(self, height: int, index: int) -> bytes:
-        """Return the hash of a complete subtree; at height 0, of a leaf."""
+        """Return the hash of a complete subtree of the Merkle tree; at height 0, of a leaf."""
         return self._entry(self._starts[height] + index) if height else leaf_hash(self._entry(index))
 
     def _entry(self, index: int) -> bytes:
@@ -266,7 +284,7 @@ def cache_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None
 
 
 def prune_cache(private: Location, roots: Collection[bytes]) -> set[bytes]:
-    """Remove all cached files except the trees of these roots; return the roots that have no tree yet."""
+    """Remove all cached Merkle trees except those with these roots; return the roots that have no cached tree yet."""
     folder = private / TREES
     names = {entry.name for entry in entries_of(folder, leftovers=True) if entry.kind == "file"}
     for name in names - {root.hex() for root in roots}:
@@ -279,7 +297,7 @@ def _path(private: Location, root: bytes) -> Location:
 
 
 def _pack(entries: Sequence[bytes]) -> bytes:
-    """Return the contents of a cache file: the entries, then each level of hashes."""
+    """Return the contents of a Merkle tree's cache file: the entries, then each level of hashes."""
     parts, level = list(entries), fold_level([leaf_hash(entry) for entry in entries])
     while level:
         parts += level

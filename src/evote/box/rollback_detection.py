@@ -40,23 +40,26 @@ class HighWaterMark:
         self._path = private / _FILE
 
     def read(self) -> int:
-        """Return the count, initially 0; raise `StorageError` if the file is damaged (BOX-4)."""
+        """Return the most ballots that the box was seen to hold, initially 0.
+
+        Raises `StorageError` if the counter's file is damaged (BOX-4).
+        """
         if not exists(self._path):
             return 0
         with hold_lock(self._path):
             return self._number()
 
     def add(self) -> None:
-        """Count a ballot that has just been stored."""
+        """Add one to the counter of stored ballots."""
         self._change(lambda most: most + 1)
 
     def raise_to(self, ballots: int) -> None:
-        """Raise the count to `ballots` if it is lower."""
+        """Raise the counter of stored ballots to `ballots` if it is lower."""
         if ballots > self.read():
             self._change(lambda most: max(most, ballots))
 
     def verify(self, count: Callable[[], int]) -> None:
-        """Read the counter, then call `count`; raise `StateError` if ballots have disappeared.
+        """Raise `StateError` if `count()` finds fewer ballots than the counter, which is read first.
 
         Spec: BOX-4
         """
@@ -64,13 +67,13 @@ class HighWaterMark:
         verify_not_fewer(most, count())
 
     def _change(self, change: Callable[[int], int]) -> None:
-        """Replace the counter's value by `change(value)`, under its lock."""
+        """Replace the ballot counter's value by `change(value)`, under its lock."""
         # The counter is its own lock file, so that a full disk needs no room for another.
         with hold_lock(self._path):
             overwrite(self._path, f"{change(self._number()):0{_DIGITS}}".encode(), sync=False)
 
     def _number(self) -> int:
-        """Parse the counter; the caller holds its lock, which may have just created it empty."""
+        """Parse the ballot counter's file; the caller holds its lock, which may have just created the file empty."""
         if not exists(self._path):
             return 0
         with open_plain(self._path) as file, storing(self._path):
@@ -81,13 +84,13 @@ class HighWaterMark:
 
 
 def verify_not_fewer(most: int, now: int) -> None:
-    """Raise `StateError` if there are fewer ballots than there once were (BOX-4)."""
+    """Raise `StateError` if the box holds fewer ballots than it once did (BOX-4)."""
     if now < most:
         raise rollback_error("the box held {most}, but now holds {now}", most=ballots_in_words(most), now=now)
 
 
 def rollback_error(reason: LiteralString, /, **values: object) -> StateError:
-    """Return the error for a suspected restore from backup."""
+    """Return the error that stops the voting service when its data seems to have been restored from an old backup."""
     return StateError(
         "The service refuses to continue: {reason}. Was a backup restored? Restore the latest register, box "
         "and election folder.",
@@ -99,14 +102,17 @@ def rollback_error(reason: LiteralString, /, **values: object) -> StateError:
 
 @runtime_checkable
 class GuardedStore(Protocol):
-    """Optional for a store: it detects that others may have written to its database."""
+    """An optional interface of a register or ballot store that detects when others may have written to its database."""
 
     def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
-        """After such a write, call `verify` with a counting function before the next change; it may raise."""
+        """Register `verify`, a rollback check to run before the next change if others may have written here.
+
+        It is called with a function that counts the store's marks or ballots, and may raise.
+        """
 
 
 class RollbackDetector:
-    """Checks that the stores never hold fewer marks or ballots than they once did.
+    """Detects a restored backup, by checking that the numbers of attendance marks and ballots never decrease.
 
     A `GuardedStore` also runs the check itself, whenever its database may have been restored.
     """
@@ -125,7 +131,7 @@ class RollbackDetector:
                 store.guard(self._verify)
 
     def verify_now(self) -> None:
-        """Raise `StateError` if the stores hold fewer marks or ballots than the high-water mark (BOX-4)."""
+        """Raise `StateError` if there are fewer attendance marks or ballots than the box once held (BOX-4)."""
         try:
             self._verify(self._register.confirmed)
             self._verify(self._box.count)
@@ -136,7 +142,10 @@ class RollbackDetector:
         self._counted_at = time.monotonic()
 
     def verify_periodically(self) -> None:
-        """Run `verify_now` every ten seconds in the background, so that no cast waits for a long count."""
+        """Check for lost ballots or attendance marks in the background, at most every ten seconds.
+
+        That way no cast waits for a long count.
+        """
         if time.monotonic() - self._counted_at > _SECONDS_BETWEEN_COUNTS and not self._are_guarded_files():
             self._counted_at = time.monotonic()  # one cast starts the count; the others carry on
             counting = Thread(target=self._count_quietly, daemon=True)
@@ -147,12 +156,15 @@ class RollbackDetector:
             self.verify_now()
 
     def join(self) -> None:
-        """Wait for a background count to finish."""
+        """Wait for a background count of attendance marks and ballots to finish."""
         if self._counting is not None:
             self._counting.join()
 
     def _are_guarded_files(self) -> bool:
-        """Tell whether both stores are files that detect any foreign write; a count would only block their writers."""
+        """Tell whether the register and the ballot store are both database files that detect writes by others.
+
+        A periodic count would then only block their writers.
+        """
         return all(
             isinstance(store, GuardedStore) and not store.role() for store in (self._register, self._box)
         )
@@ -162,7 +174,10 @@ class RollbackDetector:
             self.verify_now()
 
     def _verify(self, count: Callable[[], int]) -> None:
-        """While the vote is open, compare a store's count with the high-water mark; alert at most once a minute."""
+        """While the vote is open, raise `StateError` if a store counts fewer ballots or voters than it once did.
+
+        An alert is also sent, at most once a minute.
+        """
         if log_phase(self._private) != LogPhase.VOTING:
             return
         try:

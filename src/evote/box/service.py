@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 
 class BallotBox:
-    """The register, ballot box and public log of one election.
+    """The voting service of one election: its voter register, ballot box and public log.
 
     Several threads and processes on one machine can use it at once. Its methods block: in a coroutine, use
     `cast_async`, and `asyncio.to_thread` for the others. You authenticate voters, and pass their ids as on the roll.
@@ -70,7 +70,7 @@ class BallotBox:
         on_alert: Callable[[Alert], object] = log_alert,
         clock: Clock = system_clock,
     ) -> Self:
-        """Open an election folder; casts that a crash interrupted are finished or undone.
+        """Open the ballot box of an election folder; casts that a crash interrupted are finished or undone.
 
         Args:
             folder: The folder or storage with `record/` and `private/`.
@@ -121,7 +121,7 @@ class BallotBox:
 
     @property
     def public(self) -> PublicElection:
-        """The seal, manifest and keys, which a voter's device needs to encrypt a ballot.
+        """The election's seal, manifest and public keys, which a voter's device needs to encrypt a ballot.
 
         Raises:
             StateError: The election is not sealed (ACT-1).
@@ -135,7 +135,7 @@ class BallotBox:
 
     @property
     def cosigned(self) -> CosignResult | None:
-        """The witnesses' answers at the last publication or closing; None if this object has done neither.
+        """The witnesses' answers when this object last asked them to cosign the log; None if it never has.
 
         Spec: WIT-7
         """
@@ -144,7 +144,7 @@ class BallotBox:
     # Voters
 
     def slot(self, voter: str, contest: str) -> Slot:
-        """Return the unit and weight of a voter's ballot, with the entry on the sealed roll that proves them.
+        """Return the counting unit and weight of a voter's ballot, with proof of their entry on the sealed roll.
 
         While the vote is open, this also marks the voter as connected, which lets them finish in the grace period.
 
@@ -228,7 +228,9 @@ class BallotBox:
         return attendance.contests_without_candidates(self._context, voter)
 
     def attendance_note(self, voter: str, contest: str) -> bytes:
-        """Return a note, signed by the register, stating that a voter has voted. It reveals nothing about the ballot.
+        """Return a note, signed by the voter register, stating that a voter has voted.
+
+        It reveals nothing about the ballot.
 
         Raises:
             UnknownContest: The election has no such contest (BOX-7).
@@ -240,13 +242,16 @@ class BallotBox:
         return attendance.sign_attendance_note(self._context, voter, contest)
 
     def attendance_proof(self, voter: str, contest: str) -> bytes:
-        """The former name of `attendance_note`; not to be confused with `prove_attendance`."""
+        """Return a signed note that a voter has voted; the former name of `attendance_note`.
+
+        Not to be confused with `prove_attendance`.
+        """
         return self.attendance_note(voter, contest)
 
     # Looking up ballots
 
     def check_reference(self, text: str | Reference) -> ReferenceVerdict:
-        """Check a ballot reference against the published log.
+        """Verify the signature of a voter's ballot reference, and look for its ballot in the published log.
 
         Args:
             text: As pasted, or a receipt's `reference`; untrusted.
@@ -262,7 +267,9 @@ class BallotBox:
         )
 
     def find(self, code: str) -> tuple[FoundBallot, ...]:
-        """Return every published ballot that has this short code. A code is only a label and proves nothing.
+        """Return every published ballot that has this short tracking code.
+
+        A code is only a label and proves nothing.
 
         Raises:
             ParameterError: Not a code (REF-5).
@@ -287,14 +294,16 @@ class BallotBox:
         return turnout_by_contest(self.public.manifest, self._context.register.marks())
 
     def turnout_by_hour(self) -> dict[str, dict[int, int]]:
-        """Return turnout by hour (its start, POSIX seconds); hours below the sealed minimum are left out.
+        """Return each contest's turnout by hour, omitting hours with too few voters to preserve secrecy.
+
+        An hour is given by its start in POSIX seconds. The minimum is fixed at sealing.
 
         Spec: BOX-11
         """
         return turnout_by_hour(self.public.manifest, self._context.register.marks())
 
     def publish(self, *, forced: bool = False) -> int:
-        """Publish the ballots that are due, and return how many were added to the log.
+        """Publish the ballots whose publication time has come, and return how many were added to the log.
 
         Args:
             forced: Publish everything now (mode TEST only).
@@ -307,7 +316,9 @@ class BallotBox:
         return publication.publish_due(self._context, forced=forced)
 
     def check_integrity(self, *, actor: str = "service", reason: str = "") -> IntegrityReport:
-        """Cross-check stores, log, record, software and witnesses. `actor` and `reason` are published.
+        """Cross-check register, ballot store, log, public record, software and witnesses, and report any alerts.
+
+        `actor` and `reason` are published.
 
         Raises:
             StateError: Not sealed (ACT-1).
@@ -318,7 +329,9 @@ class BallotBox:
         return check_integrity(self._context, actor=actor, reason=reason)
 
     def prove_attendance(self, voter: str, contest: str) -> AttendanceProof:
-        """Return a proof that the closing records a voter as having voted, or not. Give it only to that voter.
+        """Return a proof that the act that closed the vote records a voter as having voted, or not.
+
+        Give it only to that voter.
 
         Raises:
             UnknownContest: The election has no such contest (BOX-7).
@@ -353,7 +366,9 @@ class BallotBox:
         open_close.verify_empty(self._context)
 
     def open_vote(self, *, actor: str = "service", signed: bool = False) -> Opening:
-        """Open the vote, and return the act published as `open.json`. Safe to repeat after an interruption.
+        """Open the vote, and return the signed opening act, which is published as `open.json`.
+
+        Safe to repeat after an interruption.
 
         The register's key certifies that the box and the attendance list are empty. In mode REAL the bureau must sign
         too: the first call proposes the act, and a call made after a quorum has signed puts it into force.
@@ -371,7 +386,7 @@ class BallotBox:
         return open_close.open_vote(self._context, actor=actor, signed=signed)
 
     def propose_opening(self) -> Opening:
-        """Propose the opening for the bureau to sign, and return it with its signatures so far.
+        """Propose the act that opens the vote for the bureau to sign, and return it with its signatures so far.
 
         A pending proposal is kept if it is still valid. In mode REAL it states the sealed opening time, or the
         present if that has passed, and can be signed in advance. Raises `StateError` as `open_vote` does (ACT-1,
@@ -382,7 +397,9 @@ class BallotBox:
         return open_close.propose_opening(self._context)
 
     def close_vote(self, *, actor: str = "service", signed: bool = False) -> Closing:
-        """Close the vote, and return the act published as `close.json`. Safe to repeat after an interruption.
+        """Close the vote, and return the signed closing act, which is published as `close.json`.
+
+        Safe to repeat after an interruption.
 
         Checks that marks and ballots agree, publishes the remaining ballots, and commits to the attendance list. In
         mode REAL the bureau must sign, as for `open_vote`. No ballot is accepted once the act is proposed or written.
@@ -401,7 +418,9 @@ class BallotBox:
         return open_close.close_vote(self._context, actor=actor, signed=signed)
 
     def propose_closing(self) -> Closing:
-        """Stop accepting ballots, propose the closing for the bureau to sign, and return it with its signatures so far.
+        """Stop accepting ballots, and propose the act that closes the vote for the bureau to sign.
+
+        Returns the act with its signatures so far.
 
         A pending proposal is kept if it is still valid. Publishes, checks and raises as `close_vote` does, except
         that no signature is needed yet. Raises `StateError` if the vote is already closed (ACT-3).

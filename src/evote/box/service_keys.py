@@ -22,7 +22,9 @@ KEY_FILES: Final = {LOG_KEY: "", REFERENCE_KEY: "/reference", REGISTER_KEY: "/re
 
 
 def create_service_keys(private: Location, origin: str) -> ServiceKeys:
-    """Create the private folder and any missing keys; rename existing keys to match the origin.
+    """Create the private folder and any missing signing keys for the log, ballot references and the register.
+
+    Existing keys are renamed to match the election's origin.
 
     Spec: BOX-5
     """
@@ -38,7 +40,7 @@ def create_service_keys(private: Location, origin: str) -> ServiceKeys:
 
 
 def _rename_key(path: Location, signer: NoteSigner) -> None:
-    """Write a key under another name: the origin was edited before anything was signed."""
+    """Save a signing key under a new name, because the election's origin was edited before anything was signed."""
     fresh = path.with_name(path.name + ".new")
     remove_file(fresh)
     save_key(fresh, signer)
@@ -47,7 +49,7 @@ def _rename_key(path: Location, signer: NoteSigner) -> None:
 
 
 def load_service_keys(private: Location, origin: str) -> ServiceKeys:
-    """Read the signing keys of the log, the references and the register.
+    """Read the service's secret keys for signing the log, ballot references and the voter register's statements.
 
     Spec: BOX-5
     """
@@ -55,7 +57,7 @@ def load_service_keys(private: Location, origin: str) -> ServiceKeys:
 
 
 def load_service_key(private: Location, file: str, origin: str) -> NoteSigner:
-    """Read just one of `KEY_FILES`, so that a lost key stops only the work that needs it.
+    """Read just one of the service's signing keys (`KEY_FILES`), so that a lost key stops only the work that needs it.
 
     Raises:
         EncodingError: The file is not a key (BRD-5).

@@ -37,7 +37,9 @@ from evote.storage.location import Location
 
 
 class BallotScan:
-    """An incremental count of the box's ballots. The caller holds the sequencer lock, so none is published meanwhile.
+    """An incremental count of the stored ballots, by counting unit and weight.
+
+    The caller holds the sequencer lock, so none is published meanwhile.
 
     Attributes:
         published: Digests of the published ballots.
@@ -53,15 +55,15 @@ class BallotScan:
 
     @property
     def stored_twice(self) -> int:
-        """How many ballots are stored both sealed and published."""
+        """How many ballots are stored twice, as unpublished and as published, after an interrupted publication."""
         return len(self.published & self.sealed)
 
     def of_unit(self, unit: str) -> Counter[int]:
-        """Return how many ballots of each weight a unit has."""
+        """Return how many ballots of each weight a counting unit has."""
         return self._found[unit]
 
     def read_published(self) -> int:
-        """Read the published ballots; return how many were altered, which are not counted."""
+        """Add the published ballots to the count; return how many were altered, which are not counted."""
         altered = 0
         for digest, body in self._ballots.store.bodies():
             if hashlib.sha256(body).digest() == digest:
@@ -72,7 +74,10 @@ class BallotScan:
         return altered
 
     def read_sealed(self) -> None:
-        """Read the sealed ballots cast since the last call; raise `StateError` if one was altered (BOX-4)."""
+        """Add the unpublished ballots cast since the last call to the count.
+
+        Raises `StateError` if one was altered (BOX-4).
+        """
         for name, ballot in self._ballots.sealed(self._names):
             self._names.add(name)
             self.sealed.add(ballot.digest)
@@ -80,7 +85,7 @@ class BallotScan:
                 self._count(ballot.body)
 
     def _count(self, body: bytes) -> None:
-        """Add a ballot to the count of its unit and weight."""
+        """Add a ballot to the count for its counting unit and weight."""
         ballot = json.loads(body)  # it was verified when it was cast, and is unaltered
         self._found[ballot["unit"]][ballot["weight"]] += 1
 
@@ -92,7 +97,10 @@ def logged_ballots(log: LogWriter, start: int = 0) -> Iterator[bytes]:
 
 @dataclass(frozen=True, slots=True)
 class StoreCounts:
-    """Simultaneous counts of attendance marks and ballots (sealed and published), with the high-water mark."""
+    """Simultaneous counts of voters marked as having voted and of stored ballots, with the most ballots ever seen.
+
+    The ballots are the unpublished (sealed) and the published ones.
+    """
 
     marks: int
     ballots: int
@@ -100,13 +108,16 @@ class StoreCounts:
 
 
 def count_stores(context: BoxContext) -> StoreCounts:
-    """Count the register's marks and the box's ballots; the caller holds the exclusive lock."""
+    """Count the voters marked as having voted and the stored ballots; the caller holds the exclusive lock."""
     high_water = context.high_water.read()
     return StoreCounts(context.register.confirmed(), context.ballots.store.count(), high_water)
 
 
 def count_during_casts(context: BoxContext) -> StoreCounts:
-    """Count both stores as of one moment. Casts continue with a database server, but wait with SQLite."""
+    """Count the attendance marks and the stored ballots as of one moment, while the vote goes on.
+
+    Casts continue with a database server, but wait with SQLite.
+    """
     register, box = context.register, context.ballots.store
     with ExitStack() as held:
         with context.exclusive_lock():
@@ -118,7 +129,9 @@ def count_during_casts(context: BoxContext) -> StoreCounts:
 
 
 def verify_at_start(context: BoxContext) -> None:
-    """Recover from a crash and compare the stores before accepting ballots; raise `StateError` on a loss.
+    """Recover from a crash, then compare voter register, ballot box and log; raise `StateError` if ballots were lost.
+
+    This runs before any ballot is accepted.
 
     This does not wait for a running publication or integrity check, which can take minutes while no other process
     serves voters. They compare log and box themselves, so it then checks only for missing ballots.
@@ -137,7 +150,9 @@ def verify_at_start(context: BoxContext) -> None:
 
 
 def _counts_match_high_water(context: BoxContext) -> bool:
-    """Tell whether SQLite stores hold the expected numbers, allowing for ballots cast during the count.
+    """Tell whether SQLite's counts of attendance marks and ballots match the separate counter of stored ballots.
+
+    Ballots cast during the count are allowed for.
 
     An exact count would block those casts. A database server can count exactly without blocking.
     """
@@ -150,7 +165,9 @@ def _counts_match_high_water(context: BoxContext) -> bool:
 
 
 def verify_stores(context: BoxContext, *, during_casts: bool = False) -> None:
-    """Raise `StateError` unless log, register and box agree: a restored backup would let people vote twice.
+    """Raise `StateError` unless the public log, the voter register and the ballot box agree.
+
+    A restored backup would let people vote twice.
 
     The caller holds the sequencer lock, and the exclusive lock too unless `during_casts` is set. Ballots are read only
     if the log is ahead of the box, as after an interrupted publication. After closing, this only erases any slot key.
@@ -190,7 +207,10 @@ def verify_logged_ballots_stored(context: BoxContext, stored: AbstractSet[bytes]
 
 
 def _compare_newest(ballots: SealedBallots, log: LogWriter) -> tuple[int, int]:
-    """Count the ballots logged since the box's last checkpoint that are (missing, both sealed and published)."""
+    """Count the newly logged ballots that the box lacks, and those that it holds as both unpublished and published.
+
+    Newly logged means since the last log checkpoint that the box recorded.
+    """
     digests = set(logged_ballots(log, ballots.store.state().log_size))
     if not digests:
         return 0, 0
@@ -203,13 +223,15 @@ def _lost_ballots_error(ballots: int) -> StateError:
 
 
 def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
-    """Tell whether a manifest equals a draft in every field but the counting plan and the format."""
+    """Tell whether a sealed manifest equals a draft manifest in every field but the counting plan and the format."""
     names = set(Draft.model_fields) - {"type", "version", "counting"}
     return all(getattr(draft, name) == getattr(manifest, name) for name in names)
 
 
 def verify_unchanged_since_sealing(directory: Location, sealed: PublicElection) -> None:
-    """Raise `StateError` if draft, key or software changed after sealing, to avoid opening the wrong election.
+    """Raise `StateError` if the draft manifest, the election key or the software changed after sealing.
+
+    This avoids opening the wrong election.
 
     Spec: ACT-2
     """

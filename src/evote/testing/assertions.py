@@ -25,7 +25,7 @@ def require_equal(found: object, expected: object, message: str) -> None:
 
 
 def require_refusal(action: Callable[[], object], error: type[EvoteError], check: str) -> None:
-    """Raise `AssertionError` unless an action raises this error class with this rule as its `check`."""
+    """Raise `AssertionError` unless an action raises this error class, with this specification rule as its `check`."""
     try:
         action()
     except error as refusal:

@@ -57,13 +57,15 @@ def _open_with(box: BoxStore, *names: str) -> None:
 
 
 class BoxStoreSuite:
-    """Tests for a `BoxStore`. Subclass it and provide a `box` fixture that returns an empty store.
+    """Conformance tests for an implementation of the ballot store, `BoxStore`.
+
+    Subclass it and provide a `box` fixture that returns an empty store.
 
     Spec: BOX-4
     """
 
     def test_new_box_is_empty(self, box: BoxStore) -> None:
-        """A new box has the default state and no ballots."""
+        """A new ballot store has the default state and no ballots."""
         require_equal(box.state(), BoxState(), "A new box must have the default state.")
         require_equal(
             (box.count(), list(box.digests()), list(box.sealed_heads())),
@@ -74,7 +76,7 @@ class BoxStoreSuite:
         require(box.published(_digest("x")) is None, "published must return None for an unknown digest.")
 
     def test_state_is_replaced_by_compare_and_set(self, box: BoxStore) -> None:
-        """A caller with an outdated state changes nothing."""
+        """Replacing the ballot store's state has no effect if the caller's copy of it is outdated."""
         require(box.set_state(BoxState(), _STATE), "set_state must replace the default state.")
         require_equal(box.state(), _STATE, "state must return the state that was set.")
         newer = replace(_STATE, log_size=5, log_root=b"s" * 32)
@@ -86,7 +88,7 @@ class BoxStoreSuite:
         require_equal(sum(run_concurrently(tries)), 1, "Exactly one concurrent set_state must succeed.")
 
     def test_duplicate_ballot_is_rejected(self, box: BoxStore) -> None:
-        """`put` rejects a ballot whose key or ciphertext digest (`square`) is already stored."""
+        """`put` rejects a ballot whose storage key or ciphertext digest (`square`) is already stored."""
         box.set_state(BoxState(), _STATE)
         require_equal(_put(box, "a"), "stored", "put must store a new ballot.")
         require_equal(_put(box, "a"), "copy", "put must reject the same ballot as a copy.")
@@ -103,7 +105,7 @@ class BoxStoreSuite:
         require_equal(box.count(), 1, "count must not include rejected ballots.")
 
     def test_ballot_under_stale_slot_key_is_rejected(self, box: BoxStore) -> None:
-        """Only the slot key named in the box's state is accepted."""
+        """A ballot is stored only if it is encrypted under the slot key that the store's state names."""
         require_equal(_put(box, "a"), "stale", "put must reject ballots until a slot key is set.")
         box.set_state(BoxState(), _STATE)
         require_equal(_put(box, "a", b"old key."), "stale", "put must reject another slot key as stale.")
@@ -116,7 +118,7 @@ class BoxStoreSuite:
         require_equal(sorted(results), ["copy"] * 7 + ["stored"], "Exactly one concurrent put must succeed.")
 
     def test_published_ballots_are_stored_and_their_duplicates_rejected(self, box: BoxStore) -> None:
-        """Adding is idempotent, and the sealed copies stay until `turn`."""
+        """Adding published ballots is idempotent, and their sealed (pre-publication) copies stay until `turn`."""
         _open_with(box, "a", "b", "c")
         two = sorted((_published("a"), _published("b")), key=lambda ballot: ballot.digest)
         for _ in range(2):
@@ -145,7 +147,7 @@ class BoxStoreSuite:
         require_equal(box.count(), 3, "count must include each ballot exactly once.")
 
     def test_turn_replaces_state_and_sealed_ballots_atomically(self, box: BoxStore) -> None:
-        """The state and the sealed ballots change atomically."""
+        """`turn` replaces the ballot store's state and its unpublished ballots atomically."""
         _open_with(box, "a", "b")
         newer = replace(_STATE, slot_key=b"next key", published_until=20)
         require(not box.turn(BoxState(), newer, []), "turn must reject an outdated state.")
@@ -158,7 +160,7 @@ class BoxStoreSuite:
         )
 
     def test_forget_removes_only_named_ballots(self, box: BoxStore) -> None:
-        """The optional `forget` removes the named sealed ballots, and ignores unknown keys."""
+        """The optional `forget` removes the named unpublished ballots, and ignores unknown keys."""
         if not isinstance(box, ForgettingBox):
             return
         _open_with(box, "a", "b", "c")
@@ -188,7 +190,7 @@ class BoxStoreSuite:
         require_equal(box.count(), _MANY + 20, "count must include sealed and published ballots.")
 
     def test_rebuild_erases_only_slots(self, box: BoxStore) -> None:
-        """`rebuild` erases the publication slots, and keeps the ballots and the state."""
+        """`rebuild` erases the ballots' publication times, and keeps the ballots and the store's state."""
         box.set_state(BoxState(), _STATE)
         box.add([_published("a", 7)])
         box.rebuild()

@@ -37,18 +37,20 @@ _ROLL: Final = (
 
 
 def _contents(voters: list[RegisteredVoter]) -> list[tuple[str, list[Slot]]]:
-    """Return each voter's name and slots; a store may list the slots in any order."""
+    """Return each voter's name and slots (contest, section, counting unit, weight), ignoring the slots' order."""
     return [(voter.name, sorted(voter.slots, key=lambda slot: slot.contest)) for voter in voters]
 
 
 class RegisterStoreSuite:
-    """Tests for a `RegisterStore`. Subclass it and provide a `register` fixture that returns an empty store.
+    """Conformance tests for an implementation of the voter register, `RegisterStore`.
+
+    Subclass it and provide a `register` fixture that returns an empty store.
 
     Spec: BOX-3
     """
 
     def test_new_register_is_empty(self, register: RegisterStore) -> None:
-        """A new register has no salt, voters or marks."""
+        """A new voter register has no roll salt, voters or attendance marks."""
         require_equal(register.roll_salt(), b"", "A new register must have no salt.")
         require_equal(list(register.voters()), [], "A new register must have no voters.")
         require_equal(register.rights("ada"), {}, "A new register must have no entitlements.")
@@ -56,7 +58,7 @@ class RegisterStoreSuite:
         require_equal(register.marks(), [], "A new register must have no marks.")
 
     def test_roll_is_returned_in_code_point_order(self, register: RegisterStore) -> None:
-        """Names, sections, units and weights are preserved."""
+        """Voters are returned in the order of their ids, with their names, sections, counting units and weights."""
         register.import_roll(_ROLL, _SALT)
         require_equal(register.roll_salt(), _SALT, "roll_salt must return the imported salt.")
         expected = sorted(_ROLL, key=lambda voter: voter.id)
@@ -114,7 +116,7 @@ class RegisterStoreSuite:
         require_equal(register.connected(), 1, "connected must count each entitlement once.")
 
     def test_confirmed_mark_is_final(self, register: RegisterStore) -> None:
-        """Only the matching ticket confirms; a mark without a ticket cannot be released."""
+        """Only its own ticket confirms a cast; after that, the voter's attendance mark cannot be undone."""
         register.import_roll(_ROLL, _SALT)
         require(
             register.reserve("Bea", "council", _TICKET, 2 * _MINUTE),
@@ -147,7 +149,7 @@ class RegisterStoreSuite:
         require_equal(register.in_flight(), [], "confirm must erase the ticket.")
 
     def test_released_voter_stays_connected(self, register: RegisterStore) -> None:
-        """After `release`, the voter has no mark and can still vote."""
+        """After `release` undoes a cast, the voter is not marked as having voted and can still vote."""
         register.import_roll(_ROLL, _SALT)
         register.reserve("ada", "board", _TICKET, _MINUTE)
         register.release("ada", "board", _TICKET)
@@ -163,7 +165,7 @@ class RegisterStoreSuite:
         )
 
     def test_reserve_matches_ids_exactly(self, register: RegisterStore) -> None:
-        """Ids are matched exactly, whatever they contain."""
+        """`reserve` matches voter ids exactly, whatever characters they contain."""
         register.import_roll(_ROLL, _SALT)
         hostile = _ROLL[3].id
         require(
@@ -180,14 +182,14 @@ class RegisterStoreSuite:
         )
 
     def test_only_one_concurrent_reservation_succeeds(self, register: RegisterStore) -> None:
-        """Of eight threads that reserve the same voter's mark, exactly one succeeds."""
+        """Of eight threads that try to mark the same voter as having voted, exactly one succeeds."""
         register.import_roll(_ROLL, _SALT)
         tries = [partial(register.reserve, "ada", "council", bytes([i]) * 32, _MINUTE) for i in range(8)]
         require_equal(sum(run_concurrently(tries)), 1, "Exactly one concurrent reserve must succeed.")
         require_equal(len(register.in_flight()), 1, "Exactly one ticket must be stored.")
 
     def test_marks_are_counted_by_contest_unit_and_hour(self, register: RegisterStore) -> None:
-        """Weights are summed, and marks in flight are included."""
+        """Attendance marks are counted with their summed weights, including those of unfinished casts."""
         register.import_roll(_ROLL, _SALT)
         for voter, minute in (("ada", _MINUTE), ("Bea", _HOUR - _MINUTE), ("zoé", _HOUR)):
             register.reserve(voter, "council", _TICKET, minute)
@@ -214,7 +216,7 @@ class RegisterStoreSuite:
         )
 
     def test_rebuild_keeps_roll_and_marks(self, register: RegisterStore) -> None:
-        """After `rebuild` the roll is unchanged, and marks still prevent a second vote."""
+        """After `rebuild` the roll is unchanged, and attendance marks still prevent a second vote."""
         register.import_roll(_ROLL, _SALT)
         register.reserve("ada", "council", _TICKET, _MINUTE)
         register.confirm("ada", "council", _TICKET)

@@ -41,7 +41,9 @@ def _is_lock_free(storage: Storage, name: str, *, shared: bool = False, waiting:
 
 
 class StorageSuite:
-    """Tests for a `Storage`. Subclass it and provide a `storage` fixture that returns an empty storage.
+    """Conformance tests for an implementation of `Storage`, which holds an election's files.
+
+    Subclass it and provide a `storage` fixture that returns an empty storage.
 
     One process cannot test durability after a power cut, the secrecy that `mode` asks for, the erasure of old
     versions, or the release of a dead process's locks. Test those yourself.
@@ -50,7 +52,7 @@ class StorageSuite:
     """
 
     def test_written_file_is_read_and_listed(self, storage: Storage) -> None:
-        """Writing creates the parent folders, and names differ by any character."""
+        """A written file can be read and listed, its parent folders are created, and similar names stay distinct."""
         storage.write("a/b/é 1", bytes(range(256)) * 400)
         storage.write("a/bc", b"", mode=0o600)
         with storage.read("a/b/é 1") as file:
@@ -64,7 +66,7 @@ class StorageSuite:
         require_equal(listings, expected, "list must yield the direct entries only.")
 
     def test_missing_name_or_wrong_kind_raises_its_errno(self, storage: Storage) -> None:
-        """The errno is how a missing file is told from a failure of the storage."""
+        """A missing file, or a file and folder mixed up, raises an errno that tells it from a storage failure."""
         storage.write("folder/file", b"kept")
         list_, write = (lambda name: list(storage.list(name))), partial(storage.write, data=b"")
         move = partial(storage.move, target="new")
@@ -95,7 +97,7 @@ class StorageSuite:
         require_equal(list(storage.list("")), [("file", "file")], "A write must leave nothing else behind.")
 
     def test_move_renames_folder_and_replaces_file(self, storage: Storage) -> None:
-        """A folder moves with its contents, and only with them."""
+        """Moving a folder moves its contents and nothing else; moving a file replaces the target."""
         for name in ("old/deep/file", "older"):
             storage.write(name, name.encode())
         storage.move("old", "new")
@@ -107,7 +109,7 @@ class StorageSuite:
         require_equal(list(storage.list("")), [("new", "folder")], "The old names must be gone.")
 
     def test_folder_exists_until_it_is_removed(self, storage: Storage) -> None:
-        """An empty folder exists, and a full one is removed only on request."""
+        """A folder exists even while empty, and one with contents is removed only on request."""
         storage.make_folder("a/empty", mode=0o700)
         for name in ("a/full/x", "a/full/deep/y", "a/fuller"):
             storage.write(name, b"x")
@@ -119,7 +121,7 @@ class StorageSuite:
         require_equal(list(storage.list("a")), [], "A folder must remain when its last entry is removed.")
 
     def test_overwrite_creates_or_replaces_locked_file(self, storage: Storage) -> None:
-        """The ballot counter is a file that is also its own lock."""
+        """`overwrite` works on a file that is locked, as the ballot counter needs: its file is also its lock."""
         storage.make_folder("private")
         for data, sync in ((b"1", False), (b"22", True), (b"33", False)):
             with storage.lock("private/counter") as acquire:
@@ -143,7 +145,7 @@ class StorageSuite:
         require(_is_lock_free(storage, "lock"), "A lock must be released when its block ends.")
 
     def test_lock_waits_for_holder_in_another_thread(self, storage: Storage) -> None:
-        """A waiting caller acquires the lock after its release, and not before."""
+        """A caller waiting for a lock acquires it after its release, and not before."""
         storage.make_folder("")
         with ThreadPoolExecutor(1) as pool, storage.lock("lock") as acquire:
             acquire(shared=True)

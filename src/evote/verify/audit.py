@@ -74,7 +74,7 @@ def audit_record(
     progress: Progress = no_progress,
     means: VerifyOptions | None = None,
 ) -> Report:
-    """Verify a record and report every finding; never raises on bad evidence.
+    """Verify an election's public record, and return a report of every failed check; never raises on bad evidence.
 
     Args:
         path: The record; untrusted. A path, a storage, a `StoragePath`, or a mapping of relative names to bytes.
@@ -108,7 +108,9 @@ def audit_record(
 def verify_record(
     path: RecordSource, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = no_progress
 ) -> None:
-    """Verify a record, raising an error if it is invalid. The arguments are those of `audit_record`.
+    """Verify an election's public record, raising an error if it is invalid.
+
+    The arguments are those of `audit_record`.
 
     Raises:
         VerificationError: The first finding.
@@ -121,7 +123,9 @@ def verify_record(
 def verify_closing(
     path: RecordSource, *, progress: Progress = no_progress, means: VerifyOptions | None = None
 ) -> VerifiedClosing:
-    """Verify a record up to its closing and recompute the sums that the sealed plan opens.
+    """Verify a public record up to the close of the vote, and recompute the encrypted sums that are to be decrypted.
+
+    The sealed counting plan says which sums these are.
 
     Args:
         path: The record, as in `audit_record`; untrusted.
@@ -148,7 +152,9 @@ def verify_closing(
 def run_audit(
     path: RecordSource, until: Stage, options: VerifyOptions, progress: Progress
 ) -> tuple[Report, AuditState | None]:
-    """Verify an untrusted record; return the report and the audit state, or None if it stopped before the log.
+    """Verify an untrusted public record; return the report and the intermediate results.
+
+    The latter are None if the verification stopped before the log.
 
     Spec: ANS-1, ANS-7
     """
@@ -178,7 +184,7 @@ def run_audit(
 def _run_steps(
     report: Report, folder: RecordFolder, options: VerifyOptions, progress: Progress
 ) -> AuditState | None:
-    """Run the verification's steps in order, adding their findings to the report."""
+    """Run the steps that verify an election's public record in order, adding their findings to the report."""
     with report.step("Seal, manifest and keys belong together", "ACT-1 ENC") as step:
         with step.finding(paths.SEAL, "ACT-1"):
             election = folder.election()
@@ -208,7 +214,7 @@ def _run_steps(
 
 
 def _cached_certificate(state: AuditState) -> Certificate | None:
-    """Return the cache's certificate for the longest verified prefix of the log, if the options trust the cache."""
+    """Return the cached result for the longest verified prefix of the log; None without one or if not trusted."""
     options = state.options
     if options.trusting and options.certificates is not None:
         with suppress(EvoteError, OSError):  # fall back to verifying everything
@@ -217,14 +223,14 @@ def _cached_certificate(state: AuditState) -> Certificate | None:
 
 
 def _audit_manifest(report: Report, election: PublicElection) -> bool:
-    """Verify the manifest, and return whether it is valid."""
+    """Verify the election's manifest against the specification's rules, and return whether it is valid."""
     with report.step("The manifest follows the rules", "MAN") as step, step.finding(paths.MANIFEST):
         verify_manifest(election.manifest)
     return not step.failures
 
 
 def _audit_keys(report: Report, state: AuditState) -> bool:
-    """Verify the public key, its generation and the drill; return False if the key itself is invalid."""
+    """Verify the election's public key, its generation and its test decryption; return False if the key is invalid."""
     election = state.election
     with report.step("The key is sound and follows the policy", "KEY MOD") as step, step.finding(paths.KEYS):
         if state.certificate is None:  # a certificate covers the keys through the election id
@@ -281,7 +287,7 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
 
 
 def _audit_consistency(report: Report, reader: LogReader, earlier: Checkpoint) -> None:
-    """Check that the log just verified extends an older copy's checkpoint."""
+    """Check that the log just verified extends the checkpoint of an older copy of the record."""
     with report.step("The log has only grown since the older copy", "BRD-15") as step:
         step.count = reader.checkpoint.size - 1
         with step.finding("checkpoint"):
@@ -289,7 +295,7 @@ def _audit_consistency(report: Report, reader: LogReader, earlier: Checkpoint) -
 
 
 def _audit_acts(report: Report, state: AuditState) -> None:
-    """Verify the amendments, the opening and the closing, and the bureau's signatures."""
+    """Verify the signed acts that amend, open and close the vote, including the bureau's signatures."""
     kinds = state.kinds()
     with report.step("The acts are signed and agree with the ballots", "ACT AMD") as step:
         state.election = audit_amendments(state.amended, state.entries, step)
@@ -332,7 +338,7 @@ def _audit_files(report: Report, state: AuditState) -> None:
 
 
 def audit_count(report: Report, state: AuditState) -> None:
-    """Verify the published sums, decryption shares, results, seats and minutes; does nothing before the closing.
+    """Verify the published encrypted sums, decryption shares, results, seats and minutes, if the vote is closed.
 
     Spec: SUM, SHR, RES, SEA, MIN-1
     """
@@ -354,7 +360,7 @@ def audit_count(report: Report, state: AuditState) -> None:
 
 
 def _audit_end(report: Report, state: AuditState) -> None:
-    """Verify the adopted minutes, the statements of share destruction and the final list of files."""
+    """Verify the adopted minutes, the trustees' statements of key share destruction and the final list of files."""
     folder, election, closing = state.folder, state.election, state.closing
     if closing is None:
         return
@@ -371,7 +377,7 @@ def _audit_end(report: Report, state: AuditState) -> None:
 
 
 def _audit_stage(report: Report) -> None:
-    """Report a finding if the record has not reached the requested stage."""
+    """Report a failure if the election's record has not reached the requested stage, such as "closed"."""
     if STAGES.index(report.stage) < STAGES.index(report.until) and not report.failures:
         with (
             report.step("The record has reached the requested stage", "END-1") as step,

@@ -17,7 +17,9 @@ from evote.verify.report import Report, Step
 
 
 def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) -> None:
-    """Check an untrusted `circle.json`, or its absence, against the seal and the verified key.
+    """Check the untrusted record of distributed key generation (`circle.json`), or its absence, against the seal.
+
+    It is also checked against the election key, which must be verified.
 
     Raises:
         VerificationError: The seal binds another file, or binds one to a dealer's key (ACT-1); the file is missing or
@@ -36,7 +38,9 @@ def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) 
 
 
 def audit_circle(report: Report, state: AuditState, step: Step) -> None:
-    """Check a record's `circle.json`, if its key was generated without a dealer, and note who took part.
+    """Check the record of distributed key generation (`circle.json`), and note in the report who took part.
+
+    It is read only if the key was generated without a dealer.
 
     The file is only the participants' statement: nobody can prove that there was no dealer.
     """

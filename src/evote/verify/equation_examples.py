@@ -32,7 +32,9 @@ NamedValue = tuple[str, object]
 
 
 def equation_values(rule: str, report: Report, state: AuditState) -> Iterator[NamedValue]:
-    """Yield the labelled values that a rule such as `SEL-4` compares; raise EvoteError if they are unreadable.
+    """Yield the labelled values that a specification rule such as `SEL-4` compares in a record, as a worked example.
+
+    Raises EvoteError if they are unreadable.
 
     Spec: REC-6
     """
@@ -67,7 +69,7 @@ def _attendance_values(state: AuditState, _subject: str) -> Iterator[NamedValue]
 def _example_ballot(
     state: AuditState, subject: str
 ) -> Iterator[tuple[SelectionStatement, SelectionProof, NamedValue]]:
-    """Yield the statement, proof and label of the ballot named by `subject`, or else of the first ballot."""
+    """Yield the proof statement, proof and label of the ballot named by `subject`, or else of the first ballot."""
     items = (logged for logged in state.folder.log(state.election).items() if logged.ballot)
     item = next((logged for logged in items if subject in ("", f"ballot {logged.index}")), None)
     if item is not None:

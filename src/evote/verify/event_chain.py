@@ -22,7 +22,7 @@ from evote.verify.report import Report
 
 
 def audit_events(report: Report, state: AuditState) -> None:
-    """Check the journal's hash chain against an intact log, and that no withdrawn act came into force.
+    """Check the journal of operations' hash chain against an intact log, and that no withdrawn act came into force.
 
     Also set `state.withdrawn` and note any alerts in the report.
 
@@ -49,7 +49,7 @@ def audit_events(report: Report, state: AuditState) -> None:
 
 
 def _withdrawable_acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
-    """Yield the kind, proposal name and act for each logged act that could have been withdrawn."""
+    """Yield the kind, proposal name and document of each signed act that opened, amended or closed the vote."""
     if state.opening is not None:
         yield Kind.OPEN, OPEN, state.opening
     for act in state.amended.amendments:
@@ -59,7 +59,9 @@ def _withdrawable_acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct
 
 
 def verify_not_withdrawn(name: str, act: SignedAct, withdrawn: Container[str]) -> None:
-    """Raise VerificationError if an untrusted act appears in `withdrawn`, the details of earlier withdrawal events.
+    """Raise VerificationError if an untrusted signed act was withdrawn while it was still a proposal.
+
+    `withdrawn` holds the details of the earlier withdrawal events.
 
     Spec: ACT-11
     """

@@ -39,7 +39,7 @@ _UNEXPECTED_FILE_CHECKS: Final = ("REC-1", "BRD-14")
 
 
 def file_digest(folder: RecordFolder, name: str) -> bytes:
-    """Return the SHA-256 of a file of the record; raises as `RecordFolder.bytes_of`."""
+    """Return the SHA-256 of a file of the public record; an unreadable file raises as in `RecordFolder.bytes_of`."""
     return hashlib.sha256(folder.bytes_of(name)).digest()
 
 
@@ -92,7 +92,9 @@ def _possible_files(election: PublicElection) -> Iterator[str]:
 def verify_entries(
     folder: RecordFolder, entries: Sequence[tuple[Kind, bytes]], step: Step, *, whole: bool
 ) -> None:
-    """Check that non-ballot entries and files match one to one; `whole` includes the tally and the end.
+    """Check that the log's non-ballot entries and the record's files match one to one.
+
+    The files of the tally and `end.json` are included only if `whole` is set.
 
     Spec: REC-3
     """
@@ -138,7 +140,7 @@ def verify_attachments(folder: RecordFolder, election: PublicElection, step: Ste
 
 
 def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) -> None:
-    """Raise CouldNotCheck if a record failed because it changed or the office is still publishing it.
+    """Raise CouldNotCheck if a record failed verification because it changed meanwhile or is still being published.
 
     `head` is its checkpoint from before the verification.
     """
@@ -154,7 +156,7 @@ def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) 
 
 
 def _is_from_unfinished_publication(folder: RecordFolder, finding: Finding) -> bool:
-    """Tell whether a finding concerns a file that the office has written but not yet covered by a checkpoint."""
+    """Tell whether a failed check concerns a file that the office wrote but no log checkpoint covers yet."""
     private, name = folder.office_private, finding.subject
     if finding.check not in ("BRD-14", "REC-3") or private is None or not folder.has(name):
         return False
@@ -165,7 +167,10 @@ def _is_from_unfinished_publication(folder: RecordFolder, finding: Finding) -> b
 
 
 def report_empty_files(folder: RecordFolder, report: Report) -> None:
-    """Reword findings on empty files as copying faults, and drop later failed steps, which would blame the bureau."""
+    """Reword a verification report's findings on empty files as copying faults, and drop the later failed steps.
+
+    Those steps would blame the bureau.
+    """
     message = Phrase("The file is empty, as can happen on a stick or in a cloud folder; get a complete copy.")
     for step in report.steps:
         for index, finding in enumerate(step.failures):

@@ -58,7 +58,10 @@ def audit_since(
 
 
 def _older_checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
-    """Return the older copy's checkpoint; a fault in that copy raises CouldNotCheck and never blames the newer one."""
+    """Return the log checkpoint of an older copy of the record; raise CouldNotCheck if that copy is faulty.
+
+    Its faults are never blamed on the newer copy.
+    """
     head = None
     with suppress(*REFUSALS):  # the audit reports it
         head = newer.log(newer.election()).checkpoint

@@ -37,13 +37,15 @@ T = TypeVar("T")
 
 
 def workers_for(folder: Location, workers: int | None) -> int | None:
-    """Return how many workers can verify an election: other processes reach only a folder on a disk."""
+    """Return how many worker processes can verify an election: just one unless its files are in a folder on a disk."""
     return workers if isinstance(folder, Path) else 1
 
 
 @contextmanager
 def local_engine(workers: int | None) -> Iterator[Engine]:
-    """Yield an engine with this many worker processes (None: one per free core), and limit threads likewise.
+    """Yield a ballot verification engine with this many worker processes (None: one per free core).
+
+    Threads are limited likewise.
 
     One worker means this process: none is started.
     """
@@ -142,7 +144,7 @@ class RespawningPool(Executor):
                 outer.set_exception(error)
 
     def kill(self, older: float = 0.0) -> None:
-        """Kill all workers, unless the pool is less than `older` seconds old; their calls are retried."""
+        """Kill all worker processes, unless the pool is less than `older` seconds old; their calls are retried."""
         with self._lock:
             if time.monotonic() - self._pool_started_at < older:
                 return

@@ -93,11 +93,11 @@ class LogAudit:
 
     @property
     def closing_size(self) -> int:
-        """The size of the log right after its closing entry; 0 if the vote is not closed."""
+        """The size of the log right after the entry that closes the vote; 0 if the vote is not closed."""
         return next((file.index + 1 for file in self.files if file.kind == Kind.CLOSE), 0)
 
     def add_notes(self, report: Report) -> None:
-        """Add notes to the report on cached work, conflicts with earlier runs, and parts that workers failed on."""
+        """Note in the report any reuse of cached verification, conflict with an earlier run, or failure of workers."""
         if self.certificate is not None:
             report.note(
                 "Keys, drill and the first {size} entries were verified before: your own certificate, root {root}.",
@@ -132,7 +132,7 @@ class LogAudit:
             )
 
     def _resume_from(self, certificate: Certificate) -> None:
-        """Start from the tallies and entries of a log prefix that an earlier run verified."""
+        """Resume verifying the log from the encrypted tallies and entries of a prefix that an earlier run verified."""
         for unit, tally in tallies_of(certificate.sums).items():
             self.tallies[unit].add(tally, self.election.key.square)
         self.files += certificate.entries
@@ -167,7 +167,7 @@ class LogAudit:
             self._submit(queue, batch, log_step)
 
     def _submit(self, queue: PartQueue, batch: list[Bundle], log_step: Step) -> None:
-        """Submit consecutive bundles as one part, and merge the results that are ready."""
+        """Submit consecutive files of log entries for verification as one job, and merge the results that are ready."""
         root = batch[-1].root
         bundles = tuple(
             BundlePart(bundle.number, bundle.width, bundle.first, bundle.digests) for bundle in batch
@@ -180,7 +180,7 @@ class LogAudit:
             self._merge_result(*done, log_step)
 
     def _merge_result(self, part: LogPart, root: bytes, result: PartResult, log_step: Step) -> None:
-        """Add a verified part's tallies, ballot digests and findings to the totals, and cache the part if valid."""
+        """Add the tallies, ballot digests and findings of a verified log range to the totals; cache them if valid."""
         self._parts.append(part_name(part.first, part.end, root))
         if result.error:
             check, subject, sentence = result.error
@@ -201,7 +201,7 @@ class LogAudit:
         self.progress("ballots", part.end, self.reader.checkpoint.size)
 
     def _update_cache(self, *, clean: bool) -> None:
-        """Save a certificate for a log without findings; otherwise discard the saved parts."""
+        """Cache the result if the log verified without findings; otherwise discard the saved partial results."""
         if self.journal is None:
             return
         if not clean:
@@ -224,7 +224,7 @@ class LogAudit:
 
 
 class DuplicateFinder:
-    """Collects the ciphertext digests of a log's ballots to find duplicates; many are spilled to a temporary file.
+    """Collects the ciphertext digests of a log's ballots to find duplicates, in a temporary file if there are many.
 
     Args:
         earlier: Yields the digests of ballots that an earlier run verified.
@@ -243,7 +243,7 @@ class DuplicateFinder:
         self._file.close()
 
     def add(self, squares: bytes) -> None:
-        """Add the indexed ciphertext digests of one part of the log."""
+        """Add the log indices and ciphertext digests of the ballots in one range of the log."""
         self._file.write(squares)
         self._lengths.append(len(squares))
 

@@ -18,7 +18,7 @@ SAME_ORDER: Final = "Même ordre que / same order as: "
 
 
 def is_copied_drawing(drawing: Drawing) -> bool:
-    """Tell whether a drawing of lots claims to reuse the list order that was drawn for another contest."""
+    """Tell whether a drawing of lots claims to reuse the order of candidate lists drawn for another contest."""
     by_hand = (drawing.method, drawing.subject.purpose) == ("by-hand", "lists")
     return by_hand and drawing.remark.startswith(SAME_ORDER)
 
@@ -33,7 +33,7 @@ def drawing_title(election: Election, subject: DrawingSubject) -> str:
 
 
 def list_names(election: Election, subject: DrawingSubject) -> dict[str, str]:
-    """Return the names of the lists or options that a drawing of lots concerns, by id."""
+    """Map the id of each candidate list or option that a drawing of lots concerns to its name."""
     return {option.id: option.name for option in election.question(subject.contest)[1].options}
 
 
@@ -59,7 +59,7 @@ def _title(drawing: Drawing, election: Election | None) -> str:
 
 
 def _source_of(copy: Drawing, drawings: Sequence[Drawing]) -> Drawing | None:
-    """Return the commit-reveal drawing whose order `copy` claims to reuse; None if the orders differ."""
+    """Return the commit-reveal drawing of lots whose order `copy` claims to reuse; None if absent or orders differ."""
     for drawing in drawings:
         named = drawing.method == "commit-reveal" and copy.remark == SAME_ORDER + drawing.subject.contest
         if named and tuple(item for item in drawing.order if item in copy.order) == copy.order:

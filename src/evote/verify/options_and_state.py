@@ -23,7 +23,7 @@ from evote.verify.parallel.engine import Engine
 
 @dataclass(frozen=True, slots=True)
 class VerifyOptions:
-    """Options for verifying a record: workers, a cache of earlier runs, and an older checkpoint to compare.
+    """Options for verifying an election's record: workers, a cache of earlier runs, an older checkpoint to compare.
 
     Workers and cache only save time. A record outside the file system uses neither: this process verifies all of it.
 
@@ -74,11 +74,14 @@ class AuditState:
             self.options.certificates.verify_one_history(self.election.id, self.folder.log(self.election))
 
     def digests(self, kind: Kind) -> list[bytes]:
-        """Return the digests of the log's entries of a kind, in order."""
+        """Return the digests of the log's entries of one kind (such as amendments), in order."""
         return [digest for entry_kind, digest in self.entries if entry_kind == kind]
 
     def kinds_before(self, kind: Kind, digest: bytes = b"") -> list[Kind]:
-        """Return the kinds of the log entries before the first one with this kind and, if given, this digest."""
+        """Return the kinds of the non-ballot log entries that precede the first entry of this kind.
+
+        If `digest` is given, that entry must also have it.
+        """
         found: list[Kind] = []
         for entry_kind, entry_digest in self.entries:
             if entry_kind == kind and digest in (b"", entry_digest):

@@ -34,7 +34,7 @@ def no_progress(what: str, done: int, total: int) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """A check that a record failed: the rule, the item concerned and an explanation.
+    """A check that an election's record failed: the specification rule, the item concerned and an explanation.
 
     Attributes:
         check: Identifier of the rule that is broken.
@@ -74,7 +74,9 @@ class Step:
 
     @contextmanager
     def finding(self, subject: str, check: str = "") -> Iterator[None]:
-        """Record a refusal raised in the block as a finding and carry on; `CouldNotCheck` still propagates.
+        """Record a verification error raised in the block as a failed check, and carry on.
+
+        `CouldNotCheck` still propagates.
 
         Args:
             subject: The subject to use if the error names none.
@@ -87,13 +89,13 @@ class Step:
             self.fail(error, subject, check)
 
     def fail(self, error: EvoteError, subject: str = "", check: str = "") -> None:
-        """Add an error to this step's findings; `subject` and `check` are used if the error names none."""
+        """Add an error to this verification step's failed checks; `subject` and `check` apply if it names none."""
         rule, about = error.check or check or "REC-2", printable(error.subject or subject)
         self.failures.append(Finding(rule, about, printable(str(error)), error.phrase))
 
     @property
     def shortened(self) -> Iterator[Finding]:
-        """The findings for display: the first ten for each rule, and how many more there are."""
+        """The failed checks for display: the first ten for each specification rule, and how many more there are."""
         broken = Counter[str]()
         for finding in self.failures:
             broken[finding.check] += 1
@@ -107,7 +109,9 @@ class Step:
 
 @dataclass(slots=True)
 class Report:
-    """The result of verifying a record; true only if it is `verified`. Printed, it begins with its verdict.
+    """The result of verifying an election's public record; true only if it is `verified`.
+
+    Printed, it begins with its verdict.
 
     Attributes:
         until: The stage up to which the record was to be verified.
@@ -147,12 +151,12 @@ class Report:
 
     @property
     def notes(self) -> list[str]:
-        """The report's remarks, in English."""
+        """The verification report's remarks that are not failures, in English."""
         return [str(remark) for remark in self.remarks]
 
     @contextmanager
     def step(self, title: LiteralString, checks: str) -> Iterator[Step]:
-        """Add a step to the report and time it."""
+        """Add a step to the verification report, and time the block that performs it."""
         step = Step(len(self.steps) + 1, title, checks)
         self.steps.append(step)
         start = monotonic()
@@ -163,17 +167,23 @@ class Report:
 
     @property
     def failures(self) -> list[Finding]:
-        """The findings of all steps, in order."""
+        """The failed checks of all verification steps, in order."""
         return [finding for step in self.steps for finding in step.failures]
 
     @property
     def verified(self) -> bool:
-        """Whether the record reached the stage asked for and nothing is wrong; an empty report is not verified."""
+        """Whether the election's record reached the stage asked for and passed every check.
+
+        An empty report is not verified.
+        """
         return bool(self.steps) and not self.failures and STAGES.index(self.stage) >= STAGES.index(self.until)
 
 
 def raise_first_finding(report: Report) -> None:
-    """Raise VerificationError for a report's first finding, or TooEarly if the stage was not reached (END-1)."""
+    """Raise VerificationError for a verification report's first failed check, if it has any.
+
+    Raises TooEarly instead if the record has not reached the requested stage (END-1).
+    """
     if report.failures and report.steps[-1].checks != "END-1":  # its advice only suits `evote verify`
         first = report.failures[0]
         raise VerificationError(

@@ -36,7 +36,9 @@ _INCIDENTS: Final = {
 
 
 def add_notes(report: Report, state: AuditState) -> None:
-    """Add notes on test settings, weak secrecy and incidents to a report; manifest and keys must be verified.
+    """Add notes on test settings, weak ballot secrecy and incidents to a verification report.
+
+    The manifest and keys must be verified.
 
     Spec: REC-6, LOT-8
     """
@@ -140,7 +142,7 @@ def _describe_incident(incident: Incident) -> Phrase:
 
 
 def _note_small_contests(report: Report, state: AuditState) -> None:
-    """Add a note on each contest with fewer ballots than the sealed minimum for secrecy."""
+    """Add a note to the report on each contest with fewer ballots than the sealed minimum for ballot secrecy."""
     manifest = state.election.manifest
     for contest in manifest.contests:
         ballots = sum(state.tallies[unit.id].ballots for unit in manifest.units_of(contest.id))
@@ -154,7 +156,7 @@ def _note_small_contests(report: Report, state: AuditState) -> None:
 
 
 def outdated_rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
-    """Yield a note for each result that current counting rules would change; `outcomes` are by contest id.
+    """Yield a note for each election result that today's counting rules would change; `outcomes` are by contest id.
 
     Spec: SEA-22
     """

@@ -50,7 +50,7 @@ def rule_text(rule: str) -> str:
 
 
 def _definitions(page: str, rule: str) -> Iterator[str]:
-    """Yield the section, paragraph or table row that defines a rule."""
+    """Yield the section, paragraph or table row of the specification that defines a rule such as `SEL-4`."""
     if rule.partition("-")[0] + "-" not in page:
         return
     section = re.search(rf"^(##+) {rule} .*?(?=^##|\Z)", page, re.DOTALL | re.MULTILINE)

@@ -31,7 +31,9 @@ from evote.verify.report import Report, Step
 
 
 def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
-    """Check an untrusted seal's keys, its reason if it replaces another and, if `signed`, the bureau's signatures.
+    """Check an untrusted seal, the act that fixes an election's setup.
+
+    This covers its keys, its reason if it replaces another seal and, if `signed`, the bureau's signatures.
 
     Raises:
         VerificationError: Misnamed or repeated keys, or a missing reason (ACT-1); no lawful quorum (ACT-8).
@@ -54,7 +56,9 @@ def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
 
 
 def verify_bureau_signatures(election: PublicElection, act: SignedAct) -> None:
-    """Check that a lawful quorum of the bureau signed an act; in a test election it may be unsigned.
+    """Check that a lawful quorum of the bureau signed an act, such as the seal or the closing of the vote.
+
+    In a test election it may be unsigned.
 
     Spec: ACT-8
     """
@@ -64,7 +68,7 @@ def verify_bureau_signatures(election: PublicElection, act: SignedAct) -> None:
 def _verify_register_act(
     election: PublicElection, act: RegisterAct, scheduled: int, check: str, *, signed: bool
 ) -> None:
-    """Check the election id, the register's signature and the time of an opening or a closing."""
+    """Check the election id, the voter register's signature and the time of the act that opens or closes the vote."""
     if act.election != election.id:
         raise VerificationError("The act belongs to another election.", check=check)
     key = NoteKey.from_text(election.seal.register_key)
@@ -78,7 +82,9 @@ def _verify_register_act(
 
 
 def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool = True) -> None:
-    """Check the election, time and signatures of an untrusted `open.json`; `signed` is False for a proposal.
+    """Check the election id, time and signatures of the untrusted act that opens the vote (`open.json`).
+
+    `signed` is False for a proposal.
 
     Spec: ACT-2, ACT-8
     """
@@ -88,7 +94,9 @@ def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool =
 
 
 def verify_closing_form(election: PublicElection, act: Closing, *, signed: bool = True) -> None:
-    """Run the checks of an untrusted `close.json` that need no ballots: signatures, time, marks and turnout.
+    """Check what needs no ballots in the untrusted act that closes the vote (`close.json`).
+
+    That is its signatures, time, attendance marks and turnout.
 
     `signed` is False for a proposal.
 
@@ -111,7 +119,9 @@ def verify_closing_act(
     *,
     signed: bool = True,
 ) -> None:
-    """Check an untrusted `close.json`, including that its attendance marks match the published ballots.
+    """Check the untrusted act that closes the vote, including that its attendance marks match the published ballots.
+
+    The act is `close.json`.
 
     Args:
         opening: `open.json`, if it could be read.
@@ -162,7 +172,7 @@ def verify_closing_act(
 def audit_bureau_signatures(
     election: PublicElection, acts: Mapping[str, SignedAct | None], step: Step
 ) -> None:
-    """Check the bureau's signatures on each act, given by file name; None stands for an unreadable act.
+    """Check the bureau's signatures on each signed act, given by file name; None (absent or unreadable) is skipped.
 
     Spec: ACT-8
     """
@@ -173,7 +183,7 @@ def audit_bureau_signatures(
 
 
 def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
-    """Refuse an untrusted amendment that comes too late, given the kinds of entry `logged` before it.
+    """Refuse an untrusted amendment to the election that comes too late, given the kinds of log entry before it.
 
     Spec: AMD-4
     """
@@ -221,9 +231,9 @@ def verify_amendment_order(election: PublicElection, logged: Sequence[bytes]) ->
 
 
 def verify_turnout(manifest: Manifest, act: Closing) -> None:
-    """Check that untrusted hourly turnout has no gaps or too small periods, and adds up to the attendance marks.
+    """Check that untrusted hourly turnout has no gaps, no period with too few voters, and adds up to the attendance.
 
-    The marks must already name each unit once, in order.
+    The attendance marks must already name each counting unit once, in order.
 
     Spec: ACT-9
     """
@@ -244,7 +254,7 @@ def _turnout_error(turnout: ContestTurnout, sentence: LiteralString) -> Verifica
 
 
 def _verify_cells(turnout: ContestTurnout, minimum: int) -> None:
-    """Check that a contest's turnout periods are consecutive and, if there are several, reach the minimum size."""
+    """Check that a contest's turnout periods are consecutive and, if there are several, each has enough voters."""
     cells = turnout.cells
     if any(cell.start >= cell.end for cell in cells):
         raise _turnout_error(turnout, "Turnout by hour: a period ends before it begins.")
@@ -270,7 +280,9 @@ def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> Non
 def audit_closing_checkpoint(
     folder: RecordFolder, election: PublicElection, point: ClosingPoint, report: Report, step: Step
 ) -> None:
-    """Check the closing checkpoint and its witness cosignatures; a quorum is required from the stage "closed" on.
+    """Check the log checkpoint saved when the vote closed, and the witnesses' cosignatures on it.
+
+    Their quorum is required from the stage "closed" on.
 
     Spec: ACT-5, ACT-6, WIT-3
     """
@@ -288,7 +300,7 @@ def audit_closing_checkpoint(
 
 
 def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: Report, step: Step) -> None:
-    """Check the witness cosignatures on the current checkpoint; before the closing, note their number.
+    """Check the witnesses' cosignatures on the log's current checkpoint; before the vote closes, note their number.
 
     Spec: WIT-3
     """

@@ -98,7 +98,7 @@ def audit_results(
 
 
 def read_ties(folder: RecordFolder, contest: AnyContest) -> dict[str, Drawing]:
-    """Return the untrusted drawings of lots that broke a contest's ties, by the name of their question."""
+    """Return the untrusted drawings of lots that broke a contest's ties, by the name of the question concerned."""
     lots_paths = {name: paths.lots_path(name) for name in contest.by_name}
     return {name: folder.read(path, Drawing) for name, path in lots_paths.items() if folder.has(path)}
 
@@ -146,7 +146,7 @@ def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[Co
 def verify_minutes_act(
     folder: RecordFolder, election: PublicElection, closing: Closing, act: MinutesAct, *, signed: bool = True
 ) -> None:
-    """Check that an untrusted `minutes.json` adopts this record's minutes and does not predate the closing.
+    """Check that the untrusted signed act `minutes.json` adopts this record's minutes and is not dated before closing.
 
     `signed` is False for a proposal.
 
@@ -177,7 +177,7 @@ def committed_files(folder: RecordFolder) -> tuple[FileDigest, ...]:
 
 
 def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> None:
-    """Check that `end.json` lists every file of the record with its digest.
+    """Check that `end.json` lists every file of the record with its digest, apart from itself and the log.
 
     Spec: END-2
     """

@@ -126,7 +126,7 @@ async def attendance(service: CurrentService, voter: Voter, contest: ContestId) 
 
 
 def receipt_answer(receipt: Receipt, host: str) -> ReceiptAnswer:
-    """Convert a receipt to its response model."""
+    """Convert a ballot's receipt to the web API's response model."""
     return ReceiptAnswer.make(
         reference=str(receipt.reference),
         code=receipt.code,
@@ -279,7 +279,7 @@ async def record_file(service: CurrentService, request: Request, name: RecordNam
 
 
 def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
-    """Return an open record file and its size, rebuilding a partial tile that has since been replaced."""
+    """Open a file of the public record and return it with its size, rebuilding a superseded partial Merkle tile."""
     try:
         file = open_plain(record.path / name)
     except WrongFile:
@@ -293,7 +293,10 @@ def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
 
 
 def _earlier_tile(record: RecordFolder, name: str) -> bytes:
-    """Rebuild a partial tile of an earlier checkpoint, as C2SP tlog-tiles requires; empty if there is none."""
+    """Rebuild a partial tile (a file of Merkle hashes) that an earlier log checkpoint had; empty if there is none.
+
+    C2SP tlog-tiles requires this.
+    """
     wide = widen_path(name, Checkpoint.from_text(record.head().decode() + "\n").size)
     return b"" if wide == name else narrow_tile(record.bytes_of(wide, MAX_ENTRY_BUNDLE_BYTES), wide, name)
 
@@ -311,7 +314,7 @@ class _OpenFileResponse(StreamingResponse):
 
 
 def _caching(name: str) -> str:
-    """Return a public file's Cache-Control value; full tiles and bundles never change."""
+    """Return the Cache-Control value for a file of the public record; the log's full files never change."""
     if name.startswith(("tile/", "ballots/")) and ".p/" not in name:
         return _CACHE_FOREVER
     return "no-store" if name == CHECKPOINT else _REVALIDATE

@@ -118,7 +118,7 @@ def create_app(
 
 
 class ResponseGuard:
-    """Middleware that adds the security headers of WEB-7, and answers an unexpected exception with status 500.
+    """Middleware that adds HTTP security headers (WEB-7), and answers an unexpected exception with status 500.
 
     Only the class of such an exception is logged, because its message could contain a voter's id.
 
@@ -129,7 +129,7 @@ class ResponseGuard:
         self._app = app
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Handle a connection."""
+        """Handle an ASGI connection, adding security headers and answering an unexpected exception with status 500."""
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
@@ -163,7 +163,7 @@ class BodyLimits:
         self._seconds = seconds
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Handle a connection."""
+        """Handle an ASGI connection, reading an HTTP request's whole body within the limits before passing it on."""
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
@@ -185,7 +185,10 @@ class BodyLimits:
         await self._app(scope, replay, send)
 
     async def _read(self, scope: Scope, receive: Receive, limit: int) -> bytes | None:
-        """Return the body, or None on disconnection; raise `BodyTooLarge` (WEB-2) or `BodyTooSlow` (WEB-3)."""
+        """Return the request's body, or None if the client disconnects.
+
+        Raises `BodyTooLarge` (WEB-2) or `BodyTooSlow` (WEB-3).
+        """
         declared = Headers(scope=scope).get("content-length", "")
         if declared.isascii() and declared.isdigit() and int(declared[:20]) > limit:
             raise BodyTooLarge
@@ -206,7 +209,7 @@ class BodyLimits:
 
 
 async def _refuse(error: RequestRefused, scope: Scope, receive: Receive, send: Send) -> None:
-    """Respond at once, then drain the request: a client cut off while sending would miss the response."""
+    """Send an HTTP error at once, then drain the request: a client cut off while sending would miss the response."""
     found = error_response(error)
     await send({"type": "http.response.start", "status": found.status_code, "headers": found.raw_headers})
     await send({"type": "http.response.body", "body": bytes(found.body), "more_body": True})

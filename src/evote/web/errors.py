@@ -25,7 +25,7 @@ from evote.errors import (
 
 
 class RequestRefused(EvoteError):
-    """The request is refused by the web API itself.
+    """The base class of the errors with which the web API itself refuses an HTTP request.
 
     Args:
         message: One sentence that may be shown to anybody; by default that of the class.
@@ -42,28 +42,28 @@ class RequestRefused(EvoteError):
 
 
 class NotFound(RequestRefused):
-    """There is no such path, file or ballot."""
+    """The requested path, file or ballot does not exist (HTTP 404)."""
 
     status = HTTPStatus.NOT_FOUND
     sentence = "There is nothing at this address."
 
 
 class MethodNotAllowed(RequestRefused):
-    """The path does not support this method."""
+    """The requested path does not support this HTTP method."""
 
     status = HTTPStatus.METHOD_NOT_ALLOWED
     sentence = "This address does not take this method."
 
 
 class WrongMediaType(RequestRefused):
-    """The body is not declared as JSON: it may come from a form on another site."""
+    """The request's body is not declared as JSON: it may come from a form on another site."""
 
     status = HTTPStatus.UNSUPPORTED_MEDIA_TYPE
     sentence = "Send the body as application/json."
 
 
 class BodyTooLarge(RequestRefused):
-    """The body exceeds this path's limit."""
+    """The request's body exceeds the size limit for its path."""
 
     status = HTTPStatus.REQUEST_ENTITY_TOO_LARGE
     rule = "WEB-2"
@@ -72,7 +72,7 @@ class BodyTooLarge(RequestRefused):
 
 
 class BodyTooSlow(RequestRefused):
-    """The body did not arrive in time."""
+    """The request's body did not arrive in time."""
 
     status = HTTPStatus.REQUEST_TIMEOUT
     rule = "WEB-3"
@@ -81,7 +81,7 @@ class BodyTooSlow(RequestRefused):
 
 
 class NotSignedIn(RequestRefused):
-    """Nobody is signed in; raised by the `authenticate` hook."""
+    """The request comes from nobody who is signed in; raised by the application's `authenticate` hook."""
 
     status = HTTPStatus.UNAUTHORIZED
     rule = "WEB-4"
@@ -97,7 +97,7 @@ class AnotherVoter(RequestRefused):
 
 
 class BureauOnly(RequestRefused):
-    """The resource is restricted to the bureau; raised by the `bureau` hook."""
+    """The requested resource is restricted to the election's bureau; raised by the application's `bureau` hook."""
 
     status = HTTPStatus.FORBIDDEN
     rule = "WEB-5"
@@ -114,7 +114,7 @@ class Unavailable(RequestRefused):
 
 
 class ServiceFailed(RequestRefused):
-    """An unexpected failure, whose details are never sent to the client."""
+    """An unexpected failure of the web service, whose details are never sent to the client."""
 
     status = HTTPStatus.INTERNAL_SERVER_ERROR
     rule = "WEB-6"

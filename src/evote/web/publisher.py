@@ -26,7 +26,7 @@ _SLOW_SECONDS: Final = 120.0
 
 @asynccontextmanager
 async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[None]:
-    """Publish due ballots in the background while the context is active; use it in an application's lifespan.
+    """Publish ballots on schedule in the background while the context is active; use it in an application's lifespan.
 
     On exit it waits for a running publication. Several processes may use it at once.
 
@@ -46,7 +46,7 @@ async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[No
 
 
 async def _publish(box: BallotBox, every: float) -> None:
-    """Publish due ballots in a loop, logging an error only when it appears or changes."""
+    """Publish ballots on schedule in a loop, logging an error only when it appears or changes."""
     last_error, clock = "", ClockJumpDetector()
     while True:
         clock.check()
@@ -71,7 +71,10 @@ async def _publish(box: BallotBox, every: float) -> None:
 
 @contextmanager
 def logging_file_limit() -> Iterator[None]:
-    """Log a lack of file descriptors once a minute, unless the loop has its own handler or is not asyncio's."""
+    """While the context is active, have the asyncio loop log a lack of file descriptors only once a minute.
+
+    Does nothing if the loop has its own exception handler, or if no asyncio loop is running.
+    """
     try:
         loop = asyncio.get_running_loop()
     except RuntimeError:

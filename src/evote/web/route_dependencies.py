@@ -46,7 +46,7 @@ _RETRY_SECONDS: Final = 0.25
 
 @dataclass
 class Service:
-    """The box and the settings described in `create_app`."""
+    """The ballot box and the settings that the web API's routes share; `create_app` describes the settings."""
 
     box: BallotBox = field(repr=False)
     authenticate: Hook
@@ -60,7 +60,7 @@ class Service:
         self._lookups = CapacityLimiter(_LOOKUP_THREADS)
 
     async def call(self, function: Callable[..., _Result], *arguments: object, absent: str = "") -> _Result:
-        """Call the box in a worker thread; once started, the call completes even if the client disconnects.
+        """Call the ballot box in a worker thread; once started, the call completes even if the client disconnects.
 
         `VOTING_ERRORS` pass through. A `StateError` whose check is `absent` becomes `NotFound`. Other library errors
         become `Unavailable`, and only storage errors are logged with their message (WEB-6).
@@ -68,7 +68,7 @@ class Service:
         return await self._run(partial(function, *arguments), self._voters, absent)
 
     async def read_log(self, function: Callable[..., _Result], *arguments: object) -> _Result:
-        """Run a call that reads the log, in a small thread pool that is separate from the voters'.
+        """Run a call that reads the public log, in a small thread pool that is separate from the one serving voters.
 
         While the log is being written its files may disagree, so a failed call is retried.
         """
@@ -82,7 +82,7 @@ class Service:
     async def _run(
         self, function: Callable[[], _Result], limiter: CapacityLimiter, absent: str = ""
     ) -> _Result:
-        """Run a call in a worker thread, and convert its errors as `call` describes."""
+        """Run a ballot box call in a worker thread, and convert its errors to the web API's, as `call` describes."""
         try:
             return await run_sync(function, limiter=limiter)
         except (*VOTING_ERRORS, RequestRefused):
@@ -107,9 +107,9 @@ class Service:
         return await self.call(lambda: self.box.phase)
 
     async def is_public(self, *, record: bool) -> bool:
-        """Tell whether the record (if `record`) or the turnout is public.
+        """Tell whether anyone may read the election's record (if `record` is set) or else its turnout.
 
-        Both are after closing; the record is public from the start if the sealed audience says so.
+        Both are public after closing; the record is public from the start if the sealed audience says so.
 
         Spec: WEB-5
         """
@@ -118,13 +118,19 @@ class Service:
         return await self.phase() in (Phase.CLOSED, Phase.TALLIED)
 
     async def verify_bureau(self, request: Request) -> None:
-        """Raise `BureauOnly` unless the bureau hook names a member (WEB-5); the hook's own errors propagate."""
+        """Raise `BureauOnly` unless the application's `bureau` hook identifies the caller as a bureau member (WEB-5).
+
+        The hook's own errors propagate.
+        """
         if self.bureau is None:
             raise BureauOnly
         await self.identify(self.bureau, request, BureauOnly)
 
     async def identify(self, hook: Hook, request: Request, refusal: type[RequestRefused]) -> str:
-        """Return the id that a sign-in hook gives, or raise `refusal` (WEB-4, WEB-5); a plain hook runs in a thread."""
+        """Return the user id that the application's sign-in hook gives; raise `refusal` if it gives none.
+
+        See WEB-4 and WEB-5. A synchronous hook runs in a thread.
+        """
         found: Any
         if inspect.iscoroutinefunction(hook):
             found = await hook(request)
@@ -178,7 +184,7 @@ async def _voter(
 
 
 async def _body(request: Request) -> bytes:
-    """Return the body, requiring the JSON media type, which a cross-site form cannot send."""
+    """Return the request's body, requiring the JSON media type, which a cross-site form cannot send."""
     kind = request.headers.get("content-type", "").partition(";")[0].strip().lower()
     if kind != "application/json":
         raise WrongMediaType

@@ -35,7 +35,7 @@ _ELECTION: Final = "pob9LzovrrVbGPTRxLd0wFAJpwmS5sXFMOk0D4Pw8sY"
 
 
 def _with_example(**example: object) -> Any:
-    """Return the configuration of a model with an example for the OpenAPI document."""
+    """Return a Pydantic model configuration that adds an example to the OpenAPI document."""
     return {"json_schema_extra": {"examples": [example]}}
 
 
@@ -307,7 +307,7 @@ def json_body(kind: type[Part]) -> dict[str, Any]:
 
 
 def ballot_body() -> dict[str, Any]:
-    """Return the OpenAPI entry of a ballot in canonical form."""
+    """Return the OpenAPI description of a request body that is a ballot in its canonical encoding."""
     schema = Ballot.model_json_schema(mode="serialization")
     schema["properties"]["proof"] = schema.pop("$defs")["BallotProof"]  # a $ref would not resolve
     schema["properties"]["election"] = {"type": "string", "pattern": _DIGEST}

@@ -76,7 +76,7 @@ def _failed_reply(name: str, sentence: LiteralString, /, **values: object) -> Wi
 def ask_witness(
     witness: Witness, note: bytes, checkpoint: Checkpoint, prove: ConsistencyProver, seconds: float
 ) -> WitnessReply:
-    """Ask an untrusted witness to cosign a checkpoint.
+    """Ask an untrusted witness server to cosign a log checkpoint, and return its reply.
 
     Args:
         note: The checkpoint with the log's signature.
@@ -164,7 +164,7 @@ def ask_witnesses(
 def _ask_all(
     witnesses: Sequence[Witness], ask: Callable[[Witness], WitnessReply], seconds: float
 ) -> list[WitnessReply]:
-    """Return one reply per witness, in order, waiting no longer than `seconds` in total."""
+    """Ask all witnesses in parallel; return one reply for each, in order, waiting at most `seconds` in total."""
     replies: SimpleQueue[WitnessReply] = SimpleQueue()
 
     def run(name: str, witness: Witness) -> None:
@@ -193,7 +193,7 @@ def _ask_all(
 
 @dataclass(frozen=True, slots=True)
 class CosignResult:
-    """The outcome of asking the manifest's witnesses to cosign; true only if their quorum has cosigned.
+    """The outcome of asking the witnesses to cosign the log's checkpoint; true only if their quorum has cosigned.
 
     Attributes:
         cosigned: For `checkpoints/close` while it may be cosigned, otherwise for `checkpoint`.
@@ -212,7 +212,9 @@ class CosignResult:
 def cosign_published(
     record: RecordFolder, election: PublicElection, private: Location, *, seconds: float = SECONDS
 ) -> CosignResult:
-    """Request the missing cosignatures and add them to the office's record; safe to repeat.
+    """Ask the witnesses for missing cosignatures of the log's checkpoints, and add them to the office's record.
+
+    Safe to repeat.
 
     `checkpoints/close` goes before `checkpoint`. Refusals are reported in the result instead of being raised.
 
@@ -245,7 +247,7 @@ def cosign_published(
 
 
 def cosign_record(witness: LocalWitness, record: RecordFolder, election: PublicElection) -> bytes:
-    """Have a witness cosign a local record offline, provided it extends what the witness cosigned before.
+    """Have a witness cosign a local record's log checkpoints offline, if they extend what it cosigned before.
 
     Args:
         witness: Knows this log's key.

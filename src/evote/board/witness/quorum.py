@@ -65,7 +65,9 @@ class Cosigned:
 
 
 def count_cosignatures(record: RecordFolder, manifest: Manifest, path: str) -> Cosigned:
-    """Verify and count the manifest's witnesses' cosignatures in a checkpoint file.
+    """Verify the witnesses' cosignatures in a log checkpoint file; return who has cosigned and who has not.
+
+    Only the witnesses named in the manifest count.
 
     The log's own signature, size and root are verified elsewhere.
 
@@ -91,7 +93,9 @@ def count_cosignatures(record: RecordFolder, manifest: Manifest, path: str) -> C
 
 
 def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
-    """Raise VerificationError unless the closing checkpoint has the manifest's quorum of cosignatures.
+    """Raise VerificationError unless enough witnesses have cosigned the log checkpoint saved when the vote closed.
+
+    The manifest sets their quorum.
 
     Also raises as `count_cosignatures` (REC-2, BRD-4, WIT-3).
 
@@ -110,7 +114,9 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
 def merge_cosignatures(
     record: RecordFolder, manifest: Manifest, private: Location, lines: Iterable[str]
 ) -> tuple[str, ...]:
-    """Add untrusted cosignature lines to the office's checkpoints that they sign; return the files changed.
+    """Add witnesses' untrusted cosignature lines to the office's checkpoint files; return the files changed.
+
+    Each line is added to the checkpoint that it signs.
 
     Lines from unknown keys, over another text or from witnesses already present are ignored. Once the record has ended,
     `checkpoints/close` is committed to and never changes.

@@ -91,13 +91,13 @@ class Submission:
     note: bytes
 
     def to_bytes(self) -> bytes:
-        """Return the body of the `add-checkpoint` request."""
+        """Return the body of the `add-checkpoint` request that asks a witness for a cosignature."""
         lines = [f"old {self.old}", *map(encode_base64, self.proof), ""]
         return "".join(f"{line}\n" for line in lines).encode() + self.note
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Parse an untrusted request body; raise EncodingError if it is malformed (WIT-4)."""
+        """Parse the untrusted body of a request to a witness; raise EncodingError if it is malformed (WIT-4)."""
         head, blank, note = data.partition(b"\n\n")
         lines = head.decode("ascii", "replace").split("\n")
         old = _OLD.fullmatch(lines[0])
@@ -139,7 +139,7 @@ def consistency_refusal(
 
 
 def keep_only_signature_of(note: bytes, key: NoteKey) -> bytes:
-    """Return a verified signed note with all signatures removed but that of `key`."""
+    """Return a verified signed note (a log checkpoint) with all signatures removed but that of `key`."""
     text, lines = split_note(note)
     mine = next(line for line in lines if parse_signature(line)[:2] == (key.name, key.id))
     return f"{text}\n{mine}\n".encode()
@@ -158,7 +158,7 @@ class WitnessedLog(Part):
 
 
 class WitnessState(Document):
-    """`witness.json`: a witness's persistent state.
+    """`witness.json`: a witness's persistent state, the last checkpoint that it cosigned for each log.
 
     Spec: WIT-6
     """
@@ -184,7 +184,7 @@ class Witness:
     """A log witness, with its key and state in a folder. Safe for several threads and processes on one machine."""
 
     def __init__(self, folder: Path, logs: Sequence[NoteKey] = (), clock: Clock = system_clock) -> None:
-        """Open a witness's folder.
+        """Load a log witness's signing key and state from its folder.
 
         Args:
             folder: Made by `create`.
@@ -299,7 +299,7 @@ class Witness:
             ) from None
 
     def _save_evidence(self, kind: str, notes: Sequence[bytes]) -> None:
-        """Save two conflicting signed notes as evidence against the holder of the log's key."""
+        """Save two conflicting signed checkpoints as evidence against the holder of the log's key."""
         folder = self._folder / kind
         if len(paths_in(folder)) >= _MAX_CONFLICTS:
             return

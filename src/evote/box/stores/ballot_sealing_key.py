@@ -44,13 +44,13 @@ _DIGEST_BYTES: Final = 32
 
 @dataclass(frozen=True, slots=True)
 class SlotKey:
-    """A secret 32-byte key that encrypts and names the ballots until their publication."""
+    """A secret 32-byte key that encrypts stored ballots, and derives their storage names, until they are published."""
 
     key: bytes = field(repr=False)
 
     @classmethod
     def generate(cls) -> Self:
-        """Generate a random key."""
+        """Generate a random key for encrypting stored ballots until their publication."""
         return cls(secrets.token_bytes(_KEY_BYTES))
 
     def _derive(self, purpose: bytes, data: bytes = b"") -> bytes:
@@ -59,19 +59,24 @@ class SlotKey:
 
     @property
     def mark(self) -> bytes:
-        """The key's public 8-byte identifier."""
+        """The public 8-byte identifier of this key for unpublished ballots."""
         return hashlib.sha256(b"evote/v1/slot-key" + self.key).digest()[:_MARK_BYTES]
 
     def name(self, digest: bytes) -> bytes:
-        """Return the keyed hash under which a sealed ballot is stored, given the SHA-256 of its bytes."""
+        """Return the keyed hash under which an unpublished ballot is stored, given the SHA-256 of its bytes."""
         return self._derive(b"ballot", digest)
 
     def ticket(self, head: SealedHead) -> bytes:
-        """Return the token that links one cast's attendance mark to its sealed ballot; each cast has a new one."""
+        """Return the token that links a voter's attendance mark to their stored ballot while it is being cast.
+
+        Each cast has a new one.
+        """
         return self._derive(b"ticket", head.key + head.nonce)
 
     def seal(self, body: bytes, square: bytes, slot: int) -> SealedBallot:
-        """Encrypt a ballot's canonical bytes and 32-byte square digest, for publication at time `slot`.
+        """Encrypt a ballot for storage until its publication at time `slot`.
+
+        The plaintext is its canonical bytes and `square`, the 32-byte digest of its squared ciphertext.
 
         Spec: BOX-4
         """
@@ -80,7 +85,9 @@ class SlotKey:
         return SealedBallot(name, self._derive(b"square", square), slot, sealed)
 
     def open(self, ballot: SealedBallot) -> tuple[bytes, bytes]:
-        """Return a sealed ballot's square digest and bytes; raise `StateError` if it was altered.
+        """Decrypt a stored, unpublished ballot; return its duplicate-detection digest (`square`) and its bytes.
+
+        Raises `StateError` if it was altered.
 
         Spec: BOX-4
         """
@@ -92,7 +99,9 @@ class SlotKey:
 
 
 class SlotKeyFiles:
-    """The slot key's files: `slot.key`, plus `slot.key.next` during replacement, in the private and spare folders.
+    """The files of the slot key, which encrypts stored ballots until they are published.
+
+    They are `slot.key`, plus `slot.key.next` during replacement, in the private and spare folders.
 
     The box's state identifies the valid key, and `settle` recovers it after a crash. The spare folder, on another disk,
     is never created here; it is skipped while the marker written by `mark_spare` is not visible.
@@ -113,28 +122,40 @@ class SlotKeyFiles:
 
     @property
     def spare_is_away(self) -> bool:
-        """Whether the spare folder is configured but unavailable; it may still hold an old key."""
+        """Whether the folder for spare copies of the slot key is configured but unavailable.
+
+        It may still hold an old key.
+        """
         return self._spare is not None and not is_file(self._spare / SPARE_MARK)
 
     def current(self) -> SlotKey:
-        """Return the key in `slot.key`, not checked against the box; raise `StateError` if it is missing (BOX-15)."""
+        """Return the key for unpublished ballots from `slot.key`, not checked against the box's state.
+
+        Raises `StateError` if it is missing (BOX-15).
+        """
         if (key := self.find()) is None:
             raise _missing()
         return key
 
     def find(self) -> SlotKey | None:
-        """Return the key in `slot.key`, or None; after a crash, `settle` may still recover it."""
+        """Return the key for unpublished ballots from `slot.key`, or None if the file holds none.
+
+        After a crash, `settle` may still recover it.
+        """
         return next(filter(None, (_read(path) for path in _paths(self._folders, FILE))), None)
 
     def prepare(self, key: SlotKey | None = None) -> SlotKey:
-        """Write the next key (a fresh one by default); the current key stays until `settle`."""
+        """Write the next key for unpublished ballots (a fresh one by default), and return it.
+
+        The current key stays until `settle`.
+        """
         key = key or SlotKey.generate()
         for path in _paths(self._folders, _NEXT):
             write_durably(path, key.key, mode=0o600)
         return key
 
     def settle(self, mark: bytes) -> None:
-        """Make the key with this identifier the current one, and erase all others.
+        """Make the key with this identifier the current key for unpublished ballots, and erase all others.
 
         Raises `StateError` if it is missing, since the sealed ballots cannot be read without it (BOX-15).
         """
@@ -155,7 +176,7 @@ class SlotKeyFiles:
             _remove(path)
 
     def destroy(self) -> None:
-        """Erase every copy of the slot key."""
+        """Erase every copy of the slot key, which encrypts unpublished ballots."""
         _erase_unfinished(self._folders)
         for path in _paths(self._folders, FILE, _NEXT):
             _remove(path)
@@ -179,7 +200,7 @@ def _remove(path: Location) -> None:
 
 
 def altered_ballot(name: bytes) -> StateError:
-    """Return the error for a sealed ballot that cannot be opened."""
+    """Return the error for a stored, unpublished ballot that was altered or removed."""
     return StateError("A ballot in the box was altered or removed.", check="BOX-4", subject=name.hex())
 
 
@@ -192,7 +213,7 @@ def _missing() -> StateError:
 
 
 def mark_spare(folder: Location) -> None:
-    """Mark an existing folder as the place for spare copies of the slot key (BOX-15)."""
+    """Mark an existing folder as the place for spare copies of the key that encrypts unpublished ballots (BOX-15)."""
     if not is_folder(folder):
         raise WrongFile(
             "{folder} is not a folder; create it first.", folder=printable(folder), check="BOX-15"
@@ -201,7 +222,7 @@ def mark_spare(folder: Location) -> None:
 
 
 def _read(path: Location) -> SlotKey | None:
-    """Read a key file; return None if it is missing, truncated or erased."""
+    """Read the key for unpublished ballots from a file; return None if the file is missing, truncated or erased."""
     if not is_file(path):
         return None
     data = read_bounded(path, _KEY_BYTES)

@@ -44,7 +44,9 @@ _DATABASES: Final[WeakKeyDictionary[Storage, dict[tuple[type, str], Database]]] 
 
 
 def save_locations(private: Location, register: str, box: str, spare: str) -> None:
-    """Save the locations of the stores; raise `ParameterError` for an unsupported URL.
+    """Save the database URLs of the voter register and the ballot store, and the spare key folder, in `stores.json`.
+
+    Raises `ParameterError` for an unsupported URL.
 
     Spec: BOX-2
     """
@@ -55,7 +57,9 @@ def save_locations(private: Location, register: str, box: str, spare: str) -> No
 
 
 def resolve_locations(private: Location, given: StoreLocations) -> StoreLocations:
-    """Fill in missing locations from `stores.json`, or else with SQLite files in the private folder.
+    """Fill in the missing locations of the voter register and the ballot store from `stores.json`.
+
+    The default is SQLite files in the private folder.
 
     In a `MemoryStorage` they stay empty, which `open_stores` takes for a database in memory.
 
@@ -84,7 +88,10 @@ def resolve_locations(private: Location, given: StoreLocations) -> StoreLocation
 
 
 def _database_of(where: object) -> tuple[object, ...] | None:
-    """Return a database's identity; None in memory, and for an adapter, which must ensure separation itself."""
+    """Return a value that identifies a database, to check that register and ballot store are separate.
+
+    Returns None for a database in memory, and for an adapter, which must ensure separation itself.
+    """
     if not where or not isinstance(where, str | Engine):
         return None
     url = verify_durable(where.url) if isinstance(where, Engine) else read_url(where)
@@ -94,7 +101,7 @@ def _database_of(where: object) -> tuple[object, ...] | None:
 
 
 def _engine(where: str | Engine) -> Engine:
-    """Return an engine for a URL, or check the integrator's engine and drop its connections."""
+    """Return an SQLAlchemy engine for a URL; given an engine instead, check it and drop its connections."""
     if not isinstance(where, Engine):
         return connect(read_url(where))
     if where.echo:
@@ -106,7 +113,10 @@ def _engine(where: str | Engine) -> Engine:
 def open_stores(
     private: Location, locations: StoreLocations, *, create: bool
 ) -> tuple[RegisterStore, BoxStore]:
-    """Open register and box at the result of `resolve_locations`; refuse an empty database unless `create` (BOX-2)."""
+    """Open the voter register and the ballot store; refuse an empty database unless `create` is set (BOX-2).
+
+    The locations are the result of `resolve_locations`.
+    """
     owner = database_owner_id(private, create=create)
 
     def open_store(kind: type[_Sql], where: str | Engine | _Adapter) -> _Sql | _Adapter:
@@ -146,7 +156,7 @@ def read_url(url: str) -> URL:
 
 
 def verify_durable(url: URL) -> URL:
-    """Return the URL, unless it names an SQLite database in memory, which would lose ballots at a restart (BOX-2)."""
+    """Return a database URL unchanged; refuse SQLite in memory, which would lose ballots at a restart (BOX-2)."""
     in_memory = ":memory:" in (url.database or ":memory:") or {"memory", "memdb"} & set(url.query.values())
     if url.get_backend_name() == _SQLITE and in_memory:
         raise _unsupported()
@@ -184,14 +194,17 @@ def connect(url: URL) -> Engine:
 
 
 class _LastingConnection(sqlite3.Connection):
-    """A connection that stays open when its pool discards it, since closing it would erase the database."""
+    """A connection to an in-memory SQLite database that its pool cannot close, since that would erase the data."""
 
     def close(self) -> None:
         self.rollback()
 
 
 def memory_database(storage: Storage, kind: type[_Sql], owner: str, *, create: bool) -> _Sql:
-    """Return the register or box of the election folder `owner`; it lasts as long as the storage object."""
+    """Return an election's in-memory voter register or ballot store, which lasts as long as the storage object.
+
+    `owner` identifies the election folder.
+    """
     with _LOCK:
         databases = _DATABASES.setdefault(storage, {})
         if (kind, owner) not in databases:

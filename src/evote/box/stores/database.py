@@ -54,7 +54,7 @@ CODE_POINTS: Final = Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
 
 
 class Database:
-    """The base of `SqlRegister` and `SqlBox`; safe across threads and processes.
+    """The base class of the SQL voter register and ballot store; safe across threads and processes.
 
     `engine` is private; `name` holds no secret and appears in messages.
     """
@@ -102,7 +102,7 @@ class Database:
             raise
 
     def _configure(self, connection: Any, _: object) -> None:
-        """Make every commit durable, and leave as few traces as the database can."""
+        """Configure a new database connection to commit durably and leave as few traces as the database can."""
         if isinstance(connection, sqlite3.Connection):
             connection.isolation_level = None  # `transaction` issues BEGIN itself
         try:
@@ -117,7 +117,7 @@ class Database:
             raise
 
     def _prepare(self, *, create: bool) -> None:
-        """Check that the database is this election's store of this kind, or create the tables in an empty one."""
+        """Check that the database is this election's register or ballot store, as expected; if empty, create tables."""
         if self._path is not None:
             self._make_file(self._path, create=create)
         with self.transaction() as connection:
@@ -203,7 +203,7 @@ class Database:
             self._guard = verify
 
     def role(self) -> str:
-        """Return the database user and server, or "" for a file."""
+        """Return the database's user and server, or "" for SQLite."""
         url = self.engine.url
         hosts = url.normalized_query.get("host", (f"{url.host or ''}:{url.port or ''}",))
         return f"{url.username or ''}@{','.join(hosts)}" if self._is_postgresql else ""
@@ -246,7 +246,7 @@ class Database:
             )
 
     def _write_lock(self) -> AbstractContextManager[None]:
-        """Queue writers on a lock file, because SQLite's busy handler is slow and unfair."""
+        """Return the lock file that queues an SQLite file's writers; SQLite's own busy handler is slow and unfair."""
         return nullcontext() if self._path is None else hold_lock(self._lock)
 
     @property
@@ -254,12 +254,15 @@ class Database:
         return Path(f"{self._path}.lock")
 
     def count(self) -> int:
-        """Return the number of marks or ballots."""
+        """Return the number of confirmed attendance marks (in a voter register) or of ballots (in a ballot store)."""
         return int(self.rows(self._counted)[0][0])
 
     @contextmanager
     def snapshot(self) -> Iterator[Callable[[], int]]:
-        """Yield a function that returns the count as of now. PostgreSQL counts when it is called, SQLite at once."""
+        """Yield a function that returns the number of attendance marks or ballots that the database holds now.
+
+        PostgreSQL counts when the function is called, SQLite at once.
+        """
         if not self._is_postgresql:
             number = self.count()
             yield lambda: number
@@ -286,7 +289,7 @@ class Database:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Take an exclusive lock across machines, waiting up to a minute. A local SQLite file needs none."""
+        """Take an exclusive database lock across machines, waiting up to a minute. A local SQLite file needs none."""
         if not self._is_postgresql:
             yield
             return
@@ -317,7 +320,7 @@ class Database:
                 postgresql.write_wal_marker(connection)
 
     def wait_for_copy(self) -> None:
-        """Wait, without blocking other writers, until any standby has every row that is visible here."""
+        """Wait, without blocking other writers, until any standby server has every row that is visible here."""
         if self._is_postgresql:
             with self.transaction() as connection:
                 postgresql.write_wal_marker(connection)

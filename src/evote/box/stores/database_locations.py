@@ -40,7 +40,7 @@ _REMOTE: Final = re.compile(
 
 
 class StoresFile(Document):
-    """`private/stores.json`: the locations of register and box, if not the default SQLite files; secret."""
+    """`private/stores.json`: the secret locations of the voter register and ballot store, if not the default files."""
 
     type: Literal["evote/stores"] = "evote/stores"
     version: Literal[1] = 1
@@ -65,12 +65,12 @@ class StoreLocations:
 
 
 def has_stores_file(private: Location) -> bool:
-    """Tell whether the election has a `stores.json`."""
+    """Tell whether the election has a `stores.json`, the file that says where its databases are."""
     return is_file(private / STORES_FILE)
 
 
 def private_folder(directory: Location) -> Location:
-    """Return the office's private folder, restricted to its owner.
+    """Return an election folder's `private` subfolder, which holds the office's secrets, restricted to its owner.
 
     Raises `StateError` if there is none, as for a record, a trustee's copy or a mistyped path (BOX-12).
 

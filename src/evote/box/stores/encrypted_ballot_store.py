@@ -37,7 +37,10 @@ _GIL_INTERVAL: Final = 0.0005  # seconds
 
 @dataclass(frozen=True, slots=True)
 class Resealed:
-    """The next slot key and the remaining ballots sealed under it, indexed by their current names."""
+    """The next key for encrypting unpublished ballots, and those ballots re-encrypted under it.
+
+    They are indexed by their current storage names.
+    """
 
     key: SlotKey
     ballots: dict[bytes, SealedBallot] = field(repr=False)
@@ -45,7 +48,9 @@ class Resealed:
 
 @dataclass(eq=False)
 class SealedBallots:
-    """The ballot store together with its slot key. Reading an altered sealed ballot raises `StateError` (BOX-4).
+    """The ballot store together with the slot key, which encrypts the ballots until they are published.
+
+    Reading an altered sealed ballot raises `StateError` (BOX-4).
 
     `pause` sleeps for the given seconds between batches to let casts run.
     """
@@ -80,42 +85,51 @@ class SealedBallots:
     # Under the exclusive lock
 
     def is_settled(self) -> bool:
-        """Tell whether `slot.key` is the key that the box's state names, if it names one."""
+        """Tell whether the file `slot.key` holds the key for unpublished ballots that the box's state names, if any."""
         mark, key = self.store.state().slot_key, self.keys.find()
         return not mark or (key is not None and key.mark == mark)
 
     def settle(self) -> None:
-        """Keep only the slot key that the box's state names; raise `StateError` if it is missing (BOX-15)."""
+        """Keep only the key for unpublished ballots that the box's state names, and erase any other.
+
+        Raises `StateError` if that slot key is missing (BOX-15).
+        """
         if mark := self.store.state().slot_key:
             self.keys.settle(mark)
 
     def tickets(self) -> set[bytes]:
-        """Return the tickets of all ballots that are not published."""
+        """Return the tickets of all unpublished ballots; a ticket links a stored ballot to an unfinished cast."""
         if not self.store.state().slot_key:
             return set()
         key = self.keys.current()
         return {key.ticket(head) for head in self.store.sealed_heads()}
 
     def sealed(self, known: AbstractSet[bytes] = frozenset()) -> Iterator[tuple[bytes, PublishedBallot]]:
-        """Yield the name and contents of each sealed ballot not named in `known`, keeping only names in memory."""
+        """Yield the storage name and decrypted contents of each unpublished ballot whose name is not in `known`.
+
+        Only the names are kept in memory.
+        """
         yield from self._opened([head.key for head in self.store.sealed_heads() if head.key not in known])
 
     def _opened(
         self, names: Sequence[bytes], *, pausing: bool = False
     ) -> Iterator[tuple[bytes, PublishedBallot]]:
-        """Yield the name and decrypted contents of these sealed ballots, a batch at a time."""
+        """Yield the storage name and decrypted contents of these unpublished ballots, a batch at a time."""
         for batch in self._batches(names, pausing=pausing):
             yield from zip(batch, self.open(batch), strict=True)
 
     def find(self, digests: Collection[bytes]) -> Iterator[bytes]:
-        """Yield those of the digests that belong to a sealed ballot in the box."""
+        """Yield those of the given ballot digests that belong to a sealed (not yet published) ballot in the box."""
         key = self.keys.current()
         names = {key.name(digest): digest for digest in digests}
         for batch in self._batches(list(names)):
             yield from (names[ballot.key] for ballot in self.store.sealed(batch))
 
     def open(self, names: Sequence[bytes]) -> list[PublishedBallot]:
-        """Decrypt sealed ballots in the order given; raise `StateError` if one is altered or missing (BOX-4)."""
+        """Remove the storage encryption from these unpublished ballots, and return them in the order given.
+
+        Raises `StateError` if one is altered or missing (BOX-4).
+        """
         key = self.keys.current()
         found = {ballot.key: ballot for ballot in self.store.sealed(names)}
         opened = []
@@ -139,13 +153,18 @@ class SealedBallots:
             self._set_state(old, replace(old, closed_until=until))
 
     def due(self, until: int, *, pausing: bool = True) -> dict[bytes, bytes]:
-        """Return digest -> name for the sealed ballots due by `until`; `pausing` leaves time for casts."""
+        """Map the digest of each unpublished ballot that is due for publication by `until` to its storage name.
+
+        `pausing` leaves time for casts.
+        """
         keys = (head.key for head in self.store.sealed_heads() if head.slot <= until)
         names = [name for batch in self._batches(keys, _SORT_RUN, pausing=pausing) for name in batch]
         return {ballot.digest: name for name, ballot in self._opened(names, pausing=pausing)}
 
     def add(self, due: Mapping[bytes, bytes], *, pausing: bool = True) -> None:
-        """Store logged ballots (digest -> name) as published, in digest order.
+        """Store ballots that were appended to the log as published, in digest order.
+
+        `due` maps their digests to their storage names.
 
         Spec: BOX-9
         """
@@ -153,7 +172,7 @@ class SealedBallots:
             self.store.add(self.open([due[digest] for digest in batch]))
 
     def forget(self, names: Collection[bytes]) -> None:
-        """Remove the sealed copies of published ballots, in batches sorted by name, while voting continues.
+        """Remove the leftover encrypted copies of published ballots, in batches sorted by name, during voting.
 
         Their casts must already be settled.
 
@@ -165,7 +184,7 @@ class SealedBallots:
             self.store.forget(batch)
 
     def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
-        """Encrypt the unpublished ballots under the next key while voting continues, to shorten `rotate_key`.
+        """Re-encrypt the unpublished ballots under the next slot key while voting continues, to shorten `rotate_key`.
 
         Continues from `done` if it is given, and otherwise generates the key.
         """
@@ -178,7 +197,9 @@ class SealedBallots:
     def rotate_key(
         self, published: AbstractSet[bytes], until: int, head: Checkpoint, ready: Resealed | None = None
     ) -> None:
-        """Drop the sealed copies of published ballots, reseal the rest under a new key, and erase the old key.
+        """Replace the key that encrypts unpublished ballots: re-encrypt them under a new key, and erase the old one.
+
+        The sealed copies of published ballots are dropped.
 
         No cast may be running. Safe to repeat after an interruption.
 
@@ -202,7 +223,9 @@ class SealedBallots:
         self.keys.settle(rest.key.mark)
 
     def reset_state(self) -> None:
-        """Reset an empty box for a resealed election, since an interrupted opening may have set its state.
+        """Reset the state of an empty ballot box when its election is sealed again.
+
+        An interrupted opening of the vote may have set that state.
 
         Raises `StateError` if another machine has written to the box (BOX-4).
 
@@ -211,7 +234,9 @@ class SealedBallots:
         self._set_state(self.store.state(), BoxState())
 
     def finish(self, head: Checkpoint) -> None:
-        """After closing, erase slots, traces of arrival and the slot key. Every ballot must be published (BOX-9).
+        """After the vote closes, erase publication times, traces of arrival and the key for unpublished ballots.
+
+        Every ballot must be published (BOX-9).
 
         Spec: BOX-10
         """
@@ -234,7 +259,7 @@ class SealedBallots:
     def _batches(
         self, items: Iterable[bytes], size: int = _BATCH_SIZE, *, pausing: bool = False
     ) -> Iterator[Sequence[bytes]]:
-        """Yield items in batches, optionally pausing for casts after each."""
+        """Yield items in batches, optionally pausing after each so that voters can cast ballots."""
         rest = iter(items)
         for first in rest:
             with self.throttled(pausing=pausing):
@@ -242,7 +267,7 @@ class SealedBallots:
 
     @contextmanager
     def throttled(self, *, pausing: bool = True) -> Iterator[None]:
-        """After the block, pause for half as long as it took, leaving the database, disk and processor to casts."""
+        """After the block, pause for half as long as it took, leaving the database, disk and processor to voters."""
         began = time.monotonic()
         yield
         if pausing:
@@ -251,7 +276,10 @@ class SealedBallots:
 
 @contextmanager
 def short_gil_interval() -> Iterator[None]:
-    """Switch threads ten times as often in the block: a concurrent cast needs the GIL at each of its many steps."""
+    """Switch threads ten times as often within the block, so that concurrent ballot casts get the GIL sooner.
+
+    A cast needs it at each of its many steps.
+    """
     usual = sys.getswitchinterval()
     sys.setswitchinterval(min(usual, _GIL_INTERVAL))
     try:

@@ -32,7 +32,7 @@ class Attendance(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Entitlement:
-    """A voter's right to one ballot.
+    """A voter's right to cast one ballot in a contest, with their attendance so far.
 
     Attributes:
         in_flight: A cast has begun but not finished.
@@ -47,7 +47,7 @@ class Entitlement:
 
 @dataclass(frozen=True, slots=True)
 class InFlight:
-    """An unfinished cast: an attendance mark whose ballot may or may not be in the box."""
+    """An unfinished cast: a voter is marked as having voted, but their ballot may or may not be in the box."""
 
     voter: str
     contest: str
@@ -56,7 +56,7 @@ class InFlight:
 
 @dataclass(frozen=True, slots=True)
 class MarkCount:
-    """How many voters of a unit were marked in an hour, and their total weight."""
+    """How many voters of a counting unit voted in one hour, and their total weight."""
 
     contest: str
     unit: str
@@ -83,14 +83,14 @@ class RegisterStore(Protocol):
     """
 
     def import_roll(self, voters: Iterable[RegisteredVoter], salt: bytes) -> None:
-        """Replace the roll and its secret salt.
+        """Replace the electoral roll and its secret salt.
 
         Raises:
             StateError: Somebody has connected or voted; nothing was changed (BOX-3).
         """
 
     def roll_salt(self) -> bytes:
-        """Return the salt of the roll, b"" before any was imported; secret."""
+        """Return the secret salt of the electoral roll; b"" before any roll was imported."""
 
     def voters(self) -> Iterable[RegisteredVoter]:
         """Return the roll in ascending order of voter ids (by code points)."""
@@ -99,40 +99,52 @@ class RegisterStore(Protocol):
         """Record the counting unit of each section of each contest."""
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
-        """Return a voter's entitlements by contest; empty for an unknown voter."""
+        """Return a voter's right to vote and attendance in each contest, by contest id; empty for an unknown voter."""
 
     def connect(self, voter: str, contest: str, minute: int) -> None:
-        """Move a voter from NONE to IN_PROGRESS; no effect in another state."""
+        """Mark a voter as connected in a contest (from NONE to IN_PROGRESS); no effect in another state."""
 
     def reserve(self, voter: str, contest: str, ticket: bytes, minute: int) -> bool:
-        """Move a voter to VOTED with a ticket; False if already VOTED. Exactly one concurrent call succeeds."""
+        """Begin a cast: mark a voter as VOTED, with a ticket that identifies the cast; False if already VOTED.
+
+        Exactly one concurrent call succeeds.
+        """
 
     def confirm(self, voter: str, contest: str, ticket: bytes) -> None:
-        """Finish a cast: erase the ticket and keep the mark. Does nothing if the ticket does not match."""
+        """Finish the cast of a ballot: keep the voter marked as VOTED, and erase the cast's ticket.
+
+        Does nothing if the ticket does not match.
+        """
 
     def release(self, voter: str, contest: str, ticket: bytes) -> None:
-        """Undo a cast: move the voter back to IN_PROGRESS and erase the ticket. Does nothing if it does not match."""
+        """Undo the cast of a ballot: move the voter back to IN_PROGRESS, and erase the cast's ticket.
+
+        Does nothing if the ticket does not match.
+        """
 
     def in_flight(self) -> list[InFlight]:
-        """Return the marks that carry a ticket."""
+        """Return the unfinished casts: the attendance marks that still carry their cast's ticket."""
 
     def marks(self) -> list[MarkCount]:
-        """Count the marks, with or without a ticket, by contest, unit and hour."""
+        """Count the voters marked as having voted, unfinished casts included, by contest, counting unit and hour."""
 
     def confirmed(self) -> int:
-        """Count the marks without a ticket: for each of them a ballot is in the box."""
+        """Count the attendance marks of finished casts (those without a ticket): each has a ballot in the box."""
 
     def attendance(self, contest: str) -> list[Attendee]:
         """Return a contest's attendance list in ascending order of voter ids."""
 
     def connected(self) -> int:
-        """Count the entitlements in state IN_PROGRESS."""
+        """Count the voters who have connected but not yet voted (state IN_PROGRESS), once per contest."""
 
     def untouched(self) -> bool:
-        """Tell whether every entitlement is in state NONE."""
+        """Tell whether no voter has connected or voted in any contest."""
 
     def alone(self) -> AbstractContextManager[None]:
-        """Take an exclusive lock across machines. May do nothing if only one machine can reach the store."""
+        """Take an exclusive lock on the voter register across machines.
+
+        May do nothing if only one machine can reach the store.
+        """
 
     def role(self) -> str:
         """Return the database user and server of this store, or "" if it has none."""
@@ -141,7 +153,10 @@ class RegisterStore(Protocol):
         """Wait until all other transactions are durable or rolled back; a dead process may have a commit pending."""
 
     def rebuild(self) -> None:
-        """After closing, erase connection times and rewrite everything in key order to hide the order of arrival."""
+        """After the vote closes, erase connection times and rewrite the register in key order.
+
+        This hides the order of arrival.
+        """
 
     def close(self) -> None:
         """Close the database."""
@@ -149,7 +164,7 @@ class RegisterStore(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class SealedBallot:
-    """An unpublished ballot, which cannot be read or identified without the slot key.
+    """A stored ballot awaiting publication, which cannot be read or identified without the box's temporary slot key.
 
     Attributes:
         key: HMAC of its digest under the slot key.
@@ -165,13 +180,16 @@ class SealedBallot:
 
     @property
     def head(self) -> SealedHead:
-        """The name, slot and nonce of this sealed ballot, as `sealed_heads` yields them."""
+        """The storage key, publication time and nonce of this unpublished ballot, as `sealed_heads` yields them."""
         return SealedHead(self.key, self.slot, self.sealed[:NONCE_BYTES])
 
 
 @dataclass(frozen=True, slots=True)
 class SealedHead:
-    """The name and slot of a sealed ballot, and the nonce unique to its cast (the first bytes of `sealed`)."""
+    """The storage key and publication time of an unpublished ballot, and the nonce that is unique to its cast.
+
+    The nonce is the first bytes of `SealedBallot.sealed`.
+    """
 
     key: bytes
     slot: int
@@ -180,7 +198,7 @@ class SealedHead:
 
 @dataclass(frozen=True, slots=True)
 class PublishedBallot:
-    """A ballot that is in the log.
+    """A ballot that has been published in the election's log, as the ballot store keeps it.
 
     Attributes:
         digest: SHA-256 of its bytes.
@@ -197,7 +215,9 @@ class PublishedBallot:
 
 @dataclass(frozen=True, slots=True)
 class BoxState:
-    """The box's slot key, publication progress and last log checkpoint; `BoxState()` if it was never used.
+    """The ballot store's state: which key encrypts unpublished ballots, publication progress, last log checkpoint.
+
+    It is `BoxState()` if the store was never used.
 
     Attributes:
         slot_key: Mark of the slot key that seals the ballots.
@@ -218,19 +238,19 @@ PutResult = Literal["stored", "copy", "stale"]
 
 
 class BoxStore(Protocol):
-    """Stores the ballots, without voters, times or order of arrival.
+    """The interface of a store of encrypted ballots, which keeps no voters, casting times or order of arrival.
 
     Spec: BOX-4
     """
 
     def state(self) -> BoxState:
-        """Return the current state."""
+        """Return the ballot store's state: its slot key's identifier, publication progress and last log checkpoint."""
 
     def set_state(self, old: BoxState, new: BoxState) -> bool:
-        """Replace the state if it still equals `old`; return whether it did."""
+        """Replace the ballot store's state if it still equals `old`; return whether it did."""
 
     def put(self, ballot: SealedBallot, digest: bytes, square: bytes, slot_key: bytes) -> PutResult:
-        """Store a ballot.
+        """Store a newly cast ballot until its publication, unless it is a duplicate or its slot key is outdated.
 
         Args:
             ballot: The sealed ballot.
@@ -244,16 +264,19 @@ class BoxStore(Protocol):
         """
 
     def sealed(self, keys: Sequence[bytes]) -> list[SealedBallot]:
-        """Return the sealed ballots for up to 256 keys, in any order, skipping unknown keys."""
+        """Return the unpublished ballots with these storage keys (up to 256), in any order, skipping unknown keys."""
 
     def sealed_heads(self) -> Iterator[SealedHead]:
-        """Yield name, slot and nonce of every sealed ballot, in key order."""
+        """Yield the storage key, publication time and nonce of every unpublished ballot, in key order."""
 
     def add(self, ballots: Sequence[PublishedBallot]) -> None:
         """Add up to 256 published ballots, skipping those already present. Their sealed forms stay until `turn`."""
 
     def turn(self, old: BoxState, new: BoxState, rest: Sequence[SealedBallot]) -> bool:
-        """Set the state and replace all sealed ballots with `rest`; do nothing and return False unless it was `old`."""
+        """Atomically replace the ballot store's state with `new`, and all its unpublished ballots with `rest`.
+
+        Does nothing and returns False unless the state was `old`.
+        """
 
     def published(self, digest: bytes) -> PublishedBallot | None:
         """Return a published ballot by the SHA-256 of its bytes, or None."""
@@ -265,7 +288,7 @@ class BoxStore(Protocol):
         """Yield digest and bytes of every published ballot in ascending order of digests; constant memory."""
 
     def count(self) -> int:
-        """Return the number of ballots, sealed and published."""
+        """Return the number of stored ballots, unpublished (sealed) and published."""
 
     def role(self) -> str:
         """Return the database user and server of this store, or "" if it has none."""
@@ -274,7 +297,10 @@ class BoxStore(Protocol):
         """Wait until all other transactions are durable or rolled back; a dead process may have a commit pending."""
 
     def rebuild(self) -> None:
-        """After closing, erase the slots and rewrite everything in key order to hide the order of arrival."""
+        """After the vote closes, erase the ballots' publication times and rewrite them in key order.
+
+        This hides the order of arrival.
+        """
 
     def close(self) -> None:
         """Close the database."""
@@ -282,26 +308,31 @@ class BoxStore(Protocol):
 
 @runtime_checkable
 class ForgettingBox(Protocol):
-    """Optional for a `BoxStore`: removing sealed ballots in batches, so that casts need not wait for `turn`.
+    """An optional `BoxStore` interface: removing the leftover encrypted copies of published ballots in batches.
+
+    Casts then need not wait for `turn` to remove them.
 
     Spec: BOX-9
     """
 
     def forget(self, keys: Sequence[bytes]) -> None:
-        """Remove up to 256 sealed ballots, ignoring unknown keys."""
+        """Remove the sealed (pre-publication) copies of up to 256 ballots, ignoring unknown keys."""
 
 
 @runtime_checkable
 class CopiedStore(Protocol):
-    """Optional for a store with a standby: waiting for replication without blocking others."""
+    """An optional interface of a store with a standby database: waiting for replication without blocking others."""
 
     def wait_for_copy(self) -> None:
-        """Wait until the standby has everything that can be read here."""
+        """Wait until the standby database server has everything that can be read here."""
 
 
 @runtime_checkable
 class SnapshotStore(Protocol):
-    """Optional for a store: counting marks or ballots as of one moment, so that casts need not wait for the count."""
+    """An optional store interface: counting attendance marks or ballots as of one moment, without blocking voters."""
 
     def snapshot(self) -> AbstractContextManager[Callable[[], int]]:
-        """Yield a function that returns `confirmed` or `count` as of now, whatever is written afterwards."""
+        """Yield a function that counts the confirmed attendance marks, or the ballots, as of now.
+
+        It returns what `confirmed` or `count` would return now, whatever is written afterwards.
+        """

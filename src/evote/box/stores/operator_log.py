@@ -36,7 +36,10 @@ def log_for_operator(problem: object) -> None:
 
 
 class _Deadlines:
-    """Deadlines watched by a single thread; a thread per commit would slow every cast."""
+    """The deadlines of operations that are logged if slow, all watched by one thread.
+
+    A thread per commit would slow every cast.
+    """
 
     def __init__(self) -> None:
         self.waiting: dict[object, tuple[float, object]] = {}

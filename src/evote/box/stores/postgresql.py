@@ -55,7 +55,10 @@ _answered: Final[dict[tuple[str, str], float]] = {}
 
 
 def postgresql_pool_size() -> int:
-    """Return the pool size per process and database; raise `ParameterError` for an invalid setting (BOX-2)."""
+    """Return how many PostgreSQL connections a process keeps per database.
+
+    Raises `ParameterError` for an invalid setting (BOX-2).
+    """
     given = os.environ.get(POOL_SIZE_VARIABLE) or str(_CONNECTIONS)
     if not (given.isascii() and given.isdigit() and _FEWEST <= int(given) <= 1000):
         raise ParameterError(
@@ -73,7 +76,7 @@ def is_connection_limit(reason: str) -> bool:
 
 
 def configure_failover(engine: Engine) -> None:
-    """Abandon an unresponsive server within seconds, and find its standby.
+    """Configure an engine to abandon an unresponsive PostgreSQL server within seconds and find its standby.
 
     Settings in the engine's URL take precedence.
     """
@@ -110,7 +113,7 @@ def commit(connection: Connection, name: str) -> bool:
 
 
 def release_advisory_lock(connection: Connection, lock: int) -> None:
-    """Release an advisory lock, keeping the connection if possible: casts would have to wait for a new one."""
+    """Release a PostgreSQL advisory lock, keeping the connection if possible: voters would wait for a new one."""
     is_free = False
     try:
         with suppress(SQLAlchemyError):
@@ -122,7 +125,7 @@ def release_advisory_lock(connection: Connection, lock: int) -> None:
 
 
 def server_identity(connection: Connection) -> str:
-    """Return a value that changes with the server, with each restart, and when the database is recreated."""
+    """Return a value that identifies the PostgreSQL server; a restart or a recreated database changes it."""
     query = "SELECT pg_postmaster_start_time()::text || ' ' || oid FROM pg_database WHERE datname = current_database()"
     return str(connection.execute(text(query)).scalar_one())
 
@@ -147,7 +150,7 @@ def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
 
 
 def write_wal_marker(connection: Connection) -> None:
-    """Write only to the server's WAL, so that the commit waits until the standby has everything before it."""
+    """Write only to PostgreSQL's write-ahead log, so that the commit waits until the standby has all earlier data."""
     connection.execute(text("SELECT pg_logical_emit_message(true, 'evote', '')"))
 
 

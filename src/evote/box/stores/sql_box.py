@@ -91,7 +91,7 @@ def _sealed_values(ballot: SealedBallot) -> dict[str, Any]:
 
 
 class SqlBox(Database):
-    """A `BoxStore` in SQLite or PostgreSQL.
+    """A ballot store (`BoxStore`) in SQLite or PostgreSQL.
 
     Spec: BOX-4, BOX-10, BAL-4
     """
@@ -101,7 +101,7 @@ class SqlBox(Database):
     _counted = _COUNT
 
     def _insert(self, table: Table) -> postgresql.Insert | sqlite.Insert:
-        """Return the dialect's own INSERT, which can skip an existing row."""
+        """Return an INSERT statement in the database's own SQL dialect, which can skip an existing row."""
         return postgresql.insert(table) if self._is_postgresql else sqlite.insert(table)
 
     # The state
@@ -119,7 +119,7 @@ class SqlBox(Database):
             return self._replace(connection, old, new)
 
     def _replace(self, connection: Connection, old: BoxState, new: BoxState) -> bool:
-        """Compare and set the box's state in the caller's transaction; return whether it was `old`."""
+        """Replace the ballot store's state if it equals `old`, in the caller's transaction; return whether it did."""
         if old == BoxState():
             first = self._insert(_STATE).values(id=1, **asdict(old)).on_conflict_do_nothing()
             connection.execute(first)

@@ -97,7 +97,7 @@ def _entitlement(row: Row[Any]) -> Entitlement:
 
 
 class SqlRegister(Database):
-    """A `RegisterStore` in SQLite or PostgreSQL.
+    """A voter register (`RegisterStore`) in SQLite or PostgreSQL.
 
     Spec: BOX-3, BOX-6
     """
@@ -185,7 +185,7 @@ class SqlRegister(Database):
         return [MarkCount(*key, voters[key], weight[key]) for key in sorted(voters)]
 
     def _key_ranges(self) -> Iterator[ColumnElement[bool]]:
-        """Yield conditions that split the table into short ranges, because reading an SQLite file blocks writers."""
+        """Yield SQL conditions that split the register's table into short ranges: reading SQLite blocks writers."""
         key = _RIGHTS.primary_key.columns
         following = select(*key).order_by(*key).offset(_RANGE_ROWS).limit(1)
         rest: ColumnElement[bool] = true()
@@ -216,7 +216,7 @@ class SqlRegister(Database):
 
 
 def _new_entitlement_row(voter: RegisteredVoter, slot: Slot) -> dict[str, object]:
-    """Return the row of an entitlement whose voter has neither connected nor voted."""
+    """Return the database row for a voter's right to vote in a contest, before they have connected or voted."""
     return {
         "contest": slot.contest,
         "voter": voter.id,

@@ -50,7 +50,10 @@ def _inode(path: Path) -> tuple[int, int]:
 
 
 class FileFingerprint:
-    """A database file's inode, size and time after the service's last write; kept and used under its lock file."""
+    """An SQLite file's inode, size and time after the service's last write, saved to detect writes by others.
+
+    They are kept in its lock file, and used under that lock.
+    """
 
     def __init__(self, path: Path, lock: Path) -> None:
         self._path = path
@@ -61,11 +64,14 @@ class FileFingerprint:
         return f"{found.st_dev} {found.st_ino} {found.st_size} {found.st_mtime_ns}\n".encode()
 
     def is_current(self) -> bool:
-        """Tell whether the file is unchanged since the service last wrote to it."""
+        """Tell whether the SQLite file is unchanged since the voting service last wrote to it."""
         return self._lock.read_bytes() == self._read_metadata()
 
     def renew(self) -> None:
-        """Save the current metadata. If the disk is full, the file counts as written by others."""
+        """Save the SQLite file's current inode, size and time as its fingerprint.
+
+        If the disk is full, the file counts as written by others.
+        """
         with suppress(OSError):  # the next writer will recount
             self._lock.write_bytes(self._read_metadata())
 

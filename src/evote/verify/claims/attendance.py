@@ -40,7 +40,9 @@ _REFUSALS: Final = {
 
 
 def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
-    """Return a record's closing act, after verifying that its signed log includes it; ballots are not checked.
+    """Return the signed act that closed the vote, after verifying that the record's signed log includes it.
+
+    Ballots are not checked.
 
     Args:
         folder: The record; untrusted.
@@ -135,7 +137,7 @@ def verify_roll(manifest: Manifest, lines: Iterable[AttendanceLine]) -> None:
 def verify_attendance_list(
     election: PublicElection, closing: Closing, lines: Iterable[AttendanceLine]
 ) -> None:
-    """Check that an attendance list is the sealed roll, with the attendance marks that the closing commits to.
+    """Check that an attendance list is the sealed roll, and marks as voted exactly those recorded when the vote closed.
 
     Args:
         election: Pinned by its id.
@@ -172,7 +174,7 @@ def verify_attendance_list(
 
 
 def _verify_weights(commitment: UnitCommitment, weights: Counter[int]) -> None:
-    """Check that the published numbers of voters per weight match the list.
+    """Check that the published numbers of voters per weight match those of a voter or attendance list.
 
     Spec: WGT-5
     """

@@ -36,7 +36,7 @@ SENTENCES: Final[dict[Ruling, Phrase]] = {
 
 @dataclass(frozen=True, slots=True)
 class Settlement:
-    """The ruling on a voter's complaint about a missing ballot, its reasons, and the verdict on the reference.
+    """The ruling on a voter's complaint about a missing ballot, its reasons, and the verdict on their ballot reference.
 
     It is true only if the ballot is in the box or not yet due.
     """
@@ -96,7 +96,7 @@ def _describe_ballot_validity(election: PublicElection, dispute: Dispute) -> Phr
 
 
 def _log_extends(folder: RecordFolder, election: PublicElection, note: bytes) -> bool:
-    """Tell whether the record's log extends a checkpoint; one not signed by the log's key is ignored."""
+    """Tell whether the record's log extends a checkpoint; True also if the log's key did not sign that checkpoint."""
     try:
         seen = Checkpoint.from_note(note, log_key(election))
     except REFUSALS:

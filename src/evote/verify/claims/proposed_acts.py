@@ -27,7 +27,9 @@ from evote.verify.tally_checks import verify_minutes_act
 
 
 def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleRecord | None = None) -> None:
-    """Check a proposed seal before signing it, with its manifest, public keys, key drill and `circle.json`.
+    """Check a proposed seal, the act that fixes an election's setup, before signing it.
+
+    Its manifest, public keys, test decryption and `circle.json` (distributed key generation) are checked with it.
 
     Args:
         election: Untrusted.
@@ -70,7 +72,10 @@ def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleR
 def _verify_record_before_act(
     path: RecordSource, until: Stage, missing: Kind, means: VerifyOptions | None, progress: Progress
 ) -> tuple[Report, AuditState]:
-    """Verify a record up to a stage, and that its log has no entry of the kind `missing` yet."""
+    """Verify a public record before an act is signed; refuse if the log already has that act.
+
+    The record is verified up to the stage `until`, and its log must have no entry of the kind `missing` yet.
+    """
     report, state = run_audit(path, until, means or VerifyOptions(), progress)
     raise_first_finding(report)
     if state is None or missing in state.kinds():
@@ -82,7 +87,7 @@ def _verify_record_before_act(
 def verify_proposed_opening(
     path: RecordSource, act: Opening, *, means: VerifyOptions | None = None, progress: Progress = no_progress
 ) -> PublicElection:
-    """Verify a sealed record, and check that a proposed opening is valid for it.
+    """Verify a sealed election's record, and check that the proposed act opening the vote is valid for it.
 
     Args:
         path: The record, as in `audit_record`; untrusted.
@@ -107,7 +112,7 @@ def verify_proposed_opening(
 def verify_proposed_closing(
     path: RecordSource, act: Closing, *, means: VerifyOptions | None = None, progress: Progress = no_progress
 ) -> PublicElection:
-    """Verify a record with all its ballots, and check that a proposed closing matches them.
+    """Verify a record with all its ballots, and check that the proposed act closing the vote matches them.
 
     Args:
         path: The record, as in `audit_record`; untrusted.
@@ -138,7 +143,7 @@ def verify_proposed_minutes(
     means: VerifyOptions | None = None,
     progress: Progress = no_progress,
 ) -> PublicElection:
-    """Verify a record with its whole count, and check that a proposed act adopts exactly its minutes.
+    """Verify a record with its whole vote count, and check that the act proposed for signing adopts its exact minutes.
 
     Args:
         path: The record, as in `audit_record`; untrusted.

@@ -14,7 +14,9 @@ from evote.record.keys import KeyRecord
 
 @dataclass(frozen=True, slots=True)
 class Availability:
-    """The state of the key shares, according to the trustees' statements; true only if the tally is `possible`.
+    """Which shares of the decryption key are still available, according to the trustees' statements.
+
+    It is true only if the tally is `possible`.
 
     Attributes:
         checked: Trustee id -> POSIX seconds of their last statement that their share opens.
@@ -33,12 +35,12 @@ class Availability:
 
     @property
     def possible(self) -> bool:
-        """Whether the key shares that are not destroyed still form a lawful quorum."""
+        """Whether the tally is still possible: the key shares that are not destroyed form a lawful quorum."""
         return not self.missing
 
     @property
     def shown(self) -> bool:
-        """Whether a lawful quorum of the remaining shares has been checked since sealing."""
+        """Whether a lawful quorum of trustees has checked since sealing that their remaining key shares work."""
         return not self.unshown
 
 

@@ -130,7 +130,7 @@ class Certificate(Document):
 
     @property
     def prefix(self) -> LogPrefix:
-        """The size, root and phase of the log prefix that this certificate covers."""
+        """The size, Merkle root and phase of the log prefix that this cached verification result covers."""
         return LogPrefix(self.size, self.root, self.phase)
 
 
@@ -142,7 +142,7 @@ class VerifiedRoot(NamedTuple):
 
 
 def unit_sums(tallies: Tallies, width: int) -> tuple[UnitSum, ...]:
-    """Convert encrypted tallies to the form stored in the cache; `width` is the size of a ciphertext in bytes."""
+    """Convert encrypted tallies to their form in the verification cache; `width` is a ciphertext's size in bytes."""
     return tuple(
         UnitSum.make(
             unit=unit,
@@ -154,7 +154,7 @@ def unit_sums(tallies: Tallies, width: int) -> tuple[UnitSum, ...]:
 
 
 def tallies_of(sums: Iterable[UnitSum]) -> Tallies:
-    """Convert the sums stored in the cache back to encrypted tallies."""
+    """Convert the sums stored in the verification cache back to encrypted tallies by counting unit."""
     return {
         stored.unit: UnitTally(
             weight_counter(stored.weights),
@@ -185,11 +185,11 @@ class VerificationCache:
 
     @classmethod
     def of_user(cls) -> VerificationCache:
-        """Return the cache in this user's state folder, for the software that is running."""
+        """Return the verification cache in this user's state folder, for the software that is running."""
         return cls(state_folder() / _VERIFIED, software_digest())
 
     def latest(self, election: bytes, reader: LogReader) -> Certificate | None:
-        """Return the certificate for the longest verified prefix of this log, if any."""
+        """Return the cached verification result for the longest verified prefix of this log; None if there is none."""
         folder = self.home(election)
         for path in sorted(paths_in(folder, "*.json"), reverse=True):
             found = self.read(path, Certificate)
@@ -200,7 +200,10 @@ class VerificationCache:
         return None
 
     def histories(self, election: bytes) -> Iterator[tuple[Path, VerifiedRoot]]:
-        """Yield the file, size and root of each log of an election that this user has verified, with any software."""
+        """Yield the cache file, size and Merkle root of each log of an election that this user has verified.
+
+        Logs verified with any version of the software are included.
+        """
         for path in paths_in(self.home(election), "*.json"):
             fields = json.loads(self._read_authenticated(path) or "{}")
             if fields.get("election") == encode_base64url(election) and "size" in fields:
@@ -240,7 +243,7 @@ class VerificationCache:
             )
 
     def _can_resume(self, certificate: Certificate) -> bool:
-        """Tell whether a certificate is usable: its ballot digests are still cached, or no more ballots can arrive."""
+        """Tell whether verifying can resume from a cached result: its ballot digests remain, or the vote is closed."""
         if certificate.phase in (LogPhase.CLOSED, LogPhase.ENDED):
             return True
         return all(self._certified_part(certificate, name) is not None for name in certificate.parts)
@@ -249,14 +252,17 @@ class VerificationCache:
         return self.read_part(certificate.election, self.home(certificate.election) / _PARTS / name)
 
     def read_part(self, election: bytes, path: Path) -> VerifiedPart | None:
-        """Return a cached part of a log, or None unless it belongs to this election and matches its file name."""
+        """Return the cached verification result for a range of log entries.
+
+        Returns None unless it belongs to this election and matches its file name.
+        """
         found = self.read(path, VerifiedPart)
         if found is None or found.election != election:
             return None
         return found if part_name(found.first, found.end, found.root) == path.name else None
 
     def squares(self, certificate: Certificate) -> Iterator[bytes]:
-        """Yield the cached ciphertext digests of a certificate's ballots, which are needed to find duplicates.
+        """Yield the cached ciphertext digests of the ballots that an earlier run verified, to find duplicates.
 
         Raises:
             CouldNotCheck: They are gone or were altered; verify from the beginning.
@@ -271,7 +277,10 @@ class VerificationCache:
 
     @contextmanager
     def journal(self, election: bytes) -> Iterator[PartJournal | None]:
-        """Lock an election's cache and yield the store for verified parts; None if it is in use or unwritable."""
+        """Lock an election's verification cache, and yield the journal in which verified log ranges are saved.
+
+        Yields None if the cache is in use or unwritable.
+        """
         folder = self.home(election)
         with ExitStack() as stack:
             try:
@@ -283,7 +292,7 @@ class VerificationCache:
             yield PartJournal(self, folder) if is_locked else None
 
     def home(self, election: bytes) -> Path:
-        """Return the cache's folder for one election."""
+        """Return the verification cache's folder for one election."""
         return self._folder / election.hex()
 
     def _mac_key(self) -> bytes:
@@ -314,7 +323,7 @@ class VerificationCache:
         return body if hmac.compare_digest(mac, hmac.digest(key, body, "sha256")) else b""
 
     def read(self, path: Path, kind: type[CachedDocument]) -> CachedDocument | None:
-        """Return a cached document; None unless this user saved it with this software."""
+        """Return a document from the verification cache; None unless this user saved it with this software."""
         try:
             found = kind.from_bytes(self._read_authenticated(path))
         except EncodingError:
@@ -322,7 +331,7 @@ class VerificationCache:
         return found if found.software == self.software else None
 
     def write(self, path: Path, document: Certificate | VerifiedPart) -> None:
-        """Save a document in the cache, authenticated with this user's key.
+        """Save a document in the verification cache, authenticated with this user's MAC key.
 
         Raises:
             StorageError: It cannot be written.
@@ -333,7 +342,7 @@ class VerificationCache:
 
 @dataclass(frozen=True, slots=True)
 class PartJournal:
-    """The parts of a log verified so far, saved so that an interrupted verification can resume."""
+    """The ranges of log entries verified so far, saved so that an interrupted verification can resume."""
 
     certificates: VerificationCache
     home: Path
@@ -348,11 +357,11 @@ class PartJournal:
         return found
 
     def find(self, election: bytes, first: int, end: int, root: bytes) -> VerifiedPart | None:
-        """Return the saved part of the log with this range and Merkle root, or None."""
+        """Return the saved verification result for the log range with these bounds and this Merkle root, or None."""
         return self.certificates.read_part(election, self.home / _RUNNING / part_name(first, end, root))
 
     def save(self, part: LogPart, root: bytes, result: PartResult) -> None:
-        """Save the result of a valid part of the log; if that fails, a later run verifies the part again."""
+        """Save the verification result of a valid range of log entries; if that fails, a later run redoes the range."""
         with suppress(OSError, EncodingError):  # impossible weights are not saved
             sums = tuple(
                 UnitSum.make(unit=unit, weights=count_weights(Counter(weights)), products=products)
@@ -370,7 +379,7 @@ class PartJournal:
             self.certificates.write(self.home / _RUNNING / part_name(part.first, part.end, root), verified)
 
     def certify(self, certificate: Certificate, reader: LogReader) -> None:
-        """Save a finished verification's certificate with its parts, and remove the certificates that it supersedes."""
+        """Cache the result of a finished log verification with its partial results, and remove those it supersedes."""
         folder = self.home
         with suppress(OSError):  # a later run verifies it again
             make_folder(folder / _PARTS, mode=0o700)
@@ -392,13 +401,13 @@ class PartJournal:
                     remove_file(path)
 
     def forget(self) -> None:
-        """Discard the saved parts after a verification has found the log invalid."""
+        """Discard the saved partial results after a verification has found the log invalid."""
         for path in paths_in(self.home / _RUNNING):
             remove_file(path)
 
 
 def _root_at(reader: LogReader, size: int) -> bytes | None:
-    """Return the root that a log is proved to have had; None if it is shorter, or its tiles are damaged."""
+    """Return the Merkle root that a log provably had at this size; None if it is shorter or its hashes are damaged."""
     with suppress(*REFUSALS):
         return reader.root_at(size)
     return None

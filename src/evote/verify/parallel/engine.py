@@ -43,7 +43,7 @@ _own_software: Final = cache(software_digest)
 
 @dataclass(frozen=True, slots=True)
 class BundlePart:
-    """The entries of one bundle file that belong to a `LogPart`.
+    """The log entries of one file that belong to one worker's verification job (a `LogPart`).
 
     Attributes:
         width: Number of entries in the whole bundle.
@@ -74,18 +74,18 @@ class LogPart:
 
     @property
     def first(self) -> int:
-        """The log index of the part's first entry."""
+        """The index of the first entry in this range of the log."""
         return self.bundles[0].first
 
     @property
     def end(self) -> int:
-        """The log index that follows the part's last entry."""
+        """The index that follows the last entry in this range of the log."""
         return self.bundles[-1].first + len(self.bundles[-1].digests)
 
 
 @dataclass(frozen=True, slots=True)
 class PartResult:
-    """A worker's result for one part of a log: invalid ballots, encrypted tallies and ballot digests.
+    """A worker's result of verifying a range of log entries: invalid ballots, encrypted tallies and ballot digests.
 
     Attributes:
         tallies: Unit id -> (ballots of each weight, products as |n|/4 bytes each); only units that have ballots.
@@ -99,7 +99,7 @@ class PartResult:
     error: tuple[str, str, Phrase] | tuple[()] = ()
 
     def numbers(self) -> Tallies:
-        """Return the part's encrypted tallies, with the ciphertexts decoded from bytes to integers."""
+        """Return the encrypted tallies of a verified log range, with the ciphertexts decoded from bytes to integers."""
         return {
             unit: UnitTally(Counter(weights), tuple(mpz.from_bytes(product, "big") for product in products))
             for unit, (weights, products) in self.tallies.items()
@@ -138,13 +138,13 @@ def verify_part(part: LogPart, election: PublicElection | None = None) -> PartRe
 
 
 def _as_plain_error(failure: EvoteError, subject: str) -> tuple[str, str, Phrase]:
-    """Return an error's rule, subject and message as a tuple that a worker can send back."""
+    """Return an error's specification rule, subject and message as a tuple that a worker process can send back."""
     return failure.check or "REC-2", failure.subject or subject, failure.phrase
 
 
 @lru_cache(maxsize=4)
 def read_election(source: str | StoragePath, election_id: bytes) -> PublicElection:
-    """Read and cache the seal, manifest and keys, checking them against the election id."""
+    """Read and cache an election's seal, manifest and public keys, checking them against the election id."""
 
     def read(name: str, kind: type[AnyDocument]) -> AnyDocument:
         with open_file(source, name) as file:
@@ -158,7 +158,7 @@ def read_election(source: str | StoragePath, election_id: bytes) -> PublicElecti
 
 
 def verify_part_in_worker(software: bytes, part: LogPart) -> PartResult | None:
-    """Verify a part of a log in a worker; return None if the worker's software differs from the caller's.
+    """Verify the ballots of a range of log entries in a worker; None if its software differs from the caller's.
 
     Spec: REC-9
     """
@@ -188,18 +188,18 @@ class Engine:
     alive: Callable[[], bool] = _always_alive
 
     def for_entries(self, entries: int) -> Engine:
-        """Return this engine, or one without workers if a log has too few new entries to be worth starting them."""
+        """Return this verification engine, or one without workers if the log has too few new entries to need them."""
         return self if entries >= self.least else Engine()
 
     def part_entries(self, entries: int) -> int:
-        """Return how many log entries to put in each part: whole bundles, with some work for every worker."""
+        """Return how many log entries to put in each verification job: whole files, with work for every worker."""
         bundles = -(-entries // TILE_WIDTH)
         return TILE_WIDTH * max(1, min(_MAX_BUNDLES, -(-bundles // self.workers)))
 
 
 @dataclass(slots=True)
 class PartQueue:
-    """A queue that sends parts of a log to the workers and returns their results in order.
+    """A queue that sends ranges of log entries (parts) to workers for verification and returns the results in order.
 
     If a worker dies, cannot read the record or runs other software, its part is verified here and counted in `redone`.
     `election` spares this process from reading it again for such parts.
@@ -211,7 +211,7 @@ class PartQueue:
     _waiting: deque[tuple[LogPart, bytes, Future[PartResult | None] | None]] = field(default_factory=deque)
 
     def submit(self, part: LogPart, root: bytes) -> Iterator[tuple[LogPart, bytes, PartResult]]:
-        """Submit a part of the log, and yield finished results until the queue has room again."""
+        """Submit a range of log entries for verification, and yield finished results until the queue has room again."""
         future = None
         if self.engine.executor is not None:
             try:
@@ -224,12 +224,12 @@ class PartQueue:
             yield self._next_result()
 
     def drain(self) -> Iterator[tuple[LogPart, bytes, PartResult]]:
-        """Wait for the parts still queued, and yield their results in order."""
+        """Wait for the log ranges still queued for verification, and yield their results in order."""
         while self._waiting:
             yield self._next_result()
 
     def _next_result(self) -> tuple[LogPart, bytes, PartResult]:
-        """Return the oldest queued part's result, verifying the part in this process if no worker did."""
+        """Return the result for the oldest queued log range, verifying the range in this process if no worker did."""
         part, root, future = self._waiting.popleft()
         result = None if future is None else self._wait_for(future)
         if result is None or result.error:  # the worker is lost, or could not read the bundles
