@@ -29,13 +29,13 @@ _HINT_SEVERAL_QUESTIONS: Final = Phrase(
 
 
 def _normalize_id(typed: str) -> str:
-    """Turn a typed name into an id, ignoring capitals, accents and spaces."""
+    """Turn a typed name of a question or option into its id, ignoring capitals, accents and spaces."""
     return typed if re.fullmatch("[a-z0-9-]+", typed) else "-".join(plain_words(typed))
 
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """A voter's choice: a list, blank, or an answer to each question; secret.
+    """A voter's secret choice in one contest: a candidate list, a blank vote, or an answer to each question.
 
     Attributes:
         id: List id, or "blank"; empty where questions are answered one by one.
@@ -49,7 +49,9 @@ class Choice:
 
     @classmethod
     def list(cls, list_id: str, *, struck: Iterable[int] = ()) -> Self:
-        """Choose a list, or the answer to a contest's only question; `struck` are places on the list, from 1.
+        """Make the choice to vote for a candidate list, or for one answer to a contest's only question.
+
+        `struck` holds the positions on the list, from 1, of the names that the voter strikes out.
 
         Striking out every name of the list makes the vote blank.
         """
@@ -63,7 +65,10 @@ class Choice:
 
     @classmethod
     def answers(cls, answers: Mapping[str, str | Iterable[str] | Choice]) -> Self:
-        """Answer every question, by its id: with an option's id, several of them, "blank", or `Choice.list(...)`."""
+        """Make a voter's choice from an answer to every question of a contest, keyed by question id.
+
+        An answer is an option's id, several of them, "blank", or `Choice.list(...)`.
+        """
         verify_type("answers", answers, Mapping)
         if not all(isinstance(name, str) for name in answers):
             raise ParameterError("Give each question by its id, as a str.", check="QST-8")
@@ -71,7 +76,10 @@ class Choice:
 
     @classmethod
     def from_text(cls, text: str, contest: AnyContest) -> Self:
-        """Read a choice such as `list-a:2,5`, `ada,bo` or `budget=yes board=ada,bo`; raises as `answers_to`."""
+        """Parse a voter's typed choice, such as `list-a:2,5`, `ada,bo` or `budget=yes board=ada,bo`.
+
+        Invalid input raises `ParameterError`, as in `answers_to`.
+        """
         if isinstance(contest, Contest):
             return cls(text.strip())
         only = contest.questions[0] if len(contest.questions) == 1 else None
@@ -90,7 +98,7 @@ class Choice:
         return cls("", given=tuple(given))
 
     def answers_to(self, contest: AnyContest) -> tuple[Answer, ...]:
-        """Return the lawful answer to each question of a contest.
+        """Validate this choice against a contest's rules, and return the voter's answer to each of its questions.
 
         Raises:
             ParameterError: The list is unknown (MAN-1), or the ballot does not allow this choice (QST-8).
@@ -126,7 +134,7 @@ class Choice:
 
 
 def _as_answer(given: str | Iterable[str] | Choice) -> Answer:
-    """Convert an option id, several ids, "blank" or a `Choice` into an `Answer`."""
+    """Convert an option id, several ids, "blank" or a `Choice` into a voter's `Answer` to one question."""
     if isinstance(given, str):
         return Answer(() if given == "blank" else (given,))
     if isinstance(given, Choice):

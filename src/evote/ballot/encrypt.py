@@ -24,7 +24,7 @@ from evote.record.log_entry import Entry, Kind
 
 @dataclass(frozen=True)
 class EncryptedBallot:
-    """A ballot ready to be cast. It keeps neither the choice nor the nonce.
+    """An encrypted ballot with its validity proof, ready to be cast. It keeps neither the choice nor the nonce.
 
     Attributes:
         election: The ballot's election.
@@ -35,7 +35,7 @@ class EncryptedBallot:
     ballot: Ballot = field(repr=False)
 
     def to_bytes(self) -> bytes:
-        """Return the canonical bytes to send."""
+        """Return the encrypted ballot as the canonical bytes to send to the voting service."""
         return self._bytes
 
     @cached_property
@@ -44,12 +44,12 @@ class EncryptedBallot:
 
     @cached_property
     def leaf_hash(self) -> bytes:
-        """Hash of this ballot's entry in the log, known before anything is sent."""
+        """The Merkle leaf hash of this ballot's entry in the public log, known before the ballot is sent."""
         return leaf_hash(Entry.of(Kind.BALLOT, self._bytes).to_bytes())
 
     @property
     def code(self) -> str:
-        """The short code of this ballot, known before anything is sent."""
+        """The short code by which the voter identifies this ballot, known before the ballot is sent."""
         return short_code(self.election.id, self.leaf_hash)
 
     def check_receipt(self, receipt: Receipt) -> None:
@@ -86,7 +86,10 @@ class EncryptedBallot:
 
 
 def _has_distinct_slots(election: PublicElection, contest: str) -> bool:
-    """Tell whether a contest's voters differ in unit or sealed weight, which could let a service tell them apart."""
+    """Tell whether a contest's voters differ in counting unit or sealed vote weight.
+
+    Such a difference could let the voting service tell their ballots apart.
+    """
     units = {unit.id for unit in election.manifest.counting.units if unit.contest == contest}
     rolls = (roll for roll in election.manifest.roll if roll.unit in units)
     return sum(len(roll.weights or ()) for roll in rolls) > 1
@@ -95,7 +98,7 @@ def _has_distinct_slots(election: PublicElection, contest: str) -> bool:
 def encrypt_ballot(
     election: PublicElection, slot: Slot, choice: Choice, *, powers: PowerOfBase | None = None
 ) -> EncryptedBallot:
-    """Encrypt a choice and prove that it is valid.
+    """Encrypt a voter's choice into a ballot, with a zero-knowledge proof that it is a valid vote.
 
     Args:
         election: Manifest and keys, checked against the election id that the voter knows.

@@ -34,7 +34,7 @@ def verify_site_host(host: str) -> None:
 
 
 def _origin(host: str) -> str:
-    """Return the scheme and host for a QR code's URL."""
+    """Return the scheme and host of the URL in a ballot receipt's QR code."""
     found = _HOST.fullmatch(host)
     if found is None or len(found[2]) > _MAX_HOST_LENGTH:
         raise ParameterError(
@@ -44,7 +44,9 @@ def _origin(host: str) -> str:
 
 
 def reference_url(reference: Reference, host: str) -> str:
-    """Return a QR code's URL, `https://<host>/r#<compact form>`. Browsers do not send the fragment to the server.
+    """Return the URL that the QR code of a ballot reference holds: `https://<host>/r#<compact form>`.
+
+    Browsers do not send the fragment to the server.
 
     Args:
         reference: From a checked receipt.
@@ -56,7 +58,7 @@ def reference_url(reference: Reference, host: str) -> str:
 
 
 def qr_svg(reference: Reference, host: str) -> bytes:
-    """Return the QR code of `reference_url` as an SVG document that scales to fit.
+    """Return the QR code of a ballot reference's URL as an SVG document that scales to fit.
 
     Spec: REF-8
     """
@@ -66,7 +68,9 @@ def qr_svg(reference: Reference, host: str) -> bytes:
 
 
 def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
-    """Return the QR code of `reference_url` as a black and white PNG, with modules `scale` pixels wide (1 to 40).
+    """Return the QR code of a ballot reference's URL as a black and white PNG.
+
+    Each module (square) is `scale` pixels wide, from 1 to 40.
 
     Spec: REF-8
     """
@@ -78,7 +82,9 @@ def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
 
 
 def verify_qr_options(name: str, host: str) -> None:
-    """Check the file name (.svg or .png), the host and the `evote[qr]` extra before a ballot is cast.
+    """Check, before a ballot is cast, that its receipt's QR code can be drawn.
+
+    The file name must end in .svg or .png, the host must be valid, and the `evote[qr]` extra must be installed.
 
     Spec: REF-8
     """
@@ -89,7 +95,7 @@ def verify_qr_options(name: str, host: str) -> None:
 
 
 def draw_qr(name: str, reference: Reference, host: str) -> bytes:
-    """Return the QR code as SVG or PNG, according to the file name.
+    """Return the QR code of a ballot reference as SVG or PNG, according to the file name's extension.
 
     Spec: REF-8
     """
@@ -98,7 +104,7 @@ def draw_qr(name: str, reference: Reference, host: str) -> bytes:
 
 
 def _qr_code(reference: Reference, host: str) -> QRCode:
-    """Make the smallest QR code of a reference's URL with error correction level M or better."""
+    """Make the smallest QR code of a ballot reference's URL with error correction level M or better."""
     return _import_make_qr()(reference_url(reference, host), error="m", mode="byte")
 
 

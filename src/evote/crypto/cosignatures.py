@@ -28,7 +28,7 @@ _MAX_TIMESTAMP: Final = (1 << 63) - 1
 
 
 class WitnessKey(NamedKey):
-    """The public key of a witness; it signs cosignatures and nothing else.
+    """The public key of a witness, an outside party that cosigns the log's checkpoints; it serves nothing else.
 
     Spec: WIT-1
     """
@@ -43,7 +43,7 @@ def _signed_message(text: str, time: int) -> bytes:
 
 
 class WitnessSigner(NamedSigner):
-    """A witness's signing key; secret."""
+    """The secret key with which a witness cosigns the log's checkpoints."""
 
     __slots__ = ()
     kind = COSIGNATURE
@@ -54,7 +54,7 @@ class WitnessSigner(NamedSigner):
         return WitnessKey(self.name, self.key.public)
 
     def cosign(self, text: str, time: int) -> str:
-        """Return the signature line, without its LF, for the text of a checkpoint.
+        """Cosign the text of a log checkpoint as a witness, and return the signature line without its line feed.
 
         Args:
             text: The checkpoint's lines, with the last LF; the caller has verified that the log only grew.
@@ -73,7 +73,7 @@ class WitnessSigner(NamedSigner):
 
 
 def _verify_line(text: str, key: WitnessKey, signature: bytes) -> int:
-    """Verify a cosignature of a known witness and return its time."""
+    """Verify one cosignature of a known witness on a log checkpoint, and return its timestamp."""
     time = int.from_bytes(signature[:_TIME_BYTES], "big")
     if len(signature) != _TIME_BYTES + SIGNATURE_BYTES or not 0 < time <= _MAX_TIMESTAMP:
         raise InvalidSignature(
@@ -100,7 +100,7 @@ def _known_lines(lines: Iterable[str], keys: Iterable[WitnessKey]) -> Iterable[t
 
 
 def read_cosignatures(note: bytes, keys: Sequence[WitnessKey]) -> dict[WitnessKey, int]:
-    """Verify the cosignatures of known witnesses under a note; the log's own signature is not checked.
+    """Verify the known witnesses' cosignatures on a signed log checkpoint; the log's own signature is not checked.
 
     Args:
         note: Untrusted.
@@ -130,7 +130,7 @@ def read_cosignatures(note: bytes, keys: Sequence[WitnessKey]) -> dict[WitnessKe
 
 
 def select_cosignatures(text: str, lines: Iterable[str], keys: Sequence[WitnessKey]) -> dict[WitnessKey, str]:
-    """Pick one verified cosignature of the text for each known witness from untrusted lines.
+    """Pick, from untrusted signature lines, one valid cosignature of a checkpoint's text per known witness.
 
     Lines that are malformed, of unknown keys or over another text are left out.
 
@@ -148,7 +148,7 @@ def select_cosignatures(text: str, lines: Iterable[str], keys: Sequence[WitnessK
 
 
 def add_cosignatures(note: bytes, lines: Iterable[str], keys: Sequence[WitnessKey]) -> bytes:
-    """Add valid cosignatures to a note, at most one per witness, keeping its existing lines.
+    """Add witnesses' valid cosignatures to a signed checkpoint, at most one each, keeping its existing lines.
 
     Args:
         note: A signed checkpoint; its known cosignatures are verified first.

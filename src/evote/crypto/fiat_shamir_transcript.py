@@ -25,7 +25,7 @@ def u64(value: int) -> bytes:
 
 
 def framed_digest(domain: str, items: Iterable[bytes]) -> bytes:
-    """Hash a list of byte strings so that no two different lists have the same input.
+    """Hash a domain and a list of byte strings with length prefixes, so that different lists never encode alike.
 
     SHA-256( F(domain) || u32(number of items) || F(item 1) || ... ) with F(x) = u32(length) || x.
 
@@ -51,7 +51,7 @@ def frame(domain: str, items: Iterable[bytes]) -> bytes:
 
 
 def challenge(domain: str, items: Iterable[bytes]) -> mpz:
-    """Return the Fiat-Shamir challenge for a domain and items: their framed digest as an integer in [0, 2^256).
+    """Return a Fiat-Shamir challenge: the hash of a domain and length-prefixed items, as an integer below 2^256.
 
     Spec: FS-2
     """
@@ -59,7 +59,7 @@ def challenge(domain: str, items: Iterable[bytes]) -> mpz:
 
 
 def hash_to_unit(modulus: mpz, width: int, label: bytes, index: int) -> mpz:
-    """Hash a label and an index to a unit modulo n, so that nobody can choose its value.
+    """Hash a label and an index to an invertible number modulo n, so that nobody can choose its value.
 
     Args:
         modulus: n, odd, `width` bytes.

@@ -30,7 +30,9 @@ _tables: WeakValueDictionary[PublicKey, FixedBase] = WeakValueDictionary()  # bu
 
 
 class FixedBase:
-    """base^x mod n^2 by a table of base^((d + 1) 256^k): one multiplication for each byte d of the exponent.
+    """Computes powers of a fixed base modulo n^2 from a precomputed table.
+
+    The table holds base^((d + 1) 256^k), so a power takes one multiplication for each byte d of the exponent.
 
     Entries are (y0, y1/y0) of y = y0 + y1 n: the ratios are added up, and multiplied once. The power
     starts at base^(-sum 256^k), so that the digit 0 is multiplied by a number as long as any other.
@@ -53,16 +55,19 @@ class FixedBase:
 
     @property
     def bits(self) -> int:
-        """The longest exponent that the table serves."""
+        """The bit length of the longest exponent that the precomputed table of powers serves."""
         return self._rows * _TABLE_DIGIT_BITS
 
     @property
     def entries(self) -> int:
-        """How many pairs of numbers modulo n the table holds."""
+        """The size of the precomputed table of powers, counted in pairs of numbers modulo n."""
         return self._rows << _TABLE_DIGIT_BITS
 
     def _row(self, step: mpz) -> list[BaseNDigits]:
-        """Build one table row: (y0, y1/y0) for the powers 1 to 256 of `step`."""
+        """Build one row of the precomputed table: the powers 1 to 256 of `step`.
+
+        Each power y = y0 + y1 n is stored as (y0, y1/y0).
+        """
         n = self._n
         high, low = divmod(step, n)
         inverse_step = inverse(low, n)
@@ -77,7 +82,7 @@ class FixedBase:
         return row
 
     def __call__(self, exponent: mpz) -> mpz:
-        """Return base^exponent; exponent at least 0."""
+        """Raise the fixed base to a non-negative exponent modulo n^2, using the precomputed table."""
         n = self._n
         if exponent.bit_length() > self.bits:
             return power(self._base, exponent, n * n)
@@ -91,7 +96,9 @@ class FixedBase:
 
 
 class SquareChain:
-    """base^x mod n^2 from the squares base^(2^(5k)) alone: for one ballot on one device.
+    """Computes powers of a fixed base modulo n^2 with little precomputation, to encrypt one ballot on one device.
+
+    Only the repeated squares base^(2^(5k)) are stored.
 
     Every digit of an exponent sends its square into one of 32 buckets (Yao 1976). The chain costs about as
     much as one power and is used by all powers of a ballot; it takes a few hundred kilobytes.
@@ -113,7 +120,7 @@ class SquareChain:
             self._chain.append(square)
 
     def __call__(self, exponent: mpz) -> mpz:
-        """Return base^exponent; exponent at least 0."""
+        """Raise the fixed base to a non-negative exponent modulo n^2, using the precomputed squares."""
         if exponent.bit_length() > _CHAIN_DIGIT_BITS * len(self._chain):
             return power(self._base, exponent, self._n * self._n)
         residues, mask = self._residues, (1 << _CHAIN_DIGIT_BITS) - 1
@@ -127,12 +134,15 @@ class SquareChain:
 
 
 def plain_power(key: PublicKey) -> PowerOfBase:
-    """Return the function x -> H^x mod n^2 for a public key, without precomputation; the reference method."""
+    """Return a function that raises a public key's base H to a power modulo n^2, without precomputation.
+
+    This is the reference method.
+    """
     return lambda exponent: power(key.base, exponent, key.square)
 
 
 def chain_power(key: PublicKey, bits: int = 0) -> PowerOfBase:
-    """Return the function x -> H^x mod n^2 with a precomputation that suits one ballot.
+    """Return a function that raises a public key's base H to a power modulo n^2, precomputing enough for one ballot.
 
     `bits` is the longest exponent that it speeds up; by default that of a proof's response.
     """
@@ -140,7 +150,7 @@ def chain_power(key: PublicKey, bits: int = 0) -> PowerOfBase:
 
 
 def signed_power(key: PublicKey, bits: int, powers: PowerOfBase | None = None) -> PowerOfBase:
-    """Return the function x -> H^x mod n^2 for secret exponents between -2^bits and 2^bits.
+    """Return a function that raises the key's base H to a secret exponent between -2^bits and 2^bits, modulo n^2.
 
     Every exponent is shifted to the same length, so that neither its sign nor its size shows in the time.
 
@@ -158,7 +168,9 @@ def signed_power(key: PublicKey, bits: int, powers: PowerOfBase | None = None) -
 
 @lru_cache(maxsize=2)
 def base_table(key: PublicKey) -> PowerOfBase:
-    """Return the function x -> H^x mod n^2 backed by a table, which is built at the first call and cached.
+    """Return a function that raises a public key's base H to a power modulo n^2, using a precomputed table.
+
+    The table is built at the first call and cached.
 
     This suits a process that encrypts or verifies many ballots. At 3072 bits the table takes 60 MB and about as long as
     20 ballots without it; it serves responses and the exponent of a batch.
@@ -169,7 +181,7 @@ def base_table(key: PublicKey) -> PowerOfBase:
 
 @lru_cache(maxsize=2)
 def adaptive_power(key: PublicKey) -> PowerOfBase:
-    """Return a function x -> H^x mod n^2 that switches to a table once it has been called often enough to repay it.
+    """Return a function for powers of the key's base H modulo n^2 that builds a table once enough calls repay it.
 
     This suits a service that may verify one ballot or thousands.
     """

@@ -46,12 +46,12 @@ RandomBits = Callable[[int], mpz]
 
 
 def random_bits(bits: int) -> mpz:
-    """Return a uniform integer in [0, 2^bits) from the operating system's source."""
+    """Return a uniform random integer in [0, 2^bits) from the operating system's secure generator."""
     return mpz(secrets.randbits(bits))
 
 
 def random_below(bound: mpz) -> mpz:
-    """Return a uniform integer in [0, bound) from the operating system's source; bound at least 1."""
+    """Return a uniform random integer in [0, bound) from the operating system's secure generator; bound is >= 1."""
     return mpz(secrets.randbelow(int(bound)))
 
 
@@ -71,7 +71,7 @@ def encode_number(value: mpz, width: int) -> bytes:
 
 
 def decode_number(data: bytes, width: int) -> mpz:
-    """Read exactly `width` big-endian bytes; raise EncodingError for any other length (PAR-3)."""
+    """Decode an integer from exactly `width` big-endian bytes; raise EncodingError for any other length (PAR-3)."""
     if len(data) != width:
         raise EncodingError(
             "A number has {length} bytes instead of {width}.", length=len(data), width=width, check="PAR-3"
@@ -85,7 +85,7 @@ def is_unit(value: mpz, modulus: mpz) -> bool:
 
 
 def power(base: mpz, exponent: mpz, modulus: mpz) -> mpz:
-    """Return base^exponent modulo `modulus`; a negative exponent needs a unit. Not for secret exponents."""
+    """Return base^exponent modulo `modulus`; a negative exponent needs an invertible base. Not for secret exponents."""
     return gmpy2.powmod(base, exponent, modulus)
 
 
@@ -97,7 +97,7 @@ def secret_power(base: mpz, exponent: mpz, modulus: mpz) -> mpz:
 
 
 def inverse(value: mpz, modulus: mpz) -> mpz:
-    """Return the inverse of a unit; otherwise raise a ParameterError that reveals no factor."""
+    """Return a number's modular inverse; if it has none, raise a ParameterError that reveals no factor."""
     try:
         return gmpy2.invert(value, modulus)
     except ZeroDivisionError:
@@ -105,7 +105,10 @@ def inverse(value: mpz, modulus: mpz) -> mpz:
 
 
 def inverses(values: Sequence[mpz], modulus: mpz) -> list[mpz]:
-    """Return the inverses of many units with one inversion (Montgomery's trick); raises as `inverse`."""
+    """Return the modular inverses of many numbers with a single inversion (Montgomery's trick).
+
+    Raises `ParameterError` if any of them is not invertible.
+    """
     prefix_products = list(accumulate(values, lambda left, right: left * right % modulus, initial=mpz(1)))
     running_inverse, result = inverse(prefix_products.pop(), modulus), []
     for value, others in zip(reversed(values), reversed(prefix_products), strict=True):
@@ -115,7 +118,7 @@ def inverses(values: Sequence[mpz], modulus: mpz) -> list[mpz]:
 
 
 def product(values: Iterable[mpz], modulus: mpz) -> mpz:
-    """Return the product of values modulo `modulus`; 1 for none."""
+    """Return the product of the values modulo `modulus`; 1 if there are no values."""
     result = mpz(1)
     for value in values:
         result = result * value % modulus

@@ -52,7 +52,10 @@ def list_nodes(hashes: Sequence[bytes]) -> NodeSource:
 
 
 def _subtree_hash(start: int, end: int, nodes: NodeSource) -> bytes:
-    """Return the hash over leaves [start, end), not empty, start a multiple of the next power of two."""
+    """Return the Merkle hash of the subtree over leaves [start, end).
+
+    The range must not be empty, and `start` must be a multiple of its length rounded up to a power of two.
+    """
     count = end - start
     if count & (count - 1) == 0:
         height = count.bit_length() - 1
@@ -62,12 +65,12 @@ def _subtree_hash(start: int, end: int, nodes: NodeSource) -> bytes:
 
 
 def _left_subtree_size(count: int) -> int:
-    """Return the largest power of two below `count`, which is at least 2."""
+    """Return the size of a Merkle tree's left subtree: the largest power of two below `count` (2 or more) leaves."""
     return 1 << ((count - 1).bit_length() - 1)
 
 
 def tree_root(size: int, nodes: NodeSource) -> bytes:
-    """Return the root of the first `size` leaves.
+    """Return the root hash of the Merkle tree over the first `size` leaves.
 
     Spec: BRD-1
     """
@@ -83,7 +86,7 @@ def root_of(hashes: Sequence[bytes]) -> bytes:
 
 
 def tree_inclusion(index: int, size: int, nodes: NodeSource) -> list[bytes]:
-    """Return the proof that leaf `index` is in the tree of the first `size` leaves, bottom first.
+    """Return the Merkle proof that leaf `index` is in the tree of the first `size` leaves, lowest hash first.
 
     Raises:
         ParameterError: Not 0 <= index < size (BRD-2).
@@ -108,7 +111,7 @@ def tree_inclusion(index: int, size: int, nodes: NodeSource) -> list[bytes]:
 
 
 def inclusion_proof(hashes: Sequence[bytes], index: int) -> list[bytes]:
-    """Return the proof that leaf `index` is in the tree over leaf hashes.
+    """Return the Merkle proof that leaf `index` is in the tree built from a list of leaf hashes.
 
     Raises:
         ParameterError: No such leaf (BRD-2).
@@ -119,7 +122,7 @@ def inclusion_proof(hashes: Sequence[bytes], index: int) -> list[bytes]:
 
 
 def tree_consistency(old: int, new: int, nodes: NodeSource) -> list[bytes]:
-    """Return the proof that the tree of `new` leaves continues that of its first `old` leaves.
+    """Return the Merkle proof that the tree of `new` leaves extends the tree of its first `old` leaves.
 
     Raises:
         ParameterError: Not 0 <= old <= new (BRD-3).
@@ -149,7 +152,7 @@ def tree_consistency(old: int, new: int, nodes: NodeSource) -> list[bytes]:
 
 
 def consistency_proof(hashes: Sequence[bytes], old: int) -> list[bytes]:
-    """Return the proof that the tree over leaf hashes continues that of its first `old` leaves.
+    """Return the Merkle proof that the tree over a list of leaf hashes extends the tree of its first `old` leaves.
 
     Raises:
         ParameterError: `old` is out of range (BRD-3).
@@ -164,13 +167,13 @@ def _invalid_proof(check: str, what: Phrase) -> BoardInconsistency:
 
 
 def _check_hashes(check: str, what: Phrase, hashes: Sequence[bytes]) -> None:
-    """Raise `BoardInconsistency` unless every hash of a proof is 32 bytes long."""
+    """Raise `BoardInconsistency` unless every hash of a Merkle proof is 32 bytes long."""
     if any(len(value) != HASH_BYTES for value in hashes):
         raise _invalid_proof(check, what)
 
 
 def verify_inclusion(index: int, size: int, leaf: bytes, proof: Sequence[bytes], root: bytes) -> None:
-    """Verify that a leaf is at `index` of the tree with `size` leaves and this root (RFC 9162, 2.1.3.2).
+    """Verify that a leaf is at `index` of the Merkle tree with `size` leaves and this root (RFC 9162, 2.1.3.2).
 
     Args:
         index: Counted from 0.
@@ -204,7 +207,7 @@ def verify_inclusion(index: int, size: int, leaf: bytes, proof: Sequence[bytes],
 def verify_consistency(
     old_size: int, old_root: bytes, new_size: int, new_root: bytes, proof: Sequence[bytes]
 ) -> None:
-    """Verify that a log only grew between two roots (RFC 9162, 2.1.4.2).
+    """Verify a Merkle proof that a log was only appended to between two root hashes (RFC 9162, 2.1.4.2).
 
     Roots are 32 bytes. The untrusted proof is empty if the old tree is empty or the sizes are equal.
 
@@ -229,7 +232,10 @@ def verify_consistency(
 
 
 def _roots_from_consistency_proof(old: int, new: int, steps: Sequence[bytes]) -> tuple[bytes, bytes] | None:
-    """Return the two roots to which a consistency proof leads; `old` and `new` are the last leaves."""
+    """Recompute the old and the new Merkle root from a consistency proof; None if its length is wrong.
+
+    `old` and `new` are the indices of the two trees' last leaves.
+    """
     while old & 1:
         old, new = old >> 1, new >> 1
     old_result = new_result = steps[0]

@@ -23,7 +23,7 @@ BaseNDigits = tuple[mpz, mpz]
 
 
 class Residues(ABC, Generic[Element]):
-    """Arithmetic on units modulo some number, in the representation that `multi_power` multiplies fastest.
+    """Modular arithmetic on invertible numbers, in the representation that multi-exponentiation multiplies fastest.
 
     Attributes:
         one: The neutral element.
@@ -33,15 +33,22 @@ class Residues(ABC, Generic[Element]):
 
     @abstractmethod
     def split(self, base: mpz) -> BaseNDigits:
-        """Split a base in (0, modulus) into a low part, which is exponentiated, and a high part, which is not."""
+        """Split a multi-exponentiation's base into a low part, which is exponentiated, and a high part, which is not.
+
+        The base lies in (0, modulus).
+        """
 
     @abstractmethod
     def high_part_product(self, digit_pairs: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> Element:
-        """Return the product of all (base / low part)^exponent; raise `ParameterError` if a non-unit is detected."""
+        """Return the factor that the bases' high parts contribute to a multi-exponentiation.
+
+        This is the product of all (base / low part)^exponent. Raises `ParameterError` if a base is found not to be
+        invertible.
+        """
 
     @abstractmethod
     def from_low_part(self, low_part: mpz) -> Element:
-        """Convert the low part of a base to the internal representation."""
+        """Convert the low part of an exponentiation's base, as `split` returns it, to the internal representation."""
 
     @abstractmethod
     def to_integer(self, element: Element) -> mpz:
@@ -59,31 +66,37 @@ class Residues(ABC, Generic[Element]):
     def fill_buckets(
         self, low_parts: Sequence[mpz], digits: Iterable[int], size: int
     ) -> list[Element | None]:
-        """Multiply each base into the bucket of its exponent's digit in [1, size); an unused bucket is None."""
+        """Sort bases into Pippenger's buckets: multiply each into the bucket of its exponent's digit in [1, size).
+
+        An unused bucket is None.
+        """
 
     @abstractmethod
     def combine_buckets(self, buckets: Sequence[Element | None]) -> Element:
-        """Return the product of buckets[d]^d over all digits d, with two multiplications per bucket."""
+        """Combine the buckets of Pippenger's multi-exponentiation into the product of buckets[d]^d over all digits d.
+
+        It takes two multiplications per bucket.
+        """
 
 
 class PlainResidues(Residues[mpz]):
-    """Arithmetic on units modulo any `modulus`, represented as plain integers."""
+    """Modular arithmetic on invertible numbers, for any `modulus`, with elements represented as plain integers."""
 
     def __init__(self, modulus: mpz) -> None:
         self._modulus = modulus
         self.one = mpz(1)
 
     def split(self, base: mpz) -> BaseNDigits:
-        """Return (base, 0): a plain integer has no high part."""
+        """Split an exponentiation's base into its low and high part: (base, 0), as a plain integer is not split."""
         return base, mpz(0)
 
     def high_part_product(self, digit_pairs: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> mpz:
-        """Return 1, since plain integers have no high parts."""
+        """Return the factor that high parts contribute to a multi-exponentiation: 1, as plain integers have none."""
         del digit_pairs, exponents
         return self.one
 
     def from_low_part(self, low_part: mpz) -> mpz:
-        """Return the integer unchanged, since it is its own representation."""
+        """Convert a base's low part to the internal representation, which for plain integers changes nothing."""
         return low_part
 
     def to_integer(self, element: mpz) -> mpz:
@@ -99,7 +112,10 @@ class PlainResidues(Residues[mpz]):
         return element * element % self._modulus
 
     def fill_buckets(self, low_parts: Sequence[mpz], digits: Iterable[int], size: int) -> list[mpz | None]:
-        """Multiply each base into the bucket of its exponent's digit; an unused bucket is None."""
+        """Sort bases into Pippenger's buckets: multiply each into the bucket of its exponent's digit.
+
+        An unused bucket is None.
+        """
         modulus = self._modulus
         buckets: list[mpz | None] = [None] * size
         for base, digit in zip(low_parts, digits, strict=True):
@@ -109,7 +125,7 @@ class PlainResidues(Residues[mpz]):
         return buckets
 
     def combine_buckets(self, buckets: Sequence[mpz | None]) -> mpz:
-        """Return the product of buckets[d]^d over all digits d."""
+        """Combine Pippenger's buckets into the product of buckets[d]^d over all exponent digits d."""
         modulus = self._modulus
         running = total = self.one
         for bucket in reversed(buckets[1:]):
@@ -120,7 +136,7 @@ class PlainResidues(Residues[mpz]):
 
 
 class SquareResidues(Residues[BaseNDigits]):
-    """Arithmetic on units modulo n^2, each represented by its base-n digits (x0, x1), with x = x0 + x1 n."""
+    """Arithmetic on invertible numbers modulo n^2, each represented by its base-n digits: x = x0 + x1 n."""
 
     def __init__(self, n: mpz) -> None:
         self._n, self._plain = n, PlainResidues(n * n)
@@ -132,7 +148,11 @@ class SquareResidues(Residues[BaseNDigits]):
         return x0, x1
 
     def high_part_product(self, digit_pairs: Iterable[BaseNDigits], exponents: Iterable[mpz]) -> BaseNDigits:
-        """Return 1 + n sum of k x1/x0 with a single inversion; raise ParameterError for a non-unit."""
+        """Return the factor that the bases' high base-n digits contribute to a multi-exponentiation modulo n^2.
+
+        For bases x0 + x1 n with exponents k, this is 1 + n * sum(k x1/x0), computed with a single inversion. Raises
+        `ParameterError` if a base is not invertible.
+        """
         n = self._n
         numerator, denominator = mpz(0), mpz(1)
         for (x0, x1), exponent in zip(digit_pairs, exponents, strict=True):
@@ -149,7 +169,10 @@ class SquareResidues(Residues[BaseNDigits]):
         return element[0] + element[1] * self._n
 
     def multiply(self, left: BaseNDigits, right: BaseNDigits) -> BaseNDigits:
-        """Multiply modulo n^2 in base-n digits: x0 y0 = q n + r gives (r, q + x0 y1 + x1 y0 mod n)."""
+        """Multiply two numbers modulo n^2, each given as its two base-n digits.
+
+        With x0 y0 = q n + r, the result is (r, q + x0 y1 + x1 y0 mod n).
+        """
         (x0, x1), (y0, y1) = left, right
         carry, low = divmod(x0 * y0, self._n)
         return low, (fma(x0, y1, x1 * y0) + carry) % self._n
@@ -163,14 +186,17 @@ class SquareResidues(Residues[BaseNDigits]):
     def fill_buckets(
         self, low_parts: Sequence[mpz], digits: Iterable[int], size: int
     ) -> list[BaseNDigits | None]:
-        """Multiply each base into its digit's bucket, as whole integers: that is faster for half-size factors."""
+        """Sort bases into Pippenger's buckets: multiply each into the bucket of its exponent's digit, modulo n^2.
+
+        The buckets are multiplied as whole integers, which is faster for half-size factors.
+        """
         return [
             self.split(bucket) if bucket else None
             for bucket in self._plain.fill_buckets(low_parts, digits, size)
         ]
 
     def combine_buckets(self, buckets: Sequence[BaseNDigits | None]) -> BaseNDigits:
-        """Return the product of buckets[d]^d over all digits d, modulo n^2."""
+        """Combine Pippenger's buckets into the product of buckets[d]^d over all exponent digits d, modulo n^2."""
         n = self._n
         x0, x1 = z0, z1 = self.one
         for bucket in reversed(buckets[1:]):

@@ -60,7 +60,10 @@ def _bucket_width(bases: int) -> int:
 
 
 def _plan_split(short: Sequence[int], long: Sequence[int]) -> ProductPlan:
-    """Plan buckets for the short exponents, given in ascending order, and interleaved windows for the long ones."""
+    """Plan a multi-exponentiation that uses buckets for the short exponents and interleaved windows for the rest.
+
+    `short` and `long` are the exponents' bit lengths, in ascending order.
+    """
     longest = short[-1] if short else 0
     windows: list[tuple[int, int]] = []
     position, cost = 0, longest + (long[-1] if long else 0)
@@ -75,7 +78,7 @@ def _plan_split(short: Sequence[int], long: Sequence[int]) -> ProductPlan:
 
 
 def multi_power(bases: Sequence[mpz], exponents: Sequence[mpz], residues: Residues[Element]) -> mpz:
-    """Return the product of bases[i]^exponents[i].
+    """Compute a modular multi-exponentiation: the product of all bases[i]^exponents[i].
 
     Args:
         bases: Units in (0, modulus); as many as exponents.
@@ -145,12 +148,18 @@ def _sliding_width(length: int) -> int:
 
 
 def _sliding_cost(length: int, width: int) -> int:
-    """Count the multiplications for one base: its odd powers, then one for about every width + 1 exponent bits."""
+    """Estimate the multiplications that sliding-window exponentiation needs for one base.
+
+    They are its odd powers, then one for about every width + 1 exponent bits.
+    """
     return (1 << (width - 1)) + length // (width + 1) + 1
 
 
 def _sliding_digits(exponent: int, width: int) -> Iterator[tuple[int, int]]:
-    """Yield (position, odd digit below 2^width) with exponent = sum of digit 2^position."""
+    """Split an exponent into sliding windows: yield (bit position, odd digit below 2^width).
+
+    The exponent is the sum of all digit * 2^position.
+    """
     position, mask = 0, (1 << width) - 1
     while exponent:
         zeros = (exponent & -exponent).bit_length() - 1

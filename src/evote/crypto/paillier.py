@@ -17,7 +17,7 @@ from evote.errors import ParameterError
 
 
 def encrypt_integer(key: PublicKey, plaintext: mpz, nonce: mpz) -> mpz:
-    """Encrypt an integer with a given nonce: (1 + m n) r^n mod n^2.
+    """Paillier-encrypt an integer m with a given nonce r: return (1 + m n) r^n mod n^2.
 
     Args:
         plaintext: m in [0, n).
@@ -37,7 +37,7 @@ def encrypt_integer(key: PublicKey, plaintext: mpz, nonce: mpz) -> mpz:
 
 
 def decrypt_integer(key: PublicKey, p: mpz, q: mpz, ciphertext: mpz) -> mpz:
-    """Decrypt with the factors of n; for dealers' self-tests and for tests.
+    """Decrypt a Paillier ciphertext with the prime factors of the modulus; for dealers' self-tests and for tests.
 
     Args:
         key: The public key, n = p q.

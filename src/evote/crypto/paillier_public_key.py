@@ -38,43 +38,46 @@ class PublicKey:
 
     @cached_property
     def root_base(self) -> mpz:
-        """The base of nonces, h = -x^2 mod n, with x derived from n."""
+        """The base from which Paillier nonces are made: h = -x^2 mod n, where x is hashed from the modulus n."""
         x = hash_to_unit(self.n, self.parameters.number_bytes, b"h", 0)
         return -x * x % self.n
 
     @cached_property
     def base(self) -> mpz:
-        """H = h^n mod n^2: the base of encryption and of all commitments."""
+        """The fixed base H = h^n mod n^2, whose powers randomise Paillier ciphertexts and form proof commitments."""
         return power(self.root_base, self.n, self.square)
 
     @cached_property
     def n_bytes(self) -> bytes:
-        """The modulus as |n|/8 bytes."""
+        """The Paillier modulus n as fixed-width big-endian bytes."""
         return encode_number(self.n, self.parameters.number_bytes)
 
     def message_power(self, exponent: mpz) -> mpz:
-        """Return g^exponent = 1 + exponent n mod n^2, for any integer exponent: one multiplication."""
+        """Return the Paillier generator's power g^exponent = 1 + exponent * n mod n^2, for any integer exponent.
+
+        It takes one multiplication.
+        """
         return (1 + exponent % self.n * self.n) % self.square
 
     def number_bytes(self, value: mpz) -> bytes:
-        """Encode a number modulo n as |n|/8 big-endian bytes."""
+        """Encode a number modulo the Paillier modulus n as big-endian bytes, as many as n has."""
         return encode_number(value, self.parameters.number_bytes)
 
     def ciphertext_bytes(self, value: mpz) -> bytes:
-        """Encode a number modulo n^2 as |n|/4 big-endian bytes."""
+        """Encode a Paillier ciphertext (a number modulo n^2) as big-endian bytes, twice as many as n has."""
         return encode_number(value, self.parameters.ciphertext_bytes)
 
     def read_number(self, data: bytes) -> mpz:
-        """Decode a number modulo n from |n|/8 bytes; the caller checks its range."""
+        """Decode a number modulo the Paillier modulus n from as many bytes as n has; the caller checks its range."""
         return decode_number(data, self.parameters.number_bytes)
 
     def read_ciphertext(self, data: bytes) -> mpz:
-        """Decode a number modulo n^2 from |n|/4 bytes; the caller checks its range."""
+        """Decode a Paillier ciphertext from twice as many bytes as the modulus n has; the caller checks its range."""
         return decode_number(data, self.parameters.ciphertext_bytes)
 
 
 def delta(largest_group: int) -> int:
-    """Return Delta, the factorial of the largest group's size, which makes Lagrange coefficients integers."""
+    """Return Delta, the factorial of the largest trustee group's size, which makes Lagrange coefficients integers."""
     return factorial(largest_group)
 
 

@@ -44,7 +44,7 @@ class PasswordCost:
     lanes: int
 
     def is_allowed(self) -> bool:
-        """Tell whether memory, passes and lanes are within the bounds of KEY-9."""
+        """Tell whether these Argon2id parameters (memory, passes and lanes) are within the allowed bounds (KEY-9)."""
         return (
             self.memory_kib in _MEMORY_RANGE and self.passes in _PASSES_RANGE and self.lanes in _LANES_RANGE
         )
@@ -81,7 +81,7 @@ class PasswordBox:
 
 
 def _code_bytes(code: str) -> bytes:
-    """Normalise a code so that keyboards and Unicode forms make no difference."""
+    """Normalise a password (an activation code) to bytes, so that keyboards and Unicode forms make no difference."""
     if len(code) > _MAX_CODE_LENGTH:
         raise ValueError
     return unicodedata.normalize("NFKC", code).strip().encode()
@@ -185,7 +185,7 @@ def encrypt_with_key(key: bytes, data: bytes, associated: bytes) -> bytes:
 
 
 def decrypt_with_key(key: bytes, sealed: bytes, associated: bytes) -> bytes:
-    """Decrypt the output of `encrypt_with_key`.
+    """Decrypt and authenticate data that `encrypt_with_key` encrypted with ChaCha20-Poly1305.
 
     Raises:
         StateError: Another key, other associated bytes, or altered (BOX-4).

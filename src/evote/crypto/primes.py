@@ -34,7 +34,10 @@ def small_primes() -> tuple[int, ...]:
 
 
 def _candidates(bits: int) -> Iterator[mpz]:
-    """Yield p = 2p' + 1 of `bits` bits, top two bits set, from a random window; no small factor in p or p'."""
+    """Yield candidates for a safe prime p = 2p' + 1 from a random range, sieved for small factors of p and p'.
+
+    Each has `bits` bits, of which the top two are set.
+    """
     start = secrets.randbits(bits - 1) | (3 << (bits - 3)) | 1  # p', odd
     window = min(_WINDOW, bits * bits // 4)  # toy primes, below 1024 bits, repay less sieving
     flags = bytearray([1]) * window  # flags[i] stands for p' = start + 2i
@@ -50,7 +53,7 @@ def _candidates(bits: int) -> Iterator[mpz]:
 
 
 def _search_window(bits: int, stop: Event) -> mpz | None:
-    """Return the first safe prime of a fresh random window, if it has one and `stop` is not set before.
+    """Search a fresh random range of numbers for a safe prime; None if it has none or `stop` is set first.
 
     Never take a second one: the product of two close primes is easy to factor.
     """
@@ -65,7 +68,9 @@ def _search_window(bits: int, stop: Event) -> mpz | None:
 
 
 def safe_prime_pair(bits: int, progress: Callable[[], None] | None = None) -> tuple[mpz, mpz]:
-    """Return two different secret safe primes. Every free core searches until both are found.
+    """Generate two different secret safe primes, the factors of a Paillier modulus.
+
+    Every free core searches until both are found.
 
     Args:
         bits: Length of each; their product has exactly 2 * bits bits.

@@ -37,7 +37,7 @@ _TREE_LEAVES: Final = 4096  # numbers in one remainder tree
 
 
 class PseudorandomFunction:
-    """SHAKE-256 under a secret key, for one purpose: the specification's draw(K, purpose, ., ., .)."""
+    """A keyed pseudorandom function (SHAKE-256) for one purpose, which the specification calls `draw`."""
 
     def __init__(self, key: bytes, purpose: bytes) -> None:
         # The search draws millions of numbers, so the constant part of the input is framed once.
@@ -55,7 +55,9 @@ def draw(key: bytes, purpose: bytes, candidate: int, index: int, bits: int) -> m
 
 
 class AccessStructure:
-    """Which of the participants 1 to k hold which additive share, for an honest weighted majority.
+    """The layout of replicated secret sharing: which of the participants 1 to k hold which additive share.
+
+    It assumes an honest weighted majority.
 
     If k is even, participant 1 counts twice. The total weight is then always odd, so no two tolerated sets cover
     everybody, and any two shares have a common holder who can multiply them.
@@ -79,19 +81,24 @@ class AccessStructure:
         self.non_leaders = [j for j in self.participants if not self.led_by(j)]
 
     def weight(self, coalition: Collection[int]) -> int:
-        """Count a coalition's members; participant 1 counts twice if the number of participants is even."""
+        """Count a coalition's members in key generation; participant 1 counts twice if the total number is even."""
         return len(coalition) + (len(self.participants) % 2 == 0 and 1 in coalition)
 
     def is_tolerated(self, coalition: Collection[int]) -> bool:
-        """Tell whether a coalition has less than half of the weight, and so learns nothing about a shared secret."""
+        """Tell whether a coalition of participants is a weighted minority, too small to learn a shared secret."""
         return self.weight(coalition) <= self._max_weight
 
     def led_by(self, participant: int) -> list[ToleratedSet]:
-        """Return the tolerated sets of whose shares this participant is the lowest-numbered holder."""
+        """Return the replicated shares that a participant leads, that is, holds with the lowest index of all holders.
+
+        Each share is named by its tolerated set: the coalition that does not hold it.
+        """
         return [subset for subset in self.tolerated_sets if self.holders[subset][0] == participant]
 
     def product_terms(self, participant: int) -> list[tuple[list[ToleratedSet], tuple[ToleratedSet, ...]]]:
-        """Return the cross terms x_A y_C of a product xy that this participant computes.
+        """Return the cross terms that a participant computes when two secret-shared numbers x and y are multiplied.
+
+        A cross term x_A y_C is the product of one additive share of each.
 
         Each term goes to the lowest participant who holds both shares, so it is counted exactly once. Terms are
         grouped into blocks (As, Cs), each of which takes one multiplication: (sum of x_A)(sum of y_C).
@@ -106,7 +113,7 @@ class AccessStructure:
 
 
 class ReplicatedShares:
-    """One participant's side of replicated sharing: derives their additive shares and multiplies shared numbers.
+    """One participant's side of replicated secret sharing: derives their shares and multiplies shared numbers.
 
     Attributes:
         structure: Who holds which share.
@@ -130,7 +137,10 @@ class ReplicatedShares:
         return {subset: draw(key, purpose, candidate, 0, bits) for subset, key in self.set_keys.items()}
 
     def sum_led(self, shares: AdditiveShares) -> mpz:
-        """Add up the shares of the sets that this participant leads; over all participants this gives x - x_0."""
+        """Add up the shares of a secret number x of which this participant is the leader (lowest-numbered holder).
+
+        Over all participants, these sums give x minus its public term x_0.
+        """
         return sum((shares[subset] for subset in self._led), mpz(0))
 
     def product_summand(
@@ -142,7 +152,7 @@ class ReplicatedShares:
         candidate: int,
         addend: AdditiveShares | None = None,
     ) -> mpz:
-        """Return this participant's masked summand S_j of xy + addend, which may be published.
+        """Return this participant's masked, publishable summand of x * y + addend, for secret-shared x and y.
 
         All participants' summands add up to the result modulo `modulus`, and reveal nothing else.
 
@@ -170,7 +180,9 @@ class ReplicatedShares:
 
 
 class PrimeCandidates:
-    """Derives one participant's shares of candidate primes p = 3 and q = 7 modulo 8, each half as long as n.
+    """Derives one participant's secret shares of candidate primes p and q for a jointly generated modulus n.
+
+    Each is half as long as n, with p = 3 and q = 7 modulo 8.
 
     By construction, p and q are neither 0 nor 1 modulo any odd prime below 100. Avoiding 0 shortens the search.
     Avoiding 1 keeps small factors out of phi(n)/4, on which the decryption proof relies.
@@ -206,11 +218,14 @@ class PrimeCandidates:
         ]
 
     def candidate(self, index: int) -> tuple[AdditiveShares, AdditiveShares]:
-        """Return this participant's secret shares of p and of q for the candidate modulus with this index."""
+        """Return this participant's secret shares of the factors p and q of the candidate modulus with this index."""
         return self._factor_shares(0, index), self._factor_shares(1, index)
 
     def _factor_shares(self, factor: int, index: int) -> AdditiveShares:
-        """Return the shares of p (factor 0) or q (factor 1): each is a random multiple of M plus its set's residues."""
+        """Return this participant's secret shares of one candidate prime: p for `factor` 0, q for `factor` 1.
+
+        Each share is a random multiple of M plus its set's residues.
+        """
         shares = {PUBLIC: self.public_terms[factor]}
         for subset, prf in self._prfs[factor].items():
             drawn = prf.draw(index, 0, self._free_bits + 256)
@@ -236,7 +251,10 @@ def without_small_factors(numbers: Mapping[int, mpz], bound: int) -> dict[int, m
 
 @lru_cache(maxsize=1)
 def _staged_primorials(bound: int) -> list[mpz]:
-    """Return growing products of primes; the cheap early ones leave few numbers for the last."""
+    """Return the products of all primes up to 2^11, 2^16 and `bound`, for trial division in three stages.
+
+    The cheap early stages leave few numbers for the last.
+    """
     return [primorial(1 << 11), primorial(1 << 16), primorial(bound)]
 
 

@@ -15,7 +15,7 @@ from evote.errors import ParameterError
 
 
 def random_polynomial(constant: mpz, degree: int, modulus: mpz) -> tuple[mpz, ...]:
-    """Return coefficients of a polynomial of the given degree with the given constant term; secret."""
+    """Return the secret coefficients of a random Shamir polynomial with the given degree and constant term."""
     return (constant % modulus, *(random_below(modulus) for _ in range(degree)))
 
 
@@ -28,7 +28,9 @@ def evaluate(coefficients: Sequence[mpz], point: int, modulus: mpz) -> mpz:
 
 
 def lagrange_at_zero(points: Sequence[int], clearing: int) -> dict[int, int]:
-    """Return integers lambda_i with sum of lambda_i f(i) = clearing f(0) for deg f < len(points).
+    """Return the Lagrange coefficients for interpolating at 0, multiplied by `clearing` to make them integers.
+
+    They are the lambda_i for which the sum of lambda_i f(i) is clearing * f(0), for any f of degree below len(points).
 
     Args:
         points: Distinct indices, each at least 1.
@@ -58,7 +60,9 @@ Quorum = Mapping[int, Mapping[int, mpz]]
 
 
 def combine_shares(quorum: Quorum, clearing: int, n: mpz) -> mpz:
-    """Return W, the product of X_gi^(2 lambda_gi) over all groups: X^(4 Delta^2 d) for valid shares.
+    """Combine a quorum's decryption shares of a value X by Lagrange interpolation in the exponent.
+
+    The result W is the product of X_gi^(2 lambda_gi) over all groups, which is X^(4 Delta^2 d) for valid shares.
 
     Args:
         quorum: As many shares of each group as its threshold; units modulo n.
@@ -73,7 +77,9 @@ def combine_shares(quorum: Quorum, clearing: int, n: mpz) -> mpz:
 
 
 def root_from_combination(value: mpz, combined: mpz, clearing: int, n: mpz) -> mpz:
-    """Return R = X^x W^y mod n with x n + y 4 Delta^2 = 1: the n-th root of X if W = X^(4 Delta^2 d).
+    """Recover the n-th root of a value X modulo n from W, the combination of the trustees' decryption shares.
+
+    The result is R = X^x W^y mod n with x n + y 4 Delta^2 = 1, which is the root if W = X^(4 Delta^2 d).
 
     Raises:
         ParameterError: X or W is not a unit, or n is not prime to Delta (PAR-3).

@@ -46,7 +46,7 @@ def encode_base64(data: bytes) -> str:
 
 
 def is_key_name(name: str) -> bool:
-    """Tell whether a text can name a key: not empty, no white space, no control character, no `+`.
+    """Tell whether a text can name a signed note's key: not empty, no white space, control character or `+`.
 
     Spec: BRD-5
     """
@@ -54,7 +54,7 @@ def is_key_name(name: str) -> bool:
 
 
 def key_id(name: str, public: bytes, kind: bytes = ED25519) -> bytes:
-    """Return the 4-byte id of a note key, which identifies it but does not authenticate it.
+    """Return the 4-byte id of a key in the C2SP signed note format; it identifies but does not authenticate the key.
 
     Spec: BRD-5, WIT-1
     """
@@ -89,16 +89,19 @@ class NamedKey:
 
     @property
     def id(self) -> bytes:
-        """The 4-byte key id."""
+        """The 4-byte id that identifies this public key in the signature lines of signed notes."""
         return key_id(self.name, self.public, self.kind)
 
     def to_text(self) -> str:
-        """Return `<name>+<key id>+<base64>`, the form in which keys are published and pinned."""
+        """Format the public key as `<name>+<key id>+<base64>`, the form in which keys are published and pinned."""
         return f"{self.name}+{self.id.hex()}+{encode_base64(self.kind + self.public)}"
 
     @classmethod
     def from_text(cls, text: str) -> Self:
-        """Parse an untrusted published key; raise EncodingError unless it is canonical and of this kind (BRD-5)."""
+        """Parse an untrusted public key from its published text form, `<name>+<key id>+<base64>`.
+
+        Raises EncodingError unless it is canonical and of this signature type (BRD-5).
+        """
         parts = text.split("+", 2) if len(text) <= _MAX_KEY_TEXT else []  # base64 may hold "+" itself
         try:
             name, _, encoded = parts
@@ -111,7 +114,7 @@ class NamedKey:
 
 
 class NoteKey(NamedKey):
-    """A key that signs notes; for a log, its name is the origin.
+    """A public key that verifies C2SP signed notes, such as log checkpoints; a log's key is named after the log.
 
     Spec: BRD-5
     """
@@ -134,30 +137,30 @@ class NamedSigner:
 
     @classmethod
     def generate(cls, name: str) -> Self:
-        """Make a new key from the operating system's randomness."""
+        """Generate a new named Ed25519 signing key from the operating system's randomness."""
         return cls(name, SigningKey.generate())
 
 
 class NoteSigner(NamedSigner):
-    """The signing key of notes; secret."""
+    """A secret key that signs texts in the C2SP signed note format, such as log checkpoints."""
 
     __slots__ = ()
     kind = ED25519
 
     @property
     def note_key(self) -> NoteKey:
-        """The public key that verifies this signer's notes."""
+        """The public key that verifies the signed notes (C2SP format) made with this signing key."""
         return NoteKey(self.name, self.key.public)
 
 
 def _check_text(text: str) -> None:
-    """Raise `EncodingError` unless a note's text is lines that end in LF, without other control characters."""
+    """Raise `EncodingError` unless a signed note's text is LF-terminated lines without other control characters."""
     if not text.endswith("\n") or text.startswith("\n") or _CONTROLS.search(text):
         raise _malformed("its text must be lines that end in LF, without control characters")
 
 
 def sign_note(text: str, signers: Sequence[NoteSigner]) -> bytes:
-    """Sign a text with each key, in the order given.
+    """Sign a text with each key, in the order given, and return it as a C2SP signed note.
 
     Args:
         text: Lines that each end in LF; no other control character.
@@ -183,7 +186,7 @@ def sign_note(text: str, signers: Sequence[NoteSigner]) -> bytes:
 
 
 def split_note(data: bytes) -> tuple[str, list[str]]:
-    """Split an untrusted note into text and unverified signature lines; raise EncodingError if it is malformed.
+    """Split an untrusted signed note into its text and unverified signature lines; raise EncodingError if malformed.
 
     Spec: BRD-4
     """
@@ -204,7 +207,7 @@ def split_note(data: bytes) -> tuple[str, list[str]]:
 
 
 def parse_signature(line: str) -> tuple[str, bytes, bytes]:
-    """Return name, key id and signature of a signature line without its LF; nothing is verified.
+    """Parse a signed note's signature line, without its LF, into key name, key id and unverified signature.
 
     Raises:
         EncodingError: Not a signature line (BRD-4).

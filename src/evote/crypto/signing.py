@@ -39,18 +39,18 @@ class SigningKey:
 
     @classmethod
     def generate(cls) -> Self:
-        """Make a key from the operating system's randomness."""
+        """Generate a new Ed25519 signing key from the operating system's randomness."""
         return cls(Ed25519PrivateKey.generate())
 
     @classmethod
     def from_seed(cls, seed: bytes) -> Self:
-        """Derive the key from a secret seed; raise ParameterError unless it has 32 bytes (BRD-5)."""
+        """Derive an Ed25519 signing key from a secret seed; raise ParameterError unless it has 32 bytes (BRD-5)."""
         if len(seed) != KEY_BYTES:
             raise ParameterError("A signing seed is {size} bytes.", size=KEY_BYTES, check="BRD-5")
         return cls(Ed25519PrivateKey.from_private_bytes(seed))
 
     def seed_bytes(self) -> bytes:
-        """Return the 32-byte seed; secret."""
+        """Return the secret 32-byte seed from which this Ed25519 signing key is derived."""
         return self._key.private_bytes_raw()
 
     def sign(self, message: bytes) -> bytes:

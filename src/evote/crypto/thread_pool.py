@@ -34,7 +34,7 @@ def thread_limit(count: int | None) -> Iterator[None]:
 
 
 def thread_count(modulus_bits: int) -> int:
-    """Return how many threads to use for powers modulo a number of this length."""
+    """Return how many threads to use for modular exponentiations with a modulus of this bit length."""
     cores = free_cores() if modulus_bits >= _MIN_BITS_FOR_THREADS else 1
     return min(cores, _limit.get() or cores)
 
@@ -42,7 +42,9 @@ def thread_count(modulus_bits: int) -> int:
 def parallel_map(
     function: Callable[[Item], Result], items: Iterable[Item], modulus_bits: int
 ) -> list[Result]:
-    """Return `function` of every item, in order; of several errors, raise that of the first item.
+    """Apply `function` to every item, in threads where that pays, and return the results in order.
+
+    If several calls fail, the error of the earliest item is raised.
 
     After an error or Ctrl-C, only the calls that have begun are finished.
 

@@ -18,7 +18,7 @@ SPACES: Final = "20 A0 1680 2000-200A 202F 205F 3000"
 
 
 def _character_class(table: str) -> re.Pattern[str]:
-    """Return a pattern that matches one character in a table's ranges."""
+    """Return a regular expression that matches one character from a table of Unicode ranges."""
     ranges = (entry.partition("-") for entry in table.split())
     parts = (f"\\U{int(first, 16):08X}-\\U{int(last or first, 16):08X}" for first, _, last in ranges)
     return re.compile(f"[{''.join(parts)}]")

@@ -95,7 +95,7 @@ def discriminated_by(key: str, *kinds: str) -> Discriminator:
 
 
 def _location(steps: Sequence[int | str]) -> Phrase:
-    """Describe a location such as "contest 1, list 2, 'name'", counting from 1."""
+    """Describe where in a JSON document an error lies, such as "contest 1, list 2, 'name'", counting from 1."""
     parts: list[Phrase] = []
     for key, following in zip(steps, (*steps[1:], ""), strict=True):
         if isinstance(key, int):
@@ -110,7 +110,10 @@ def _location(steps: Sequence[int | str]) -> Phrase:
 
 
 def _describe(kind: str, error: ValidationError, within: Place = ()) -> Phrase:
-    """Describe each validation error and its location; `kind` is "" if the reader knows what is being read."""
+    """Describe each pydantic validation error and its location in words, for an error message.
+
+    `kind` names the document, and is "" if the reader knows what is being read.
+    """
     if error.error_count() > _MAX_ERRORS:  # listing them would take 100 times the input's memory
         return Phrase("{kind}: not a valid object.", kind=kind or error.title)
     problems = error.errors(include_url=False, include_input=False)
@@ -213,7 +216,7 @@ class Part(BaseModel):
             raise EncodingError("{kind}: nested too deeply.", kind=cls.__name__, check="ENC-5") from None
 
     def to_bytes(self) -> bytes:
-        """Return the canonical bytes.
+        """Encode the object as canonical JSON bytes.
 
         Spec: ENC-1
         """
@@ -236,7 +239,7 @@ class Part(BaseModel):
 
 
 class Document(Part):
-    """A published object: has `type` and `version`, and is read from untrusted bytes."""
+    """Base class of published JSON documents, which have a `type` and a `version` and are read from untrusted bytes."""
 
     max_bytes: ClassVar[int] = _MEGABYTE
     later: ClassVar[bool] = False
@@ -247,7 +250,7 @@ class Document(Part):
 
     @classmethod
     def make(cls, **fields: Any) -> Self:
-        """Build the object from its fields.
+        """Build and validate the document from its fields.
 
         Raises:
             EncodingError: A field is missing, unknown, out of its range, or of another version (ENC-5).
@@ -268,12 +271,12 @@ class Document(Part):
         return super()._serialise()
 
     def digest(self) -> bytes:
-        """Return SHA-256 of the canonical bytes."""
+        """Return the SHA-256 of the document's canonical JSON bytes."""
         return hashlib.sha256(self.to_bytes()).digest()
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Parse and validate canonical bytes.
+        """Parse and validate a document from its canonical JSON bytes.
 
         Args:
             data: Untrusted.
@@ -306,7 +309,7 @@ class Document(Part):
 
 
 def _version_2_fields(part: Part) -> Iterator[tuple[str, bool]]:
-    """Recursively yield each version 2 field and whether it is set.
+    """Recursively yield each document field that format version 2 introduced, and whether it is set.
 
     These fields default to None, which is omitted from the encoding.
     """
@@ -321,7 +324,7 @@ def _version_2_fields(part: Part) -> Iterator[tuple[str, bool]]:
 
 
 def _verify_version(document: Document) -> None:
-    """Require the version 2 fields in version 2, and refuse them in version 1.
+    """Check that the fields added in format version 2 are set in a version 2 document, and absent in version 1.
 
     Spec: ENC-5
     """

@@ -32,13 +32,13 @@ def _visible(text: str) -> str:
 
 
 def _visible_lines(text: str) -> str:
-    """Refuse hidden characters other than line feeds."""
+    """Validate a multi-line text field: refuse control and invisible characters other than line feeds."""
     _visible(text.replace("\n", ""))
     return text
 
 
 def _time_from_text(value: object) -> object:
-    """Accept ISO 8601 times with an offset; the canonical form is POSIX seconds."""
+    """Convert an ISO 8601 time with a UTC offset to POSIX seconds, the canonical form of a time field."""
     if not isinstance(value, str | datetime):
         return value
     try:

@@ -54,7 +54,9 @@ def is_small(data: bytes) -> bool:
 
 
 def read_in_pieces(kind: type[BaseModel], data: bytes) -> Any:
-    """Parse untrusted JSON of any layout as `kind`; raise `WrongPiece` at the first fault.
+    """Parse large untrusted JSON of any layout piece by piece into the model `kind`.
+
+    Raises `WrongPiece` at the first fault.
 
     Of a repeated key the last value counts, as in pydantic; the caller refuses such input afterwards.
     """
@@ -66,7 +68,7 @@ def read_in_pieces(kind: type[BaseModel], data: bytes) -> Any:
 
 
 def write_in_pieces(whole: BaseModel) -> bytes:
-    """Return the canonical bytes of an object, without building a second tree of all its values."""
+    """Encode a large model as canonical JSON piece by piece, without building a second tree of all its values."""
     data = bytearray()
     for text in _json_chunks(whole):
         data += text.encode()
@@ -101,7 +103,7 @@ def _dump(value: BaseModel, without: set[str] | None = None) -> dict[str, Any]:
 
 @cache
 def _nested_fields(kind: type) -> set[str]:
-    """Return the names of the fields that hold an object, or a list of objects."""
+    """Return the names of a model's fields that hold a nested JSON object, or a list of objects."""
     fields = _schema_of(kind).fields
     return {name for name, field in fields.items() if field.fields or (field.items and field.items[0].fields)}
 
@@ -119,7 +121,10 @@ class _Schema:
 
     @cached_property
     def fields(self) -> dict[str, _Schema]:
-        """The schema of each field, over all members of a union. A field whose type varies is validated later."""
+        """The schema of each field of this JSON object type, over all members if it is a union.
+
+        A field whose type varies is validated later.
+        """
         found: dict[str, Any] = {}
         for kind, _ in _alternatives(self._annotation):
             for name, field in getattr(kind, "model_fields", {}).items():
@@ -129,7 +134,7 @@ class _Schema:
 
     @cached_property
     def items(self) -> tuple[_Schema, int] | None:
-        """The schema of an item and the maximum length, or None if the type is not a tuple."""
+        """The item schema and maximum length of this JSON array type, or None if the type is not a tuple."""
         for kind, constraints in _alternatives(self._annotation):
             if get_origin(kind) is tuple:
                 item = _Schema(get_args(kind)[0])
@@ -166,7 +171,7 @@ def _brackets() -> re.Pattern[bytes]:
 
 
 def _piece_error(place: Place, name: str, **context: Any) -> WrongPiece:
-    """Build a `WrongPiece` with one pydantic error of type `name`."""
+    """Build the validation error for one piece of a large JSON document, from the pydantic error type `name`."""
     details: Any = {"type": name, "input": None, "ctx": context}
     return WrongPiece(place, ValidationError.from_exception_data("", [details]))
 
@@ -179,19 +184,19 @@ class _Reader:
         self._name_sets: dict[frozenset[str], set[str]] = {}
 
     def peek(self) -> bytes:
-        """Skip white space; return the next byte, or nothing at the end."""
+        """Skip white space, and return the JSON input's next byte without consuming it; empty at the end."""
         if space := _SPACE.match(self._data, self._offset):
             self._offset = space.end()
         return self._data[self._offset : self._offset + 1]
 
     def not_json(self) -> WrongPiece:
-        """Return a syntax error for the current position."""
+        """Return a JSON syntax error for the parser's current position."""
         lines, column = self._position(self._offset)
         found = "unexpected character" if self._offset < len(self._data) else "unexpected end"
         return _piece_error((), "json_invalid", error=f"{found} at line {lines + 1} column {column + 1}")
 
     def value(self, schema: _Schema, place: Place) -> Any:
-        """Parse and validate the next value: at once if it is small, otherwise member by member."""
+        """Parse and validate the next JSON value: at once if it is small, otherwise member by member."""
         first, start = self.peek(), self._offset
         if first not in (b"[", b"{"):
             return self._piece(schema, place, self._scalar(), start)
@@ -212,7 +217,7 @@ class _Reader:
             raise WrongPiece(place, error) from None
 
     def _fields(self, fields: dict[str, _Schema], place: Place) -> dict[str, Any]:
-        """Parse an object field by field, stopping at the first unknown key."""
+        """Parse a JSON object field by field, stopping at the first unknown key."""
         found = {}
         for _ in self._members(b"}"):
             if self.peek() != b'"':
@@ -226,7 +231,7 @@ class _Reader:
         return found
 
     def _items(self, item: _Schema, most: int, place: Place) -> tuple[Any, ...]:
-        """Parse an array item by item, stopping as soon as it has more than `most`."""
+        """Parse a JSON array item by item, stopping as soon as it has more than `most` items."""
         found = []
         for index in self._members(b"]"):
             if index == most:
@@ -278,7 +283,10 @@ class _Reader:
         return value
 
     def _share_name_sets(self, value: Any) -> None:
-        """Let objects share pydantic's set of given field names, which takes more memory than the fields."""
+        """Save memory by letting parsed objects share one copy of pydantic's set of the field names that were given.
+
+        That set takes more memory than the fields themselves.
+        """
         for item in value if isinstance(value, tuple) else (value,):
             if (names := getattr(item, "__pydantic_fields_set__", None)) is None:
                 return

@@ -24,7 +24,7 @@ _INVISIBLE: Final = re.compile("[\u00ad\u200b\u200e\u200f\u202a\u202c\u202d\u206
 
 
 def decode_text(data: bytes) -> str:
-    """Decode text, dropping any byte order mark and normalising line endings.
+    """Decode bytes to text in their detected encoding, dropping any byte order mark and normalising line endings.
 
     Raises:
         UnicodeDecodeError: The encoding cannot be detected.
@@ -34,7 +34,10 @@ def decode_text(data: bytes) -> str:
 
 
 def decode_text_file(data: bytes, name: str, check: str) -> str:
-    """Decode the untrusted file `name`; raise ParameterError citing `check` if its encoding is unknown."""
+    """Decode the bytes of an untrusted text file; raise ParameterError if its encoding cannot be detected.
+
+    The error names the file `name` and cites the specification's rule `check`.
+    """
     try:
         return decode_text(data)
     except UnicodeDecodeError as error:
@@ -65,7 +68,10 @@ def encoding_of(data: bytes) -> str:
 
 
 def _guess_code_page(data: bytes) -> str | None:
-    """Return the code page in which the accents are likeliest, unless more than one in twenty makes no sense."""
+    """Guess a text's legacy code page: the one in which its accented letters are most plausible.
+
+    Returns None if the text looks like Unicode, or if every code page makes nonsense of more than one accent in twenty.
+    """
     if data.startswith(BOM_UTF8) or b"\0" in data or _UTF8_SEQUENCE.search(data):
         return None
     pieces = [found[0] for found in islice(_NON_ASCII_RUN.finditer(data), _SAMPLE)]
@@ -75,7 +81,10 @@ def _guess_code_page(data: bytes) -> str | None:
 
 
 def _likelihood(piece: str) -> int:
-    """Rate a run of accented letters with the character before it: 2 usual, 1 possible, 0 nonsense."""
+    """Rate how plausible a run of accented letters is in real text: 2 usual, 1 possible, 0 nonsense.
+
+    The run includes the character before it. The rating serves to guess a file's encoding.
+    """
     signs = [char for char in piece if not char.isascii()]
     if sum(map(str.isalpha, signs)) > 3 or (piece[0].islower() and piece[1:2].isupper()):
         return 0
@@ -83,7 +92,7 @@ def _likelihood(piece: str) -> int:
 
 
 def strip_invisible_marks(text: str) -> str:
-    """Compose accents and remove the invisible marks left by copying and pasting."""
+    """Normalise a text: compose accents, and remove the invisible characters left by copying and pasting."""
     return text if text.isascii() else unicodedata.normalize("NFC", _INVISIBLE.sub("", text))
 
 

@@ -36,7 +36,7 @@ _GROUP_LENGTH: Final = 4
 def verify_new_code(
     code: str, holder: Iterable[str], *, around: Iterable[str] = (), rehearsed: bool = False
 ) -> None:
-    """Raise `ParameterError` if a new code is too short or easy to guess.
+    """Raise `ParameterError` if a new activation code, the password of a trustee's key share, is short or guessable.
 
     Names, roles, common words, repeated or consecutive characters and keyboard rows do not count towards its length,
     and a run of letters counts as four characters at most.
@@ -74,7 +74,9 @@ def verify_new_code(
 
 
 def random_code() -> str:
-    """Return a random 66-bit code, avoiding letters that look alike or move between French and English keyboards.
+    """Generate a random 66-bit activation code, the password of a trustee's key share.
+
+    It avoids letters that look alike or move between French and English keyboards.
 
     Spec: KEY-13
     """
@@ -105,7 +107,7 @@ def _without_accents(text: str) -> str:
 
 
 def _without_words(text: str, words: Iterable[str]) -> str:
-    """Replace each of these words by a space, longest first and ignoring case."""
+    """Replace each of the given words in a text by a space, longest word first and ignoring case."""
     for word in sorted(words, key=len, reverse=True):
         text = re.sub(re.escape(word), " ", text, flags=re.IGNORECASE)
     return text
@@ -117,7 +119,7 @@ def _alphanumeric(text: str) -> str:
 
 
 def _is_weak(left: str) -> bool:
-    """Tell whether the remainder of a code is too short, or has too few distinct characters."""
+    """Tell whether an activation code, stripped of its guessable parts, is too short or too repetitive."""
     return len(left) < _MIN_REMAINING or len(set(left)) < _MIN_DISTINCT
 
 
@@ -136,7 +138,9 @@ _SUBSTITUTED: Final = re.compile(  # within a word, and not between two
 
 
 def count_beyond_words(text: str) -> int:
-    """Return the effective length of a code whose accents have been removed.
+    """Return an activation code's effective length as a password, discounting words and other guessable parts.
+
+    The code's accents must have been removed.
 
     A number or a run of letters (even with digits replacing some) counts as four at most. A capital after two
     lower-case letters starts a new run. Years, white space and repeated parts do not count.
@@ -150,7 +154,10 @@ def count_beyond_words(text: str) -> int:
 
 
 def without_runs(text: str) -> str:
-    """Collapse repetitions, and reduce sequences and keyboard rows in either direction to one character."""
+    """Collapse a password's guessable runs: repetitions, and sequences or keyboard rows in either direction.
+
+    A sequence or keyboard row is reduced to one character.
+    """
     text = re.sub(r"(.+?)\1+", r"\1", text)
     kept = ""
     while text:
@@ -160,7 +167,7 @@ def without_runs(text: str) -> str:
 
 
 def _run_length(text: str) -> int:
-    """Return how many characters at the start of a text belong to one run; 1 if there is none."""
+    """Return the length of the guessable run, such as `abc` or `qwer`, that starts a text; 1 if there is none."""
     longest = 1
     for row in (*_SEQUENCES, *(row[::-1] for row in _SEQUENCES)):
         length = 1

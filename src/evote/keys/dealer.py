@@ -26,7 +26,9 @@ from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRec
 
 @dataclass(frozen=True)
 class Deal:
-    """A new election key: its public record and every trustee's share. The private key itself is gone.
+    """An election key that one dealer has generated and split: its public record and every trustee's share.
+
+    The private key itself is gone.
 
     Attributes:
         record: The public key, and the commitments against which shares are checked.
@@ -38,14 +40,14 @@ class Deal:
 
     @cached_property
     def shares(self) -> dict[str, KeyShare]:
-        """Trustee id -> key share; secret."""
+        """The secret share of the election's private key that each trustee is dealt, by trustee id."""
         return {
             trustee: KeyShare.of(self.record, trustee, secret) for trustee, secret in self.secrets.items()
         }
 
 
 def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Deal:
-    """Generate an election key and split it.
+    """Generate an election key on one machine and split it into the trustees' shares.
 
     The factors and the secret exponent exist only during this call.
 
@@ -111,7 +113,7 @@ def _additive_shares(secret: mpz, parts: int, order: mpz) -> list[mpz]:
 def _public_group(
     group: Group, commitments: tuple[bytes, ...], shares: dict[str, KeyShareSecret]
 ) -> KeyGroup:
-    """Build a group's entry of `keys.json`: its commitments, and each trustee's public signing key."""
+    """Build a trustee group's entry in `keys.json`: the commitments to its key shares, and its public signing keys."""
     return KeyGroup.make(
         id=group.id,
         threshold=group.threshold,
@@ -131,7 +133,7 @@ def _public_group(
 
 
 def _self_test(key: PublicKey, p: mpz, q: mpz) -> None:
-    """Check that an independent implementation decrypts a ballot-like ciphertext."""
+    """Test a new election key: check that an independent implementation decrypts a ballot-like ciphertext."""
     message = random_bits(key.parameters.capacity_bits)
     blinding = secret_power(key.base, random_bits(key.parameters.nonce_bits), key.square)
     if decrypt_integer(key, p, q, key.message_power(message) * blinding % key.square) != message:

@@ -46,7 +46,10 @@ class SealedElection:
     slots: Mapping[tuple[str, str], Slot] = field(repr=False)
 
     def slot(self, voter: str, contest: str) -> Slot:
-        """Return a voter's unit and weight, with their proof, for `encrypt_ballot`; raises `NotEligible` (BOX-7)."""
+        """Return a voter's counting unit and vote weight in a contest, with the proof that `encrypt_ballot` needs.
+
+        Raises `NotEligible` if the voter is not on that contest's roll (BOX-7).
+        """
         if (slot := self.slots.get((voter, self.election.manifest.contest(contest).id))) is None:
             raise NotEligible(
                 "This voter is not on the roll of {contest!r}.",
@@ -58,7 +61,10 @@ class SealedElection:
 
 
 def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[str, int]) -> SealedElection:
-    """Commit to the roll, hold the drill with all dealt shares, make the service's keys, and seal.
+    """Turn a draft of a test election into a sealed election that is ready for ballots, all in this process.
+
+    This commits to the voter roll, runs the test decryption with all dealt key shares, makes the voting service's keys,
+    and seals.
 
     Args:
         draft: In mode TEST. A real election's seal is signed by trustees who hold their shares apart: use `Office`.
@@ -96,7 +102,10 @@ def _run_drill(deal: Deal) -> Drill:
 
 
 def _proved_slots(manifest: Manifest, roll: Roll, salt: bytes) -> dict[tuple[str, str], Slot]:
-    """Return every voter's slot with its Merkle proof against the sealed roll, by (voter id, contest id)."""
+    """Return each voter's counting unit and weight, with a Merkle proof against the sealed roll.
+
+    The result is keyed by (voter id, contest id).
+    """
     slots = {}
     for unit, trees in unit_trees(manifest, roll.lines(salt)).items():
         nodes = list_nodes(trees.roll_leaves)

@@ -28,7 +28,7 @@ from evote.record.quorum_text import names_at
 
 
 def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:
-    """Return a trustee's 32 random bytes, which go into the seed of the drill's values.
+    """Return a trustee's 32 random bytes, which help to seed the values of the key's test decryption.
 
     Spec: DRL-1
     """
@@ -41,7 +41,9 @@ def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:
 def make_drill_shares(
     keys: KeyRecord, share: KeyShare, contributions: Sequence[DrillContribution]
 ) -> DrillShares:
-    """Return a trustee's proved decryption shares of all drill values, computed on all free cores.
+    """Return a trustee's decryption shares, with proofs, of all values of the key's test decryption.
+
+    They are computed on all free cores.
 
     Args:
         keys: The key record, verified.
@@ -64,7 +66,9 @@ def make_drill_shares(
 def finish_drill(
     keys: KeyRecord, contributions: Sequence[DrillContribution], posted: Sequence[DrillShares]
 ) -> Drill:
-    """Open the drill's values with every required quorum of a verified key, and return the transcript.
+    """Finish the test decryption: decrypt its values with every required quorum, and return the transcript.
+
+    The key must have been verified.
 
     `contributions` and the untrusted `posted` each hold one item per position, in order.
 

@@ -44,7 +44,7 @@ def encrypt_share(keys: KeyRecord, share: KeyShare, code: str) -> bytes:
 
 
 def decrypt_share(keys: KeyRecord, data: bytes, code: str) -> KeyShare:
-    """Decrypt the untrusted contents of a share file, and check the share against the key's commitments.
+    """Decrypt a trustee's untrusted key share file, and check the share against the election key's commitments.
 
     Raises:
         EncodingError: The bytes are no share file (ENC).
@@ -58,7 +58,9 @@ def decrypt_share(keys: KeyRecord, data: bytes, code: str) -> KeyShare:
 def seal_key_share(
     keys: KeyRecord, trustee_id: str, secret: KeyShareSecret, code: str, cost: PasswordCost
 ) -> KeyShareFile:
-    """Encrypt a trustee's share under their secret code; raise `ParameterError` if it has fewer than 8 characters.
+    """Encrypt a trustee's key share under their secret activation code, and return the share file.
+
+    Raises `ParameterError` if the code has fewer than 8 characters.
 
     Spec: KEY-9
     """
@@ -77,7 +79,7 @@ def seal_key_share(
 
 
 def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
-    """Open an untrusted share file with its secret code, and check it against the commitments.
+    """Decrypt an untrusted key share file with its activation code, and check the share against its commitment.
 
     The caller is responsible for verifying `keys`.
 
@@ -108,7 +110,7 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
 
 
 def verify_key_share(keys: KeyRecord, share: KeyShare) -> None:
-    """Raise `FaultyTrustee` unless a share matches its commitment and its published signing key.
+    """Raise `FaultyTrustee` unless a trustee's key share and signing key match what the key record publishes.
 
     Spec: KEY-5
     """

@@ -22,7 +22,9 @@ _MAX_LISTED: Final = 10
 
 
 def verify_anonymity_sets(manifest: Manifest) -> None:
-    """Check that a version 2 manifest singles out no voter, unless the bureau has explicitly accepted that.
+    """Check that no counting unit or vote weight has so few voters that it exposes their votes.
+
+    This applies to a version 2 manifest, unless the bureau has explicitly accepted the risk.
 
     Raises `ParameterError` for a rare weight (WGT-1), a small unit among several (WGT-7) or too low a minimum (WGT-8).
 
@@ -68,7 +70,9 @@ def verify_anonymity_sets(manifest: Manifest) -> None:
 
 
 def describe_small_groups(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int = FEW) -> Phrase:
-    """List any small units, and weights held by fewer than `enough` voters of a unit. `units` is in plan order.
+    """Describe the counting units with too few voters for anonymity, and the vote weights that are too rare.
+
+    A weight is too rare if fewer than `enough` voters of a unit have it. `units` is in plan order.
 
     Spec: WGT
     """
@@ -82,14 +86,14 @@ def describe_small_groups(units: Iterable[Unit], roll: Iterable[RollCommitment],
 
 
 def describe_exposed_voters(manifest: Manifest) -> Phrase:
-    """List the groups of voters that are too small for anonymity, in units where ballots can be cast."""
+    """Describe the groups of voters that are too small for anonymity, in counting units where ballots can be cast."""
     idle = idle_units(manifest)
     units = [unit for unit in manifest.counting.units if unit.id not in idle]
     return describe_small_groups(units, (entry for entry in manifest.roll if entry.unit not in idle))
 
 
 def idle_units(election: Election) -> set[str]:
-    """Return the ids of the units that take no ballot, as their contest has no candidates."""
+    """Return the ids of the counting units that take no ballot, because their contest has no candidates."""
     empty = {contest.id for contest in election.contests if not contest.has_candidates}
     return {unit.id for unit in election.counting.units if unit.contest in empty}
 
@@ -101,7 +105,7 @@ def ballots_to_cast(election: Election, roll: Iterable[RollCommitment]) -> int:
 
 
 def describe_turnout_risks(election: Election, roll: Iterable[RollCommitment], enough: int) -> Phrase:
-    """List any contests at risk of being withheld for low turnout, overall or for one weight.
+    """Describe the contests that may get too few ballots to be decrypted, overall or for one vote weight.
 
     `enough` is the number of registered voters from which turnout is expected to reach the minimum.
 
@@ -124,7 +128,7 @@ def _join_truncated(found: list[Phrase]) -> Phrase:
 
 
 def _rare_weights(name: str, weights: Counter[int], enough: int) -> Iterator[Phrase]:
-    """Describe each weight that fewer than `enough` voters of a unit or contest have."""
+    """Describe each vote weight that fewer than `enough` voters of a counting unit or contest have."""
     for weight, voters in sorted(weights.items()):
         if voters >= enough:
             continue
@@ -141,5 +145,5 @@ def _rare_weights(name: str, weights: Counter[int], enough: int) -> Iterator[Phr
 
 
 def _describe_size(name: str, voters: int) -> Phrase:
-    """Return «name (3 voters)» for a unit or contest."""
+    """Return a phrase such as «name (3 voters)» that gives the size of a counting unit or contest."""
     return Phrase("{unit} ({number} voter)", "{unit} ({number} voters)", voters, unit=name)

@@ -27,7 +27,10 @@ Label = tuple[int, ...]
 
 
 class PlannedSum(NamedTuple):
-    """A sum that is decrypted: its linear form over a ballot's ciphertexts, and its counters' labels, lowest first."""
+    """The layout of one encrypted total that the tally decrypts, which packs several vote counters.
+
+    `form` is its linear form over a ballot's ciphertexts, and `labels` name its counters, lowest first.
+    """
 
     form: Form
     labels: tuple[Label, ...]
@@ -35,7 +38,7 @@ class PlannedSum(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class QuestionCount:
-    """The votes of one question.
+    """The decrypted vote counts of one ballot question.
 
     Attributes:
         valid: The weight of all ballots but the blank ones.
@@ -49,7 +52,7 @@ class QuestionCount:
     struck: tuple[tuple[int, ...], ...] = ()
 
     def adds_up(self, question: Question) -> bool:
-        """Tell whether valid ballots of this total weight could have produced these counts (OPN-4)."""
+        """Tell whether valid ballots of this total weight could have produced this question's vote counts (OPN-4)."""
         weight, marks = self.blank + self.valid, sum(self.votes) + question.most * self.blank
         lists = zip(self.votes, self.struck, strict=False)
         return question.least * weight <= marks <= question.most * weight and all(
@@ -59,7 +62,7 @@ class QuestionCount:
 
 @dataclass(frozen=True)
 class BallotPlan:
-    """A contest's ballot layout: the clauses that each ballot proves, and the sums that are decrypted."""
+    """A contest's ballot layout: the validity conditions that each ballot proves, and the sums that are decrypted."""
 
     contest: AnyContest
     room: int
@@ -68,15 +71,20 @@ class BallotPlan:
 
     @property
     def version(self) -> int:
-        """The version of the contest's ballots, sums, shares and results."""
+        """The format version of the contest's ballots, encrypted sums, decryption shares and results."""
         return 1 if isinstance(self.contest, Contest) else 2
 
     def sums_of(self, unit: str) -> dict[str, PlannedSum]:
-        """Return the sums of a group of units by their names (SUM-1)."""
+        """Return the layouts of a counting unit's encrypted sums, by name: `<unit>`, `<unit>.2` and so on (SUM-1).
+
+        For merged units, `unit` is the name of their group.
+        """
         return {f"{unit}.{rank}" if rank > 1 else unit: total for rank, total in enumerate(self.sums, 1)}
 
     def picks(self, answers: Sequence[Answer]) -> tuple[int, ...]:
-        """Return, for each clause, the index of the form that these answers make 0: the proof's secret witness.
+        """Return the secret witness of a ballot's proof: for each clause, which form a voter's answers make 0.
+
+        Forms are given by index. Answers that are not allowed raise `ParameterError`, as in `Question.lawful`.
 
         Raises as `Question.lawful` does.
 
@@ -86,7 +94,7 @@ class BallotPlan:
         return tuple(_Planner(self.contest, self.clauses.digit_bits, self.room, lawful).picks)
 
     def count(self, counters: Counter[Label], weight: int) -> tuple[QuestionCount, ...]:
-        """Return the votes of each question, from the counters and the total weight of the ballots."""
+        """Return each question's vote counts, from the decrypted counters and the total weight of the ballots."""
 
         def of_question(number: int, question: Question) -> QuestionCount:
             blank, *votes = (counters[number, option] for option in range(len(question.options) + 1))
@@ -124,7 +132,10 @@ def too_large(contest: AnyContest) -> ParameterError:
 
 
 class _Planner:
-    """Builds the clauses and sums, which never depend on the answers, and records the form that each answer makes 0."""
+    """Builds a contest's ballot layout: the clauses of its validity proof, and the sums that are decrypted.
+
+    Neither depends on the voter's answers. It also records which form of each clause the answers make 0.
+    """
 
     def __init__(self, contest: AnyContest, digit_bits: int, room: int, answers: Sequence[Answer]) -> None:
         self._contest, self._bits, self._room = contest, digit_bits, room
@@ -143,7 +154,10 @@ class _Planner:
                 self._marks(number, question, marked)
 
     def _one_mark(self, number: int, question: Question, marked: int, struck: Sequence[int]) -> None:
-        """Lay out a single-choice question as M^place (see `_powers`), split over several sums if needed."""
+        """Add a single-choice question to the ballot layout, with one packed vote counter for each choice.
+
+        A vote is encoded as M^place (see `_powers`), split over several sums if needed.
+        """
         first = 0 if question.blank else 1  # the option at place 0
         places, place = len(question.options) + 1 - first, marked - first
         pages = -(-places // (self._room // self._bits))
@@ -160,7 +174,10 @@ class _Planner:
             self._add_counters(self._choose(vote, (0, 1), name + 1 in struck), labels)
 
     def _marks(self, number: int, question: Question, marked: set[int]) -> None:
-        """Lay out a multiple-choice question: a ciphertext of 0 or 1 per option, and a clause on their total."""
+        """Add a multiple-choice question to the ballot layout: a ciphertext of 0 or 1 per option, and a limit clause.
+
+        The clause constrains the total number of marks.
+        """
         total: Form = {}
         for option in range(0 if question.blank else 1, len(question.options) + 1):
             mark = self._choose(ONE, (0, 1), option in marked)
@@ -172,7 +189,11 @@ class _Planner:
             self._add_clause([add_forms(total, ONE, -marks) for marks in values], value - question.least)
 
     def _place(self, places: int, place: int) -> Form:
-        """Add a ciphertext of M^place; with many places, choose a row and then a column, to keep the proof short."""
+        """Add to the ballot layout a ciphertext that puts one vote into counter number `place` out of `places`.
+
+        Its plaintext is M^place (see `_powers`). With many places, a row is chosen and then a column, to keep the proof
+        short.
+        """
         if places <= _MAX_SINGLE_CLAUSE:
             return self._choose(ONE, self._powers(range(places)), place)
         length = isqrt(places - 1) + 1
@@ -181,18 +202,21 @@ class _Planner:
         return self._choose(row, self._powers(range(length)), place - starts[place // length])
 
     def _powers(self, places: Iterable[int]) -> list[int]:
-        """Return M^place for each place, where M = 2^digit_bits is the base of the packed counters."""
+        """Return the plaintext of one vote in each of these packed counters: M^place, where M = 2^digit_bits."""
         return [1 << self._bits * place for place in places]
 
     def _choose(self, base: Form, factors: Iterable[int], pick: int) -> Form:
-        """Add a ciphertext whose plaintext is `base` times one of the factors, with the clause that proves it."""
+        """Add to the ballot layout a ciphertext of `base` times one of the factors, with the clause that proves it."""
         self.ciphertexts += 1
         made = {self.ciphertexts: 1}
         self._add_clause([add_forms(made, base, -factor) for factor in factors], pick)
         return made
 
     def _add_clause(self, forms: Sequence[Form], pick: int) -> None:
-        """Add the clause «one of these forms is 0», where `pick` is the true one; enforce the size limits."""
+        """Add a clause to the ballot's validity proof: at least one of these linear forms encrypts 0.
+
+        `pick` is the index of the form that does. The ballot's size limits are enforced.
+        """
         self._forms += len(forms)
         if self._forms > MAX_FORMS or self.ciphertexts > MAX_CIPHERTEXTS:
             raise too_large(self._contest)
@@ -200,7 +224,7 @@ class _Planner:
         self.picks.append(int(pick))
 
     def _add_counters(self, form: Form, labels: Sequence[Label]) -> None:
-        """Pack a form's counters above those of the last sum, or start a new sum if they do not fit."""
+        """Pack more vote counters into the ballot layout's last encrypted sum, or a new sum if they do not fit."""
         if not self.sums or (len(self.sums[-1].labels) + len(labels)) * self._bits > self._room:
             self.sums.append(PlannedSum({}, ()))
         if len(self.sums) > MAX_SUMS:

@@ -35,7 +35,7 @@ def is_second_round(election: Election) -> bool:
 
 
 def short_name(election: Election, name: str) -> str:
-    """Return a question's name as people write it: its contest's id, if that has no other question."""
+    """Return a ballot question's name as people write it: just its contest's id, if it is the only question."""
     contest = election.contest(name.partition(".")[0])
     return name if len(contest.questions) > 1 else contest.id
 
@@ -65,18 +65,21 @@ def namesake_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
 
 
 def is_invented(candidate: Candidate) -> bool:
-    """Tell whether a candidate comes from a template, which derives the name from the age rank."""
+    """Tell whether a candidate is a fictitious one from an election template, recognised by name and age rank."""
     return invent_candidates(candidate.age_rank, 1) == (candidate,)
 
 
 def is_stand_in(option: Option, *, second_round: bool) -> bool:
-    """Tell whether an option is a placeholder or, in a first round, a template's list of fictitious candidates."""
+    """Tell whether a ballot option still awaits real candidates.
+
+    That is so for a placeholder and, except in a second round, for a template's list of fictitious candidates.
+    """
     invented = bool(option.candidates) and all(map(is_invented, option.candidates))
     return option.id == PLACEHOLDER_OPTION_ID or (invented and not second_round)
 
 
 def overlong_lists(question: Question) -> list[Option]:
-    """Return a works council's lists that have more names than seats; other bodies may allow such lists."""
+    """Return a works council election's candidate lists with more names than seats; other bodies may allow them."""
     lists = question.options if question.strike else ()
     return [option for option in lists if len(option.candidates) > question.seats]
 
@@ -96,7 +99,9 @@ def describe_overlong_list(name: str, question: Question, option: Option) -> Phr
 
 
 def removed_candidates(before: Question, after: Question, *, invented: bool = True) -> tuple[str, ...]:
-    """Return the names on the ballot in `before` but not in `after`; an option without candidates counts as one.
+    """Return the candidates' names that are on the ballot in `before` but no longer in `after`.
+
+    An option without candidates counts under its own name.
 
     A template's candidates count only if `invented` is true.
     """
@@ -110,7 +115,10 @@ def removed_candidates(before: Question, after: Question, *, invented: bool = Tr
 
 
 def _names(question: Question, *, invented: bool) -> Iterator[str]:
-    """Yield the candidates' names, or an option's own if it has none; fictitious ones only if `invented`."""
+    """Yield the names of a question's candidates, or an option's own name if it has no candidates.
+
+    A template's fictitious candidates are included only if `invented` is true.
+    """
     for option in question.options:
         if not option.candidates:
             yield option.name
@@ -119,7 +127,9 @@ def _names(question: Question, *, invented: bool) -> Iterator[str]:
 
 
 def with_options(question: Question, options: tuple[Option, ...]) -> Question:
-    """Return the question with new options, without its drawing, and with its limits on marks adjusted to them.
+    """Return a copy of a ballot question with new options, and its limits on how many may be chosen adjusted.
+
+    The drawing of lots for the options' order is dropped.
 
     A limit that was below the seats only for lack of candidates rises again.
     """
@@ -132,7 +142,7 @@ def with_options(question: Question, options: tuple[Option, ...]) -> Question:
 
 
 def without_candidates(contest: AnyContest) -> QuestionContest:
-    """Return a contest as one in which nobody stands (carence); it keeps its seats and their rules.
+    """Return a copy of a contest that records that no candidate stands (carence); its seats and rules are kept.
 
     Raises:
         ParameterError: It has several questions, or fills no seats (MAN-16).
@@ -155,7 +165,7 @@ def without_candidates(contest: AnyContest) -> QuestionContest:
 def candidate_errors(
     questions: Mapping[str, Question], mode: Mode, *, second_round: bool = False
 ) -> Iterator[Phrase]:
-    """Yield a message for each mistake in the candidates that must be corrected before sealing.
+    """Yield a message for each mistake in an election's candidates that must be corrected before it is sealed.
 
     In a second round a list may be too long: it is maintained as it stood, and only its authors can shorten it.
     """
@@ -192,7 +202,7 @@ def candidate_errors(
 
 
 def verify_candidates(election: Election) -> None:
-    """Raise `ParameterError` for the first of the `candidate_errors` (MAN-16)."""
+    """Raise `ParameterError` for the first mistake in an election's candidates that prevents sealing (MAN-16)."""
     questions = {short_name(election, name): question for name, question in election.questions.items()}
     for fault in candidate_errors(questions, election.mode, second_round=is_second_round(election)):
         raise ParameterError("{fault}", fault=fault, check="MAN-16")

@@ -18,7 +18,7 @@ FileName = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9._-]{0,99}$")]
 
 
 class Candidate(Part):
-    """One candidate; `age_rank` 1 is the oldest of the contest (for ties)."""
+    """A candidate in an election; `age_rank`, which breaks ties, is 1 for the contest's oldest candidate."""
 
     name: Text
     age_rank: Positive
@@ -32,14 +32,14 @@ class Profession(Part):
 
 
 class Partner(Part):
-    """A union on a joint list, credited with a share of the list's votes in proportion to `parts`."""
+    """A trade union on a joint candidate list, credited with a share of the list's votes in proportion to `parts`."""
 
     name: Text
     parts: Annotated[Count, Field(ge=1, le=MAX_UNION_PARTS)]
 
 
 class Option(Part):
-    """Something that a voter can mark: a list, a person, a pair, or an answer or grade without candidates."""
+    """An option on a ballot: a candidate list, a person, a pair of people, an answer or a grade."""
 
     id: Identifier
     name: Text
@@ -50,11 +50,14 @@ class Option(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to a single union named after the option."""
+        """Return the defaults for a ballot option's omitted fields: it stands for one trade union, named like it."""
         return {"affiliation": fields.get("name"), "unions": (), "candidates": (), "professions": ()}
 
 
 class CandidateList(Option):
-    """A list and its candidates in order. `unions` is the published split of a joint list, and otherwise empty."""
+    """A candidate list, with its candidates in order.
+
+    `unions` is the published split of a joint list, and otherwise empty.
+    """
 
     candidates: Annotated[tuple[Candidate, ...], Field(min_length=1, max_length=1000)]

@@ -22,25 +22,33 @@ LONGEST_NAME: Final = 95
 
 
 def refuse_contest(check: str, name: str, sentence: LiteralString, /, **values: object) -> ParameterError:
-    """Return the error for a contest or question that breaks the rule `check`; `name` fills `{contest}`."""
+    """Return the error for a contest or question that breaks the specification's rule `check`.
+
+    `name` fills in the message's `{contest}`.
+    """
     return ParameterError(sentence, check=check, subject=name, contest=name, **values)
 
 
 class Section(Part):
-    """A part of a contest's electorate."""
+    """A section of a contest's electorate: the smallest group of voters that is assigned to a counting unit."""
 
     id: Identifier
     name: Text
 
 
 def _shared_defaults(fields: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the defaults of both kinds of contest: body, college and a single section named after the title."""
+    """Return the field defaults that list contests and question contests share: body, college and sections.
+
+    By default there is a single section, named after the title.
+    """
     named = dict.fromkeys(("body", "college"), fields.get("title"))
     return named | {"sections": [{"id": "all", "name": fields.get("title")}], "accept_small": False}
 
 
 class Contest(Part):
-    """A contest, in which each voter chooses a list or blank (option 0). Lists are in the order of `drawing`.
+    """A list contest, in which each voter chooses one candidate list or votes blank (option 0).
+
+    Lists are in the order of `drawing`.
 
     `substitutes_of` says that it elects substitutes, and names the contest of the same college's full members.
     """
@@ -64,7 +72,10 @@ class Contest(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to a single section. The rules for allocating seats have no defaults."""
+        """Return the defaults for a list contest's omitted fields, including a single section of voters.
+
+        The rules for allocating seats have no defaults.
+        """
         return _shared_defaults(fields) | {"ballot": "list", "drawing": ()}
 
     @classmethod
@@ -90,12 +101,12 @@ class Contest(Part):
 
     @property
     def has_candidates(self) -> bool:
-        """Always true: only a contest of questions can record that nobody stands."""
+        """Whether any candidate stands: always true for a list contest; only a question contest can have none."""
         return True
 
     @property
     def options(self) -> int:
-        """Number of options: blank and the lists."""
+        """The number of choices on this contest's ballot: the candidate lists, plus one for the blank vote."""
         return len(self.lists) + 1
 
     @property
@@ -112,12 +123,12 @@ class Contest(Part):
         return {self.id: self.questions[0]}
 
     def with_question(self, question: Question) -> Self:
-        """Return a copy with the lists and drawing of this question."""
+        """Return a copy of this list contest that takes its candidate lists and their drawn order from a `Question`."""
         lists = [CandidateList.make(**dict(option)) for option in question.options]
         return self.replace(lists=lists, drawing=question.drawing)
 
     def list_drawing(self, origin: str) -> DrawingSubject:
-        """Return the subject of the drawing that orders the lists; the contest must have at least two.
+        """Return the subject of the drawing of lots that orders the candidate lists; there must be at least two.
 
         Args:
             origin: The election's origin.
@@ -127,7 +138,7 @@ class Contest(Part):
         return self.questions[0].order_drawing(origin, self.id)
 
     def option(self, choice: str) -> int:
-        """Return the number of a choice: 0 for "blank", else the list's place from 1.
+        """Return a choice's number on the ballot: 0 for "blank", otherwise the candidate list's position from 1.
 
         Raises:
             ParameterError: No list has this id (MAN-1).
@@ -164,7 +175,7 @@ class QuestionContest(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to a single section."""
+        """Return the defaults for a question contest's omitted fields, including a single section of voters."""
         return _shared_defaults(fields) | {"ballot": "questions"}
 
     @classmethod
@@ -179,7 +190,10 @@ class QuestionContest(Part):
 
     @property
     def has_candidates(self) -> bool:
-        """False if nobody stands. The contest then takes no ballot, and its seats stay vacant (QST-9)."""
+        """Whether the contest has anything to vote on; false if no candidate stands.
+
+        The contest then takes no ballot, and its seats stay vacant (QST-9).
+        """
         return all(question.options for question in self.questions)
 
     @property
@@ -188,7 +202,7 @@ class QuestionContest(Part):
         return {f"{self.id}.{question.id}": question for question in self.questions}
 
     def with_question(self, question: Question) -> Self:
-        """Return a copy in which this question replaces the one with the same id."""
+        """Return a copy of the contest in which this question replaces the one with the same id."""
         options = [Option.make(**dict(option)) for option in question.options]
         changed = question.replace(options=options)
         return self.replace(questions=[changed if old.id == question.id else old for old in self.questions])

@@ -14,7 +14,7 @@ from evote.manifest.substitute_pairs import candidates_in_both, spelling_variant
 
 
 def complete_draft(draft: Draft) -> Draft:
-    """Return the draft with its implied rules made explicit, as it will be sealed.
+    """Return the draft election with its implied counting rules made explicit, as it will be sealed.
 
     Empty ballots become blank votes where they would raise a majority. An answer called abstention is declared as
     one. Contests of full members and of substitutes are paired if somebody stands in both.
@@ -43,14 +43,18 @@ def complete_draft(draft: Draft) -> Draft:
 
 
 def _complete_contest(contest: AnyContest) -> AnyContest:
-    """Apply `_complete_question` to each question of a `QuestionContest`; return a list contest unchanged."""
+    """Make the implied counting rules of a contest's questions explicit; return a list contest unchanged."""
     if not isinstance(contest, QuestionContest):
         return contest
     return contest.replace(questions=list(map(_complete_question, contest.questions)))
 
 
 def _complete_question(question: Question) -> Question:
-    """Treat empty ballots as blank where they would raise the majority, and declare abstention options."""
+    """Make a question's implied counting rules explicit before the election is sealed.
+
+    Ballots without a mark become blank votes where they would otherwise raise the majority needed, and options named as
+    abstentions are declared as such.
+    """
     if question.empty_ballots_raise_majority:
         return question.replace(least=1, blank=True)
     found = abstention_options(question)
@@ -60,7 +64,9 @@ def _complete_question(question: Question) -> Question:
 
 
 def format_version(election: Election) -> int:
-    """Return the lowest manifest version that counts the election by the current rules; more readers accept it.
+    """Return the lowest manifest format version under which this election is counted by the current rules.
+
+    A lower version is accepted by more readers.
 
     Spec: MAN-18
     """

@@ -29,7 +29,7 @@ DISCIPLINES: Final[Mapping[str, int]] = {  # percent of a college
 
 @dataclass(frozen=True, slots=True)
 class College:
-    """A college of the CSPM in June 2024.
+    """The figures of one electoral college in the June 2024 election to the CSPM, used to replay that election.
 
     Attributes:
         votes: In the order of `LISTS`.
@@ -46,7 +46,7 @@ class College:
 
     @property
     def ballots(self) -> tuple[int, ...]:
-        """Ballots by option, blank first."""
+        """The college's number of ballots for each option: blank first, then each candidate list."""
         return self.blank, *self.votes
 
 
@@ -62,7 +62,7 @@ _FEWEST_IN_A_COLLEGE: Final = 21  # with fewer, rounding would move a proclaimed
 
 @dataclass(frozen=True, slots=True)
 class Cohort:
-    """Electors who share the same contests; `voters` of them vote in each one."""
+    """A group of electors who are registered for the same contests; `voters` of them vote in each contest."""
 
     contests: tuple[str, ...]
     electors: int
@@ -71,7 +71,10 @@ class Cohort:
 
 @dataclass(frozen=True, slots=True)
 class Turnout:
-    """The electorate in cohorts, and each contest's ballots by option, blank first."""
+    """The turnout of the replayed June 2024 election: its groups of electors, and each contest's ballots by option.
+
+    Blank ballots come first.
+    """
 
     groups: tuple[Cohort, ...]
     counts: Mapping[str, tuple[int, ...]]
@@ -88,7 +91,10 @@ def apportion(total: int, weights: Sequence[int]) -> tuple[int, ...]:
 
 
 def turnout_2024(voters: int = VOTERS) -> Turnout:
-    """Return the June 2024 turnout scaled to `voters` (`FEWEST_VOTERS` to `VOTERS`), with the same CSPM seats."""
+    """Return the June 2024 election's turnout scaled to `voters`, so that the CSPM seats come out the same.
+
+    `voters` ranges from `FEWEST_VOTERS` to `VOTERS`.
+    """
     if not FEWEST_VOTERS <= voters <= VOTERS:
         raise ParameterError(
             "The election of 2024 is replayed with {least} to {most} voters.",
@@ -109,7 +115,7 @@ def turnout_2024(voters: int = VOTERS) -> Turnout:
 
 
 def _college_sizes(voters: int) -> tuple[int, int, int]:
-    """Divide the voters among the three colleges, keeping enough in each to reproduce the published seats."""
+    """Divide the voters among the three colleges of June 2024, with enough in each to reproduce the published seats."""
     sizes = apportion(voters, [sum(college.ballots) for college in COLLEGES])
     first, _, third = (max(size, _FEWEST_IN_A_COLLEGE) for size in sizes)
     return first, voters - first - third, third

@@ -28,7 +28,10 @@ ShapeRule = Literal[
 
 
 class Member(Part):
-    """A holder of a key share. A substitute has the index of the delegate they replace."""
+    """A trustee in the key policy, who holds a share of the election's private key.
+
+    A substitute has the index of the delegate they replace.
+    """
 
     index: Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
     id: Identifier
@@ -37,7 +40,7 @@ class Member(Part):
 
 
 class Group(Part):
-    """A group of trustees of whom `threshold` are enough; every group of a policy is needed."""
+    """A group of trustees, of whom `threshold` must take part in a decryption; every group must reach its own."""
 
     id: Identifier
     name: Text
@@ -46,7 +49,7 @@ class Group(Part):
 
     @property
     def size(self) -> int:
-        """The number of distinct key shares; a substitute shares an index with a delegate."""
+        """The number of distinct key shares in this trustee group; a substitute holds their delegate's share."""
         return len({member.index for member in self.members})
 
 
@@ -59,12 +62,12 @@ class KeyPolicy(Part):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to no shape rules, and to refusing disjoint quorums."""
+        """Return the key policy's defaults: no rules on the trustees' composition, and no disjoint quorums allowed."""
         return {"shape_rules": (), "accept_disjoint_quorums": False}
 
     @classmethod
     def of(cls, trustees: Mapping[str, str], *, threshold: int) -> Self:
-        """Make a single-group policy in which any `threshold` of the trustees (id -> name) can open the box."""
+        """Make a single-group key policy in which any `threshold` of the trustees (id -> name) can decrypt."""
         if not hasattr(trustees, "items"):
             raise ParameterError("Give the trustees as a dictionary from id to name.")
         members = [
@@ -76,7 +79,7 @@ class KeyPolicy(Part):
         )
 
     def find(self, trustee: str) -> tuple[int, Member]:
-        """Return group index (from 1) and member of a trustee id.
+        """Look up a trustee by id, and return the index of their group (from 1) and their `Member` entry.
 
         Raises:
             ParameterError: Nobody has this id (MAN-1).
@@ -89,24 +92,27 @@ class KeyPolicy(Part):
 
     @property
     def members(self) -> tuple[tuple[int, Member], ...]:
-        """All (group index, member), in order."""
+        """All trustees of the key policy, in order, as pairs of group index and `Member`."""
         return tuple((g, member) for g, group in enumerate(self.groups, 1) for member in group.members)
 
 
 class KeyPlan(Protocol):
-    """The settings that key generation needs; a draft, a manifest and a DKG invitation all provide them."""
+    """The settings that key generation needs: the election's mode, parameter set and trustee policy.
+
+    A draft election, a manifest and an invitation to distributed key generation all provide them.
+    """
 
     @property
     def mode(self) -> str:
-        """`REAL` or `TEST`."""
+        """Whether the election is real or a test: `REAL` or `TEST`."""
 
     @property
     def parameters(self) -> str:
-        """The name of the parameter set."""
+        """The name of the cryptographic parameter set, which fixes the size of the election key."""
 
     @property
     def policy(self) -> KeyPolicy:
-        """The trustees and thresholds."""
+        """The key policy: the trustees who hold key shares, and how many of each group are needed to decrypt."""
 
 
 def refuse(check: str, subject: str, sentence: LiteralString, /, **values: object) -> ParameterError:
@@ -115,7 +121,7 @@ def refuse(check: str, subject: str, sentence: LiteralString, /, **values: objec
 
 
 def verify_policy(policy: KeyPolicy) -> None:
-    """Raise `ParameterError` unless a policy's groups, shape and quorum overlap are valid.
+    """Raise `ParameterError` unless a key policy's trustee groups, composition and quorum overlap are valid.
 
     Spec: MAN-7 to MAN-9
     """
@@ -141,7 +147,10 @@ def verify_policy(policy: KeyPolicy) -> None:
 
 
 def _verify_group(group: Group) -> None:
-    """Check that a group's indices have no gap, its threshold is reachable, and each has one main trustee."""
+    """Check that a trustee group's share indices have no gap, and that its threshold can be reached.
+
+    Each index must have exactly one trustee who is not a substitute.
+    """
     if {member.index for member in group.members} != set(range(1, group.size + 1)):
         raise refuse(
             "MAN-7", group.id, "Group {group}: indices must run from 1 without a gap.", group=group.id
@@ -168,7 +177,7 @@ def _verify_group(group: Group) -> None:
 
 
 def _person(member: Member) -> tuple[str, ...]:
-    """Normalise a name for comparison, ignoring word order, case, accents and punctuation."""
+    """Normalise a person's name for comparison, ignoring word order, case, accents and punctuation."""
     decomposed = unicode.normalize("NFKD", member.name)
     plain = "".join(char.casefold() if _is_assigned(char) else char for char in decomposed)
     letters = (char for char in plain if not unicode.combining(char))
@@ -177,18 +186,20 @@ def _person(member: Member) -> tuple[str, ...]:
 
 
 def _is_assigned(character: str) -> bool:
-    """Tell whether a character is in Unicode 3.2; others are left unchanged so that all Python versions agree."""
+    """Tell whether a character exists in Unicode 3.2, so that every Python version normalises it alike."""
     return unicode.category(character) != "Cn"
 
 
 def _one_person_counts_twice(group: Group) -> bool:
-    """Tell whether one person holds several shares in a group whose threshold is above 1."""
+    """Tell whether one person holds several key shares in a trustee group whose threshold is above 1."""
     held = {(_person(member), member.index) for member in group.members}
     return group.threshold > 1 and len(held) > len({person for person, _ in held})
 
 
 def waived_rules(policy: KeyPolicy) -> list[Phrase]:
-    """Describe the composition rules that a policy breaks without listing them in `shape_rules`, as warnings.
+    """Return a warning for each rule on the trustees' composition that a key policy breaks but does not enforce.
+
+    A policy enforces the rules that it lists in `shape_rules`.
 
     The rule on delegates is the French public service's: a bureau without any, or too small to meet it, is not warned.
 
@@ -201,7 +212,7 @@ def waived_rules(policy: KeyPolicy) -> list[Phrase]:
 
 
 def _broken_rules(policy: KeyPolicy) -> dict[str, Phrase]:
-    """Return the shape rules that a policy breaks, with their descriptions."""
+    """Return the rules on the trustees' composition that a key policy breaks, with their descriptions."""
     roles = [member.role for _, member in policy.members if member.role != "substitute"]
     everybody = [member for _, member in policy.members]
     shares = Counter(_person(member) for member in everybody)

@@ -30,19 +30,19 @@ DrawnItems = Annotated[tuple[Identifier, ...], Field(min_length=2, max_length=MA
 
 
 def tidy_name(name: str) -> str:
-    """Normalise the white space and Unicode form of a participant's name or phrase."""
+    """Normalise the white space and Unicode form of a name or phrase that is entered in a drawing of lots."""
     return unicodedata.normalize("NFC", " ".join(name.split()))
 
 
 class DrawingSecret(Part):
-    """A participant's secret: a random salt and an optional phrase of their choice."""
+    """A participant's secret contribution to a drawing of lots: a random salt and an optional phrase."""
 
     salt: Annotated[Digest, Field(repr=False)]
     phrase: Annotated[Remark, Field(repr=False)]
 
 
 class Participant(Part):
-    """A participant in a drawing; `revealed` is empty if they never revealed their secret."""
+    """A participant in a commit-reveal drawing of lots; `revealed` is empty if they never revealed their secret."""
 
     name: Text
     commitment: Digest
@@ -50,13 +50,16 @@ class Participant(Part):
 
 
 class Attempt(Part):
-    """The commitments of all participants, fixed before any secret was revealed, ascending by name."""
+    """One attempt at a commit-reveal drawing of lots: all participants and their commitments, ascending by name.
+
+    The commitments were fixed before any secret was revealed.
+    """
 
     participants: Annotated[tuple[Participant, ...], Field(min_length=2, max_length=MAX_PARTICIPANTS)]
 
 
 class DrawingSubject(Part):
-    """The subject of a drawing: `items`, the ids of a contest's lists in ascending order.
+    """What a drawing of lots puts in order: `items`, the ids of candidate lists or other options, ascending.
 
     `election` is empty when the order of the lists is drawn, because no election id exists yet. `contest` is the name
     of a question.
@@ -70,11 +73,11 @@ class DrawingSubject(Part):
 
     @property
     def drawing_version(self) -> int:
-        """The format version of a drawing on this subject: 2 for a question of a `QuestionContest`."""
+        """The format version of a drawing of lots on this subject: 2 for a `QuestionContest`, otherwise 1."""
         return 2 if "." in self.contest else 1
 
     def context(self, attempt: int) -> bytes:
-        """Return the digest that ties commitments to this subject and attempt (from 1).
+        """Return the digest that ties commitments in a drawing of lots to its subject and attempt number (from 1).
 
         Spec: LOT-2
         """
@@ -84,7 +87,7 @@ class DrawingSubject(Part):
         )
 
     def commitment(self, attempt: int, name: str, secret: DrawingSecret) -> bytes:
-        """Return the commitment of a participant, 32 bytes.
+        """Return a participant's 32-byte hash commitment to their secret in a drawing of lots.
 
         Args:
             attempt: Number of the attempt, from 1.
@@ -97,7 +100,7 @@ class DrawingSubject(Part):
         return framed_digest("evote/v1/drawing-commitment", parts)
 
     def commitments_digest(self, attempt: int, participants: Sequence[Participant]) -> bytes:
-        """Return the digest read aloud once everyone has committed; it fixes participants and commitments.
+        """Return the digest of all participants and commitments in a drawing of lots, read aloud before any reveal.
 
         Spec: LOT-2
         """
@@ -105,7 +108,7 @@ class DrawingSubject(Part):
         return framed_digest("evote/v1/drawing-commitments", (self.context(attempt), *parts))
 
     def drawn_order(self, attempt: int, participants: Sequence[Participant]) -> tuple[str, ...]:
-        """Return the order that follows from all revealed secrets.
+        """Return the order in which a drawing of lots puts its items, derived from all participants' secrets.
 
         Args:
             attempt: Number of the attempt, from 1.
@@ -143,11 +146,11 @@ class Drawing(Document):
     order: DrawnItems
 
     def fits_version(self) -> bool:
-        """Tell whether the drawing's format version allows its subject."""
+        """Tell whether the format version of this drawing of lots allows the kind of contest that it is for."""
         return self.version >= self.subject.drawing_version
 
     def announced_digests(self) -> tuple[bytes, ...]:
-        """Return the 32-byte digest read aloud in each attempt, to compare with notes on paper.
+        """Return the 32-byte digest read aloud in each attempt at this drawing of lots, to compare with paper notes.
 
         Spec: LOT-8
         """
@@ -158,7 +161,9 @@ class Drawing(Document):
 
 
 def announcements_digest(digests: Sequence[bytes]) -> bytes:
-    """Return the 32-byte digest to read aloud for one or more announcements, given in contest order.
+    """Return the one 32-byte digest that is read aloud for the commitments of one or more drawings of lots.
+
+    The drawings' announcements are given in contest order.
 
     Spec: LOT-7, LOT-8
     """
@@ -172,7 +177,7 @@ def drawn_by_hand(
     remark: str,
     void: tuple[Attempt, ...] = (),
 ) -> Drawing:
-    """Record a drawing that the bureau made by hand.
+    """Record a drawing of lots that the electoral board (bureau) made by hand.
 
     Args:
         subject: What was drawn.
@@ -204,7 +209,7 @@ def drawn_by_hand(
 
 
 def verify_drawing(drawing: Drawing, subject: DrawingSubject) -> None:
-    """Check that a drawing produced the order it states.
+    """Check that a drawing of lots really produced the order that it states.
 
     Args:
         drawing: Untrusted.
@@ -237,7 +242,11 @@ def verify_drawing(drawing: Drawing, subject: DrawingSubject) -> None:
 
 
 def _verify_attempt(subject: DrawingSubject, number: int, attempt: Attempt, *, void: bool) -> None:
-    """Check one commit-reveal round: participants' order, each opened commitment, and that `void` is right."""
+    """Check one attempt at a commit-reveal drawing of lots.
+
+    Participants must be in ascending order, each revealed secret must match its commitment, and `void` must be true
+    exactly if a secret was not revealed.
+    """
     if not _ascends([participant.name for participant in attempt.participants]):
         raise _refuse(
             "LOT-2", subject, Phrase("its participants are not listed once each, in ascending order")
@@ -257,7 +266,7 @@ def _ascends(names: Sequence[str]) -> bool:
 
 
 def _refuse(check: str, subject: DrawingSubject, reason: Phrase) -> VerificationError:
-    """Return the `VerificationError` for a drawing that breaks the rule `check`."""
+    """Return the `VerificationError` for a drawing of lots that breaks the specification's rule `check`."""
     return VerificationError(
         "The drawing of lots for {contest} is refused: {reason}.",
         contest=subject.contest,

@@ -38,7 +38,10 @@ Mode = Literal["REAL", "TEST"]
 
 
 class Unit(Part):
-    """A counting unit: sections of one contest whose ballots are summed, and where to merge it if it has too few."""
+    """A counting unit: sections of a contest's voters whose ballots are added up and decrypted together.
+
+    `merge_into` names the unit that it joins if it has too few ballots.
+    """
 
     id: Identifier
     contest: Identifier
@@ -47,7 +50,7 @@ class Unit(Part):
 
 
 class CountingPlan(Part):
-    """The units whose sums are opened, and the `minimum` number of ballots in an opened sum."""
+    """The counting units whose totals are decrypted, and the `minimum` number of ballots in a decrypted total."""
 
     minimum: Positive
     units: Annotated[tuple[Unit, ...], Field(min_length=1, max_length=1000)]
@@ -62,12 +65,15 @@ class Timetable(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to no grace period."""
+        """Return the timetable's default: no grace period after voting closes."""
         return {"grace_ends": fields.get("closes")}
 
 
 class Publication(Part):
-    """When ballots enter the log, who may read it before closing, and the delay allowed, in seconds."""
+    """The rules for publishing ballots: when they enter the log, and who may read it before voting closes.
+
+    The delay that is allowed is in seconds.
+    """
 
     times: Annotated[tuple[Time, ...], Field(max_length=1000)]
     audience: Literal["bureau", "public"]
@@ -75,14 +81,17 @@ class Publication(Part):
 
 
 class Witness(Part):
-    """A witness that cosigns the log: its key as text, and its URL, or "" if it cosigns by file."""
+    """An outside witness that cosigns the log's checkpoints: its public key as text, and its URL.
+
+    The URL is "" if the witness cosigns by exchanging files.
+    """
 
     key: Text
     url: Remark
 
     @property
     def witness_key(self) -> WitnessKey:
-        """The parsed key.
+        """The public key of this log witness, parsed from its text form.
 
         Raises:
             EncodingError: The key is malformed (BRD-5).
@@ -91,7 +100,10 @@ class Witness(Part):
 
 
 class Software(Part):
-    """The software that was sealed: digest over the sorted paths and SHA-256 of its sources."""
+    """The software release that an election is sealed with, identified by a digest of its source files.
+
+    The digest covers their sorted paths and SHA-256 hashes.
+    """
 
     name: Text
     release: Text
@@ -99,7 +111,7 @@ class Software(Part):
 
 
 class Election(Document):
-    """The fields shared by `Draft` and `Manifest`."""
+    """An election's definition: the fields shared by the editable `Draft` and the sealed `Manifest`."""
 
     max_bytes: ClassVar[int] = 16 << 20
 
@@ -121,7 +133,7 @@ class Election(Document):
 
     @property
     def seals_weights(self) -> bool:
-        """Whether the seal fixes the number of voters of each weight, as every new seal does.
+        """Whether sealing the election fixes how many voters have each vote weight, as it does for new elections.
 
         Spec: WGT
         """
@@ -129,7 +141,7 @@ class Election(Document):
 
     @property
     def sizes(self) -> ParameterSet:
-        """The cryptographic parameter set that `parameters` names."""
+        """The election's cryptographic parameter set (key and proof sizes), looked up from its name in `parameters`."""
         return parameter_set(self.parameters)
 
     @property
@@ -139,23 +151,25 @@ class Election(Document):
 
     @property
     def questions(self) -> dict[str, Question]:
-        """All questions by their full names; a contest of lists is one, under its id."""
+        """All of the election's questions by full name; a list contest counts as one question, named by its id."""
         return {name: question for contest in self.contests for name, question in contest.by_name.items()}
 
     @property
     def options(self) -> tuple[Option, ...]:
-        """The lists and other options of all contests."""
+        """The candidate lists and other ballot options of all the election's contests."""
         return tuple(option for question in self.questions.values() for option in question.options)
 
     @property
     def attachments(self) -> tuple[Profession, ...]:
-        """The files that are sealed by their digests: professions de foi, and the texts of questions."""
+        """The files whose digests are sealed with the election: campaign statements and the texts of questions."""
         texts = (question.attachment for question in self.questions.values() if question.attachment)
         return (*(file for option in self.options for file in option.professions), *texts)
 
     @property
     def pairs(self) -> dict[str, str]:
-        """Map the id of each contest of substitutes to that of its full members, as declared or inferred from titles.
+        """Map the id of each contest that elects substitutes to that of the contest that elects their full members.
+
+        The pairs are declared, or inferred from the contests' titles.
 
         Only a declared pair changes the count (SEA-19).
         """
@@ -169,7 +183,7 @@ class Election(Document):
 
     @property
     def witness_keys(self) -> tuple[WitnessKey, ...]:
-        """The witnesses' keys, in order."""
+        """The public keys of the witnesses that cosign the election's log, in order."""
         return tuple(witness.witness_key for witness in self.witnesses)
 
     def contest(self, contest_id: str) -> AnyContest:
@@ -189,7 +203,9 @@ class Election(Document):
         )
 
     def question(self, name: str) -> tuple[str, Question]:
-        """Return a question and its full name, given that name or the id of a contest that has no other question.
+        """Look up a ballot question by its full name, or by its contest's id if it is the only question there.
+
+        Returns the question and its full name.
 
         Raises:
             ParameterError: Unknown or ambiguous name (MAN-1).
@@ -207,7 +223,7 @@ class Election(Document):
         )
 
     def with_question(self, name: str, question: Question) -> Self:
-        """Return a copy in which a question has other options or another drawing."""
+        """Return a copy of the election with the named question replaced, to change its options or their order."""
         changed = self.contest(name.partition(".")[0]).with_question(question)
         return self.replace(contests=[changed if old.id == changed.id else old for old in self.contests])
 
@@ -225,11 +241,11 @@ class Election(Document):
         )
 
     def units_of(self, contest_id: str) -> tuple[Unit, ...]:
-        """Return a contest's units in the plan's order."""
+        """Return a contest's counting units, in the order of the counting plan."""
         return tuple(unit for unit in self.counting.units if unit.contest == contest_id)
 
     def unit_of(self, contest_id: str, section: str) -> Unit:
-        """Return the unit that counts a section.
+        """Return the counting unit in which the ballots of a section of the electorate are counted.
 
         Raises:
             ParameterError: Unknown section (MAN-4).
@@ -243,19 +259,22 @@ class Election(Document):
 
 
 def _section_ids(contest: AnyContest) -> list[str]:
-    """Return the ids of a contest's sections."""
+    """Return the ids of the sections into which a contest's electorate is divided."""
     return [section.id for section in contest.sections]
 
 
 class Draft(Election):
-    """The editable manifest, before sealing."""
+    """An election's definition while it can still be edited, before it is sealed as a `Manifest`."""
 
     type: Literal["evote/draft"] = "evote/draft"
     version: Literal[1] = 1
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to a test election without witnesses, with one unit per contest and a minimum of ten ballots."""
+        """Return a draft election's defaults: test mode, no witnesses, and one counting unit per contest.
+
+        A total is decrypted only if it has at least ten ballots.
+        """
         given = fields.get("contests")
         units = [
             {"id": contest.id, "contest": contest.id, "sections": _section_ids(contest), "merge_into": ""}
@@ -276,7 +295,7 @@ class Draft(Election):
 
 
 class Manifest(Election):
-    """The sealed manifest: the draft with the roll's commitments and the software's digest."""
+    """An election's sealed definition: its draft, plus commitments to the voter roll and the software's digest."""
 
     max_bytes: ClassVar[int] = 4 << 20
     later: ClassVar[bool] = True
@@ -294,16 +313,16 @@ class Manifest(Election):
 
     @property
     def seals_weights(self) -> bool:
-        """Whether the manifest fixes the number of voters of each weight; version 1 does not."""
+        """Whether the manifest fixes how many voters have each vote weight; format version 1 does not."""
         return self.version > 1
 
     @property
     def closing_version(self) -> int:
-        """The format version of the election's `close.json`, which version 3 did not change."""
+        """The format version of the election's closing document, `close.json`; manifest version 3 did not raise it."""
         return min(self.version, 2)
 
     def weight_of(self, contest_id: str) -> int:
-        """Return the total weight of a contest's roll."""
+        """Return the total vote weight of all voters who are registered for a contest."""
         units = {unit.id for unit in self.units_of(self.contest(contest_id).id)}
         return sum(entry.weight for entry in self.roll if entry.unit in units)
 
@@ -313,15 +332,15 @@ class Manifest(Election):
         return sum(entry.voters for entry in self.roll if entry.unit in units)
 
     def digit_bits(self, contest_id: str) -> int:
-        """Return b, the length of one counter of a contest: it holds the total weight of the roll."""
+        """Return the bit length of one packed vote counter in a contest: enough for all its voters' total weight."""
         return max(1, self.weight_of(contest_id).bit_length())
 
     def ballot_plan(self, contest_id: str) -> BallotPlan:
-        """Derive a contest's ballot layout: the clauses that a ballot proves, and the sums that are decrypted."""
+        """Derive a contest's ballot layout: the validity conditions that a ballot proves, and the sums to decrypt."""
         return plan_ballot(self.contest(contest_id), self.digit_bits(contest_id), self.sizes.capacity_bits)
 
 
 def contest_ids(election: Election) -> str:
-    """List the ids of the contests for a message, or the first thirty of them."""
+    """List the ids of an election's contests for an error message, up to the first thirty."""
     ids = [contest.id for contest in election.contests]
     return ", ".join(ids[:30] + ["…"] * bool(ids[30:]))

@@ -29,7 +29,7 @@ _ABSTAINING: Final = frozenset({
 
 
 class MotionAnswers(NamedTuple):
-    """The ids of a motion's answers."""
+    """The ids of the ballot options that mean yes, no and abstention in a vote on a motion."""
 
     yes: str
     no: str
@@ -37,12 +37,18 @@ class MotionAnswers(NamedTuple):
 
 
 def _options_named(question: Question, names: frozenset[str]) -> list[str]:
-    """Return the ids of the options that have one of these names; voters read the name, so the id is ignored."""
+    """Return the ids of a question's options that have one of these display names.
+
+    Voters read the name, so an option's id plays no part in the match.
+    """
     return [option.id for option in question.options if " ".join(plain_words(option.name)) in names]
 
 
 def abstention_options(question: Question) -> list[str]:
-    """Return the ids of the options that are declared or named as abstentions; none without an `AnswerRule`."""
+    """Return the ids of a motion's options that are declared or named as abstentions; empty for other questions.
+
+    A motion is a question whose result rule is an `AnswerRule`.
+    """
     if not isinstance(question.result, AnswerRule):
         return []
     found = {*question.abstentions, *_options_named(question, _ABSTAINING)}
@@ -50,7 +56,7 @@ def abstention_options(question: Question) -> list[str]:
 
 
 def motion_answers(question: Question) -> MotionAnswers | None:
-    """Return the ids of yes, no and abstentions, or None unless the question offers exactly such answers."""
+    """Return the ids of a motion's yes, no and abstention options; None for any other kind of question."""
     yes, no = _options_named(question, _FOR), _options_named(question, _AGAINST)
     abstaining = abstention_options(question)
     if not isinstance(question.result, AnswerRule) or len(yes) != 1 or len(no) != 1:

@@ -28,7 +28,10 @@ def _raise_first(name: str, errors: _Errors) -> None:
 
 
 def verify_questions(election: Election, contest: QuestionContest) -> None:
-    """Check the rules that do not depend on the roll; raise `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10)."""
+    """Validate a contest's ballot questions against the rules that do not depend on the voter roll.
+
+    Raises `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10).
+    """
     _raise_first(contest.id, _contest_errors(election, contest))
     for name, question in contest.by_name.items():
         _raise_first(name, _marking_errors(question))
@@ -37,7 +40,10 @@ def verify_questions(election: Election, contest: QuestionContest) -> None:
 
 
 def verify_size(election: Election, contest: QuestionContest, weight: int) -> None:
-    """Check that the ballot fits a roll of this total weight; raise `ParameterError` (QST-4, QST-6)."""
+    """Check that a contest's ballot stays within the size limits, given the total vote weight of its voters.
+
+    Raises `ParameterError` if it does not (QST-4, QST-6).
+    """
     sizes, bits = election.sizes, max(1, weight.bit_length())
     for name, question in contest.by_name.items():
         if question.strike and bits * (len(question.options) + 1) > sizes.capacity_bits:
@@ -49,7 +55,7 @@ def verify_size(election: Election, contest: QuestionContest, weight: int) -> No
 
 
 def verify_unweighted(contest: QuestionContest, voters: int, weight: int) -> None:
-    """Raise `ParameterError` if names can be struck out although votes have weights (QST-5)."""
+    """Raise `ParameterError` if a contest lets voters strike out candidates although its votes are weighted (QST-5)."""
     if weight > voters and any(question.strike for question in contest.questions):
         raise refuse_contest(
             "QST-5",
@@ -59,7 +65,10 @@ def verify_unweighted(contest: QuestionContest, voters: int, weight: int) -> Non
 
 
 def _contest_errors(election: Election, contest: QuestionContest) -> _Errors:
-    """Yield errors of the contest as a whole: duplicate or overlong ids, and strike-outs across several units."""
+    """Yield the errors of a contest as a whole: duplicate or overlong ids, and strike-outs with several units.
+
+    Striking out candidates' names needs a single counting unit.
+    """
     for twice, times in Counter(question.id for question in contest.questions).items():
         if times > 1:
             yield "QST-1", Phrase("two of its questions have the id {id!r}", id=twice)
@@ -70,7 +79,7 @@ def _contest_errors(election: Election, contest: QuestionContest) -> _Errors:
 
 
 def _marking_errors(question: Question) -> _Errors:
-    """Yield contradictions between a question's `least`, `most`, `blank` and `strike`."""
+    """Yield contradictions in how a question may be answered: its limits on marks, blank votes and strike-outs."""
     options, rule = len(question.options), question.result
     if not question.least <= question.most <= max(options, 1):
         reason = Phrase(
@@ -89,7 +98,7 @@ def _marking_errors(question: Question) -> _Errors:
 
 
 def _result_rule_errors(election: Election, question: Question) -> _Errors:
-    """Yield the ways in which a question's result rule does not fit its options or limits (QST-7)."""
+    """Yield the ways in which a question's result rule does not fit its options or its limits on marks (QST-7)."""
     rule = question.result
     if any(isinstance(value, Threshold) and value.fraction > 1 for _, value in rule):
         yield "QST-7", Phrase("a majority or quorum cannot exceed 1")
@@ -104,7 +113,7 @@ def _result_rule_errors(election: Election, question: Question) -> _Errors:
 
 
 def _version_3_errors(contest: QuestionContest, question: Question) -> _Errors:
-    """Yield errors in the features of format version 3: questions without candidates, and abstentions."""
+    """Yield errors in a contest's use of format version 3 features: questions without candidates, and abstentions."""
     if not question.options and not (len(contest.questions) == 1 and question.seats and question.blank):
         reason = Phrase("a question without candidates must fill seats, allow 'blank', and stand alone")
         yield "QST-9", reason

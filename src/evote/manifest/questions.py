@@ -28,14 +28,14 @@ Base = Literal["valid", "voters", "registered"]
 
 
 class Threshold(Part):
-    """A majority or a quorum, as a fraction; 0/1 requires nothing."""
+    """The fraction that is required for a majority or a quorum; 0/1 requires nothing."""
 
     numerator: Annotated[Count, Field(le=1000)]
     denominator: Annotated[Count, Field(ge=1, le=1000)]
 
     @property
     def fraction(self) -> Fraction:
-        """The threshold as an exact fraction."""
+        """The required majority or quorum as an exact fraction."""
         return Fraction(self.numerator, self.denominator)
 
 
@@ -49,7 +49,10 @@ def id_of(name: str) -> str:
 
 
 def _threshold(name: str, value: Fraction | int) -> Threshold:
-    """Convert the argument `name` to a `Threshold`; raise `ParameterError` unless it lies from 0 to 1."""
+    """Convert a majority or quorum argument to a `Threshold`; raise `ParameterError` unless it lies from 0 to 1.
+
+    `name` is the argument's name, for the message.
+    """
     verify_type(name, value, Fraction, int)  # no float is exactly two thirds
     if not 0 <= value <= 1:
         raise ParameterError(
@@ -62,7 +65,7 @@ def _threshold(name: str, value: Fraction | int) -> Threshold:
 
 
 def _options(names: Sequence[str]) -> list[Option]:
-    """Build an option for each name, deriving its id from the name or else from its position."""
+    """Build a ballot option for each name, deriving its id from the name or else from its position."""
     if isinstance(names, str):
         raise ParameterError("Give the options as a list of names.")
     return [Option.make(id=id_of(name) or f"option-{at}", name=name) for at, name in enumerate(names, 1)]
@@ -81,7 +84,7 @@ class SeatsRule(Part):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to no quorum and no strike-outs."""
+        """Return the defaults of the proportional seat rule: no quorum, and no striking out of candidates."""
         return {"rule": "seats", "quorum": NOTHING, "struck": ""}
 
 
@@ -96,7 +99,7 @@ class MostVotesRule(Part):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to no majority, and ties by lot."""
+        """Return the defaults of the most-votes rule: no majority is required, and ties are broken by lot."""
         return {"rule": "most-votes", "majority": NOTHING, "of": "valid", "tie_rule": ("lot",)}
 
 
@@ -118,7 +121,7 @@ class AnswerRule(Part):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to more than half of the valid votes, and no quorum."""
+        """Return the defaults of a motion's result rule: more than half of the valid votes, and no quorum."""
         return {"rule": "answer", "majority": HALF, "of": "valid", "quorum": NOTHING}
 
 
@@ -130,7 +133,7 @@ class CountsRule(Part):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to plain counts."""
+        """Return the default of the rule without a winner: plain vote counts, with no median grade."""
         return {"rule": "counts", "grades": False}
 
 
@@ -157,7 +160,7 @@ class Answer:
 
 
 class Question(Part):
-    """A question, of whose options a voter marks from `least` to `most`, or none if `blank` is allowed.
+    """A ballot question, on which a voter picks from `least` to `most` options, or none if `blank` is allowed.
 
     `details` are the paragraphs of the text that is voted on, and `attachment` is a file that holds it. A question
     without options records that nobody stands for its seats.
@@ -179,7 +182,7 @@ class Question(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to one mark or blank, without strike-outs."""
+        """Return a question's defaults: the voter picks one option or votes blank, and cannot strike out names."""
         return {"drawing": (), "least": 1, "most": 1, "blank": fields.get("least") != 0, "strike": False}
 
     @classmethod
@@ -192,7 +195,9 @@ class Question(Part):
         of: Base = "valid",
         quorum: Fraction | int = 0,
     ) -> Self:
-        """Make a motion. Ids derive from title and answers; `replace` sets another `id`, or adds `details`.
+        """Make a ballot question for a yes/no vote on a motion.
+
+        Ids derive from title and answers; `replace` sets another `id`, or adds `details`.
 
         Args:
             title: The question.
@@ -210,7 +215,7 @@ class Question(Part):
     def of_candidates(
         cls, title: str, names: Sequence[str], *, seats: int, majority: Fraction | int = 0, of: Base = "valid"
     ) -> Self:
-        """Make an election of people: a voter marks up to `seats` names, and those with the most votes win.
+        """Make a question that elects people: a voter picks up to `seats` names, and those with the most votes win.
 
         `majority` and `of` are as in `of_motion`; by default one vote is enough. Ties are broken by lot.
         """
@@ -223,27 +228,27 @@ class Question(Part):
 
     @classmethod
     def of_grades(cls, title: str, grades: Sequence[str]) -> Self:
-        """Make a question that voters answer with one of these grades, given best first; the median is stated."""
+        """Make a question that voters answer with one of these grades, given best first; its result is the median."""
         return cls._with_title(title, options=_options(grades), result=CountsRule.make(grades=True))
 
     @classmethod
     def _with_title(cls, title: str, **fields: Any) -> Self:
-        """Build a question whose id is derived from its title."""
+        """Build a ballot question whose id is derived from its title."""
         return cls.make(id=id_of(title) or "question", title=title, **fields)
 
     @property
     def ids(self) -> tuple[str, ...]:
-        """The ids of the options, in the order of the ballot."""
+        """The ids of the question's options, in the order in which they appear on the ballot."""
         return tuple(option.id for option in self.options)
 
     @property
     def one_mark(self) -> bool:
-        """Whether a voter marks exactly one option, or blank."""
+        """Whether the question is single-choice: a voter picks exactly one option, or votes blank."""
         return self.least == self.most == 1
 
     @property
     def seats(self) -> int:
-        """How many seats are to be filled; 0 where nobody is elected."""
+        """How many seats this question fills; 0 if it elects nobody."""
         return self.result.seats if isinstance(self.result, SeatsRule | MostVotesRule) else 0
 
     @property
@@ -253,24 +258,24 @@ class Question(Part):
 
     @property
     def empty_ballots_raise_majority(self) -> bool:
-        """Whether ballots without a mark count among the valid votes of which a majority is needed."""
+        """Whether ballots that pick no option count as valid votes, and so raise the majority that is needed."""
         rule = self.result
         of_valid = isinstance(rule, MostVotesRule) and rule.of == "valid" and rule.majority.numerator > 0
         return of_valid and self.least == 0
 
     @property
     def abstentions(self) -> tuple[str, ...]:
-        """The ids of the options that the result rule declares as abstentions."""
+        """The ids of the question's options that count as abstentions, as declared by its result rule."""
         return (self.result.abstentions or ()) if isinstance(self.result, AnswerRule) else ()
 
     @property
     def minority_wins(self) -> bool:
-        """Whether an answer needs less than one half, so that several can reach it (SEA-16)."""
+        """Whether an answer needs less than half of the votes, so that several may reach the threshold (SEA-16)."""
         return isinstance(self.result, AnswerRule) and self.result.majority.fraction < HALF.fraction
 
     @property
     def shared_affiliations(self) -> tuple[str, ...]:
-        """The affiliations that several lists have in common, joint lists apart (SEA-11)."""
+        """The trade union affiliations that several candidate lists have in common, ignoring joint lists (SEA-11)."""
         lists = self.options if isinstance(self.result, SeatsRule) else ()
         times = Counter(option.affiliation for option in lists if not option.unions)
         return tuple(affiliation for affiliation, number in times.items() if number > 1)
@@ -284,11 +289,13 @@ class Question(Part):
 
     @property
     def needs_drawing(self) -> bool:
-        """Whether a real election must draw the order of the options (MAN-14)."""
+        """Whether a real election must draw lots for the order of this question's options on the ballot (MAN-14)."""
         return isinstance(self.result, SeatsRule) and len(self.options) > 1
 
     def order_drawing(self, origin: str, name: str) -> DrawingSubject:
-        """Return the subject of the drawing that orders two or more options; `name` is the question's full name.
+        """Return the subject of the drawing of lots that orders this question's two or more options on the ballot.
+
+        `name` is the question's full name.
 
         Spec: MAN-14
         """
@@ -296,7 +303,9 @@ class Question(Part):
         return DrawingSubject.make(purpose="lists", origin=origin, election=b"", contest=name, items=items)
 
     def lawful(self, answer: Answer, name: str = "") -> Answer:
-        """Validate an answer and return the one to encrypt: a list with every name struck out becomes a blank vote.
+        """Validate a voter's answer to this question, and return the answer to encrypt.
+
+        A vote for a candidate list with every name struck out becomes a blank vote.
 
         A refusal calls the question by `name`, or else by its id.
 

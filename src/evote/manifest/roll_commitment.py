@@ -19,7 +19,7 @@ MAX_WEIGHTS = 100_000
 
 
 class WeightCount(Part):
-    """How many voters have a weight."""
+    """A vote weight, and the number of voters who have it."""
 
     weight: Annotated[Count, Field(ge=1)]
     voters: Annotated[Count, Field(ge=1)]
@@ -30,7 +30,7 @@ Weights = Annotated[tuple[WeightCount, ...], Field(max_length=MAX_WEIGHTS)]
 
 
 def count_weights(weights: Counter[int]) -> tuple[WeightCount, ...]:
-    """Return the number of voters of each weight, in published form.
+    """Convert a mapping of vote weight -> number of voters to the `WeightCount` entries that are published.
 
     Args:
         weights: Weight -> voters.
@@ -41,17 +41,20 @@ def count_weights(weights: Counter[int]) -> tuple[WeightCount, ...]:
 
 
 def total_weight(weights: Counter[int]) -> int:
-    """Return the voters' total weight."""
+    """Return the total vote weight of a group of voters, given how many have each weight."""
     return sum(weight * voters for weight, voters in weights.items())
 
 
 def weight_counter(weights: Iterable[WeightCount]) -> Counter[int]:
-    """Convert published weights to a counter of weight -> voters."""
+    """Convert published `WeightCount` entries to a counter of vote weight -> number of voters."""
     return Counter({entry.weight: entry.voters for entry in weights})
 
 
 class UnitCommitment(Part):
-    """The voters of one unit: their number, total weight, number per weight (version 2) and Merkle root."""
+    """A commitment to a counting unit's voters: their number, total vote weight and Merkle root.
+
+    Format version 2 adds the number of voters of each weight.
+    """
 
     unit: Identifier
     voters: Count
@@ -61,7 +64,7 @@ class UnitCommitment(Part):
 
     @classmethod
     def of(cls, unit: str, weights: Counter[int], root: bytes, *, sealed: bool) -> Self:
-        """Commit to voters.
+        """Build the commitment to a counting unit's voters from their vote weights and their Merkle root.
 
         Args:
             unit: Unit id.
@@ -79,7 +82,7 @@ class UnitCommitment(Part):
 
     @property
     def adds_up(self) -> bool:
-        """Whether the weights are in ascending order and match the number of voters and the total weight."""
+        """Whether a counting unit's voters per weight are in ascending order and match its voter and weight totals."""
         if self.weights is None:
             return self.weight >= self.voters and (self.voters > 0 or self.weight == 0)
         return (
@@ -90,24 +93,24 @@ class UnitCommitment(Part):
 
     @property
     def voters_by_weight(self) -> Counter[int]:
-        """Weight -> voters; empty in version 1."""
+        """The counting unit's number of voters for each vote weight; empty in format version 1."""
         return weight_counter(self.weights or ())
 
 
 class RollCommitment(UnitCommitment):
-    """The roll of one unit; the root is over its salted entries.
+    """The published commitment to one counting unit's voter roll; its Merkle root is over salted voter entries.
 
     Spec: MAN-12, WGT
     """
 
     @property
     def greatest_weight(self) -> int:
-        """The largest weight one voter can have, given that every other voter has at least 1."""
+        """The largest vote weight that one voter of the counting unit can have, as every other has at least 1."""
         return min(self.weight, self.weight - self.voters + 1)
 
     @property
     def possible_weights(self) -> Container[int]:
-        """The weights that a ballot of this unit can have.
+        """The vote weights that a ballot of this counting unit can have.
 
         Spec: BAL-3, WGT-2
         """
@@ -115,7 +118,7 @@ class RollCommitment(UnitCommitment):
 
 
 def roll_digest(roll: tuple[RollCommitment, ...]) -> bytes:
-    """Return the digest of a roll, 32 bytes, to be read aloud and compared.
+    """Return the 32-byte digest of the commitments to a voter roll, to be read aloud and compared.
 
     Spec: ATT-2
     """

@@ -17,7 +17,7 @@ UnitGroup = tuple[Unit, ...]
 def merge_small_units(
     election: Election, contest_id: str, ballots: Mapping[str, int | Counter[int]]
 ) -> tuple[UnitGroup, ...]:
-    """Group a contest's units so that no opened sum has too few ballots.
+    """Group a contest's counting units so that no decrypted sum has too few ballots to keep votes secret.
 
     Args:
         election: The sealed plan.
@@ -45,7 +45,7 @@ def merge_small_units(
 
 
 def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingPlan:
-    """Return the plan to seal, merging units whose rolls are so small that they would reveal who has voted.
+    """Return the counting plan to seal, merging units with so few voters that they would reveal who has voted.
 
     Spec: WGT-7
     """
@@ -61,7 +61,7 @@ def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingP
 
 
 def keeps_plan(sealed: Election, draft: Election) -> bool:
-    """Tell whether the sealed counting plan matches the draft's, apart from merged units.
+    """Tell whether the sealed counting plan matches that of the draft election, apart from merged counting units.
 
     Spec: WGT-7
     """
@@ -74,7 +74,7 @@ def keeps_plan(sealed: Election, draft: Election) -> bool:
 
 
 def _join_groups(election: Election, groups: list[UnitGroup]) -> CountingPlan:
-    """Return the plan with each group merged into one unit, at the position of its first member."""
+    """Return the counting plan with each group of units merged into one, at the position of its first member."""
     home = {unit.id: group[0] for group in groups for unit in group}
     order = [unit.id for unit in election.counting.units]
     joined = sorted((_join(group, home) for group in groups), key=lambda unit: order.index(unit.id))
@@ -82,7 +82,7 @@ def _join_groups(election: Election, groups: list[UnitGroup]) -> CountingPlan:
 
 
 def _join(group: UnitGroup, home: Mapping[str, Unit]) -> Unit:
-    """Merge a group into one unit; `home` maps each unit id to the first unit of its group."""
+    """Merge a group of counting units into one unit; `home` maps each unit id to the first unit of its group."""
     first = group[0]
     targets = [home[unit.merge_into].id for unit in group if unit.merge_into]
     if len(group) > 1:  # fall back to the first other unit, the default merge target
@@ -94,7 +94,7 @@ def _join(group: UnitGroup, home: Mapping[str, Unit]) -> Unit:
 
 
 def _merge(units: UnitGroup, is_small: Callable[[UnitGroup], bool]) -> tuple[UnitGroup, ...]:
-    """Repeatedly merge the first small group into another, until none is small or only one remains.
+    """Group counting units by merging each too-small group into another, until none is small or only one remains.
 
     Spec: SUM-2
     """

@@ -34,13 +34,13 @@ def candidate_names(contest: AnyContest) -> list[str]:
 
 
 def candidates_in_both(full: AnyContest, substitutes: AnyContest) -> list[str]:
-    """Return the names that stand in both contests."""
+    """Return the names of the candidates who stand in both contests."""
     others = set(candidate_names(substitutes))
     return [name for name in dict.fromkeys(candidate_names(full)) if name in others]
 
 
 def spelling_variants(full: AnyContest, substitutes: AnyContest) -> list[tuple[str, str]]:
-    """Return the names in the two contests that differ only in accents, letter case, punctuation or word order."""
+    """Return the candidates' names that two contests spell differently: in accents, case, punctuation or word order."""
     spellings = defaultdict(list)
     for name in candidate_names(full):
         spellings[name_key(name)].append(name)
@@ -60,12 +60,14 @@ def _mentioned_roles(contest: AnyContest) -> tuple[bool, bool]:
 
 
 def _without_role(text: str) -> tuple[str, ...]:
-    """Return a text's normalised words, without those for full members and substitutes."""
+    """Return the normalised words of a contest's id or title, without those meaning "full member" or "substitute"."""
     return tuple(word for word in plain_words(text) if word not in _ROLE_WORDS)
 
 
 def find_pairs(contests: Sequence[AnyContest]) -> dict[str, str]:
-    """Map the id of each contest of substitutes to that of its full members, as declared or inferred from titles.
+    """Map the id of each contest that elects substitutes to that of the contest that elects their full members.
+
+    The pairs are declared, or inferred from the contests' titles.
 
     Titles are needed for drafts and records that were written before a pair could be declared.
     """
@@ -86,14 +88,20 @@ def find_pairs(contests: Sequence[AnyContest]) -> dict[str, str]:
 
 
 def _infer_pair(contests: Sequence[AnyContest]) -> dict[str, str]:
-    """Return {substitutes' id: full members' id} if exactly one contest is titled as each; otherwise {}."""
+    """Infer from their titles which contest elects the substitutes, and which the full members.
+
+    Returns {substitutes' contest id: full members' contest id} if exactly one contest is titled as each; otherwise {}.
+    """
     full = [contest.id for contest in contests if _mentioned_roles(contest) == (True, False)]
     substitutes = [contest.id for contest in contests if is_titled_substitutes(contest)]
     return {substitutes[0]: full[0]} if len(full) == len(substitutes) == 1 else {}
 
 
 def verify_pairs(contests: Sequence[AnyContest]) -> None:
-    """Check the declared pairs; raise `ParameterError` (MAN-17)."""
+    """Check each declared pairing of a contest for substitutes with the contest for their full members.
+
+    Raises `ParameterError` if a pairing is invalid (MAN-17).
+    """
     free = {contest.id: contest for contest in contests if not contest.substitutes_of}
     for contest in contests:
         if not contest.substitutes_of:

@@ -67,7 +67,7 @@ _LAST_NAMES: Final = (
 
 
 class _Outline(NamedTuple):
-    """The identity and number of seats of a template's list contest."""
+    """The identifying fields and number of seats from which an election template builds a list contest."""
 
     id: str
     title: str
@@ -89,7 +89,7 @@ def invent_candidates(first_rank: int, count: int) -> tuple[Candidate, ...]:
 
 
 def _lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, ...]:
-    """Build a list of `size` fictitious candidates for each (id, name)."""
+    """Build a candidate list of `size` fictitious candidates for each (id, name)."""
     return tuple(
         CandidateList.make(
             id=list_id,
@@ -102,7 +102,7 @@ def _lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, 
 
 
 def _equal_parts(name: str) -> tuple[Partner, ...]:
-    """Split a joint list's votes equally among the unions in its name, the default if no split is published."""
+    """Split a joint list's votes equally among the trade unions in its name, the default if no split is published."""
     unions = name.split(" – ")
     return tuple(Partner.make(name=union, parts=1) for union in unions) if len(unions) > 1 else ()
 
@@ -157,7 +157,10 @@ def small_policy() -> KeyPolicy:
 
 
 def daily_publication_times(opens: int, closes: int) -> tuple[int, ...]:
-    """Return daily publication times, two hours before the opening time of day: 7:00 for 9:00."""
+    """Return the times at which ballots are published each day, two hours before the hour at which voting opened.
+
+    For example, 7:00 for a vote that opens at 9:00.
+    """
     return tuple(time - 2 * _HOUR for time in range(opens + _DAY, closes, _DAY))
 
 
@@ -172,7 +175,7 @@ def template_draft(
     origin: str = "vote.example.org/cspm-2024",
     event: str = "Élections des praticiens hospitaliers, juin 2024",
 ) -> Draft:
-    """Return a test election that lasts some hours from `opens`, with twenty minutes of grace."""
+    """Return a draft of a test election that lasts some hours from `opens`, with a grace period of twenty minutes."""
     closes = opens + hours * _HOUR
     return Draft.make(
         mode="TEST",
@@ -190,7 +193,10 @@ def template_draft(
 
 
 def _outlines_of_2024() -> Iterator[_Outline]:
-    """Yield the contests of June 2024: the CSPM by college, the CSN by college and discipline, and the CD."""
+    """Yield outlines of the contests of the June 2024 election, for its three bodies (CSPM, CSN and CD).
+
+    The CSPM is elected by college, and the CSN by college and discipline.
+    """
     for number, college in enumerate(_CSPM_COLLEGES, 1):
         yield _Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
     for college_id, college in _CSN_COLLEGES:
@@ -212,7 +218,9 @@ def small_list_election(opens: int) -> Draft:
 
 
 def cspm_2024(opens: int) -> Draft:
-    """Return the 2024 election: three CSPM colleges of five seats, CSN by discipline and college, and CD.
+    """Return a draft election modelled on that of June 2024 to three bodies, the CSPM, the CSN and the CD.
+
+    It has three CSPM colleges of five seats, CSN contests by discipline and college, and the CD.
 
     It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
     """
@@ -220,19 +228,24 @@ def cspm_2024(opens: int) -> Draft:
 
 
 def replay_2024(opens: int, parameters: str) -> Draft:
-    """Return `cspm_2024` for a replay: it lasts a day, publishes only at closing, and opens every count."""
+    """Return a draft of the June 2024 election for replaying it as a test.
+
+    Unlike `cspm_2024`, it lasts a day, publishes ballots only at closing, and decrypts every count, however small.
+    """
     return _draft_of_2024(parameters, opens, 24, accept_small=True)
 
 
 def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
-    """Return a draft with all the contests of June 2024 and the same five lists in each."""
+    """Return a draft election with all the contests of the June 2024 election, and the same five lists in each."""
     lists = _lists(_LISTS_OF_2024, 6)
     contests = tuple(_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024())
     return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, sample_key_policy())
 
 
 def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
-    """Return a small election for `evote demo`: three CSPM colleges, one CSN and one CD contest, one hour.
+    """Return a draft of a one-hour election with five list contests, for `evote demo`.
+
+    They are three CSPM colleges, one CSN contest and one CD contest.
 
     Args:
         opens: When the vote opens, POSIX seconds.
@@ -266,12 +279,12 @@ _GRADES: Final = ("Très bien", "Bien", "Assez bien", "Passable", "Insuffisant")
 
 
 def _options(*names: str) -> list[Option]:
-    """Build an option without candidates for each name, deriving its id from the name."""
+    """Build a ballot option without candidates for each name, deriving its id from the name."""
     return [Option.make(id="-".join(plain_words(name)), name=name) for name in names]
 
 
 def _candidate_options(number: int, together: int = 1) -> list[Option]:
-    """Build `number` options, each of `together` fictitious candidates who stand jointly."""
+    """Build `number` ballot options, each made of `together` fictitious candidates who stand jointly."""
     groups = (invent_candidates(1 + place * together, together) for place in range(number))
     return [
         Option.make(
@@ -297,13 +310,19 @@ def _question_contest(contest_id: str, title: str, college: str, *questions: Que
 
 
 def _one_day_draft(opens: int, event: str, *contests: AnyContest, title: str = "") -> Draft:
-    """Return an eight-hour draft with `small_policy`, whose origin is named after its first contest."""
+    """Return a draft of an eight-hour test election with four sample trustees (`small_policy`).
+
+    Its origin, the name of its log, is derived from its first contest.
+    """
     names = {"origin": f"vote.example.org/{contests[0].id}", "event": event}
     return template_draft(title or event, DEFAULT_PARAMETERS, opens, 8, contests, small_policy(), **names)
 
 
 def works_council(opens: int, lists: int = 3, seats: int = 4) -> Draft:
-    """Return a works council's first round, for full members and substitutes, with strike-outs and a quorum."""
+    """Return a draft of a works council election's first round, with strike-outs and a quorum.
+
+    It elects full members and substitutes.
+    """
     rule = SeatsRule.make(
         seats=seats,
         method="highest-average",
@@ -327,7 +346,7 @@ def works_council(opens: int, lists: int = 3, seats: int = 4) -> Draft:
 
 
 def board(opens: int) -> Draft:
-    """Return a board election's first round: voters mark up to three of seven names, who need an absolute majority."""
+    """Return a draft of a board election's first round: up to three of seven names, by absolute majority."""
     title = "Conseil d’administration"
     rule = MostVotesRule.make(seats=3, majority=HALF, tie_rule=["oldest-candidate"])
     question = Question.make(id="membres", title=title, options=_candidate_options(7), most=3, result=rule)
@@ -336,7 +355,7 @@ def board(opens: int) -> Draft:
 
 
 def order(opens: int) -> Draft:
-    """Return an election to a professional order's council: up to four of seven pairs, by most votes."""
+    """Return a draft election to a professional order's council: up to four of seven pairs, by most votes."""
     title, rule = "Conseil départemental", MostVotesRule.make(seats=4, tie_rule=["oldest-candidate"])
     pairs = _candidate_options(7, together=2)
     question = Question.make(id="binomes", title=title, options=pairs, most=4, result=rule)
@@ -358,7 +377,10 @@ def referendum(opens: int) -> Draft:
 
 
 def association(opens: int) -> Draft:
-    """Return a general meeting: two motions, a committee elected by approval, and grades for three projects."""
+    """Return a draft election for an association's general meeting.
+
+    It has two motions, a committee elected by approval voting, and grades for three projects.
+    """
     projects = {
         "courts": "Rénover les courts",
         "vestiaires": "Agrandir les vestiaires",

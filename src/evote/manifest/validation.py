@@ -32,7 +32,10 @@ _RESERVED_UNIT_IDS: Final = frozenset({"drill-contribution", "drill-shares", "ch
 
 
 def _refuse_unit(check: str, unit: Unit, sentence: LiteralString, /, **values: object) -> ParameterError:
-    """Return the error for a counting unit that breaks the rule `check`, filling in `{unit}` and `{contest}`."""
+    """Return the error for a counting unit that breaks the specification's rule `check`.
+
+    The message's `{unit}` and `{contest}` are filled in.
+    """
     return refuse(check, unit.id, sentence, unit=unit.id, contest=unit.contest, **values)
 
 
@@ -53,7 +56,7 @@ def _verify_unique(kind: LiteralString, subject: str, values: Iterable[object]) 
 
 
 def verify_election(election: Election) -> None:
-    """Check the rules that apply to both a draft and a manifest.
+    """Validate an election's definition against the rules that apply both before and after it is sealed.
 
     Raises:
         ParameterError: `check` is the rule, MAN-1 to MAN-11, MAN-13 to MAN-15, MAN-17 or QST; `subject` the
@@ -93,7 +96,7 @@ def verify_election(election: Election) -> None:
 
 
 def verify_manifest(manifest: Manifest) -> None:
-    """Check a sealed manifest: the rules for a draft, and those for the roll.
+    """Validate a sealed election manifest: the rules that apply to a draft, and those on the voter roll.
 
     Raises:
         ParameterError: MAN-1 to MAN-15; of a manifest of version 2 also WGT-1, WGT-7 and WGT-8.
@@ -129,7 +132,7 @@ def verify_manifest(manifest: Manifest) -> None:
 
 
 def verify_drawn(election: Election) -> None:
-    """Check that the order of the lists was drawn where required: in mode REAL, with two or more lists.
+    """Check that lots were drawn for the candidate lists' order wherever a real election has two or more lists.
 
     Raises:
         ParameterError: Names the first contest without a drawing (MAN-14).
@@ -145,7 +148,7 @@ def verify_drawn(election: Election) -> None:
 
 
 def undrawn(election: Election) -> dict[str, Question]:
-    """Return the questions, by name, whose order of lists must still be drawn; none in mode TEST.
+    """Return the questions, by name, for whose order of candidate lists lots must still be drawn; none in mode TEST.
 
     Spec: MAN-14
     """
@@ -154,7 +157,9 @@ def undrawn(election: Election) -> dict[str, Question]:
 
 
 def check_capacity(election: Election, contest: AnyContest, weight: int) -> None:
-    """Check that the counters of a contest fit one ciphertext: b (L + 1) <= |n|/2 - 2.
+    """Check that all of a contest's vote counters fit into one Paillier ciphertext.
+
+    For L lists and counters of b bits, that is b (L + 1) <= |n|/2 - 2, where |n| is the modulus's bit length.
 
     Args:
         election: Gives the parameter set.
@@ -212,7 +217,7 @@ def _verify_options(name: str, question: Question, files: dict[str, bytes]) -> N
 
 
 def _verify_timetable(election: Election) -> None:
-    """Check the order of opening, closing, end of grace and publication times (MAN-2, MAN-3)."""
+    """Check that voting's opening, closing, end of grace period and publication times are in order (MAN-2, MAN-3)."""
     hours = election.timetable
     if not hours.opens < hours.closes <= hours.grace_ends:
         raise refuse("MAN-2", "timetable", "Opening, closing and end of grace must be in that order.")
@@ -238,7 +243,7 @@ def _verify_tie_rule(name: str, question: Question) -> None:
 
 
 def _verify_lists(election: Election, name: str, question: Question) -> None:
-    """Check the vote splits of joint lists, and the drawing of the lists' order (MAN-14, MAN-15)."""
+    """Check how joint lists split their votes among unions, and the drawing of lots for list order (MAN-14, MAN-15)."""
     for option in question.options:
         if len(option.unions) == 1 or len({union.name for union in option.unions}) < len(option.unions):
             raise refuse_contest(
@@ -261,7 +266,7 @@ def _verify_lists(election: Election, name: str, question: Question) -> None:
 
 
 def _verify_fractions(name: str, question: Question, weight: int) -> None:
-    """Check that every union's votes are a fraction of whole numbers below 2^53 (MAN-15)."""
+    """Check that splitting joint lists' votes among trade unions gives fractions with terms below 2^53 (MAN-15)."""
     totals = [sum(union.parts for union in option.unions) for option in question.options if option.unions]
     if lcm(*totals) * weight >= 1 << 53:
         raise refuse_contest(
@@ -272,7 +277,10 @@ def _verify_fractions(name: str, question: Question, weight: int) -> None:
 
 
 def _verify_units(election: Election, contest: AnyContest) -> None:
-    """Check that each section is counted in exactly one unit, and that merge targets exist (MAN-4, MAN-5)."""
+    """Check that each section of voters is in exactly one counting unit, and that units to merge into exist.
+
+    The rules are MAN-4 and MAN-5.
+    """
     units = election.units_of(contest.id)
     sections = {section.id for section in contest.sections}
     counted: set[str] = set()
@@ -299,7 +307,7 @@ def _verify_units(election: Election, contest: AnyContest) -> None:
 
 
 def _verify_witnesses(election: Election) -> None:
-    """Check the witnesses' keys and URLs, and that their quorum is a majority (MAN-13)."""
+    """Check the keys and URLs of the log's witnesses, and that a majority of them must cosign (MAN-13)."""
     try:
         keys = election.witness_keys
     except EncodingError:

@@ -26,13 +26,15 @@ def add_forms(left: Form, right: Form, times: int = 1) -> Form:
 
 
 def evaluate(form: Form, numbers: Sequence[mpz]) -> mpz:
-    """Evaluate a linear form, with `numbers[k]` in place of ciphertext k."""
+    """Evaluate a linear combination of a ballot's ciphertexts, with `numbers[k]` in place of ciphertext k."""
     return sum((multiple * numbers[k] for k, multiple in form.items()), mpz(0))
 
 
 @dataclass(frozen=True)
 class Clauses:
-    """The validity condition of a contest's ballots: in every clause, one linear form of the ciphertexts encrypts 0.
+    """The validity condition of a contest's ballots, as clauses that must all hold.
+
+    A clause holds if at least one of its linear forms (linear combinations of the ballot's ciphertexts) encrypts 0.
 
     The first clause that mentions a ciphertext determines its plaintext, and gives it the coefficient 1 in every form.
 
@@ -48,20 +50,23 @@ class Clauses:
 
     @classmethod
     def one_of(cls, options: int, digit_bits: int) -> Self:
-        """Return the condition for choosing one of several options: c_1 encrypts 2^(digit_bits j) for one option j."""
+        """Return the validity condition of a single-choice ballot: its ciphertext encrypts a vote for one option.
+
+        A vote for option j is the plaintext 2^(digit_bits j).
+        """
         return cls(digit_bits, 1, (tuple({0: -(1 << digit_bits * j), 1: 1} for j in range(options)),))
 
     @cached_property
     def forms(self) -> tuple[Form, ...]:
-        """The linear forms of all clauses, in one flat sequence."""
+        """The linear forms of all clauses of a ballot's validity condition, in one flat sequence."""
         return tuple(form for clause in self.clauses for form in clause)
 
     @cached_property
     def spans(self) -> tuple[slice, ...]:
-        """For each clause, the slice of `forms` that belongs to it."""
+        """For each clause of a ballot's validity condition, its slice of the flat sequence `forms`."""
         return tuple(slice(*ends) for ends in pairwise(accumulate(map(len, self.clauses), initial=0)))
 
     @cached_property
     def multiple_bits(self) -> int:
-        """The bit length of the largest coefficient of any ciphertext in any form."""
+        """The bit length of the largest ciphertext coefficient in any linear form of a ballot's validity condition."""
         return max(multiple.bit_length() for form in self.forms for k, multiple in form.items() if k)

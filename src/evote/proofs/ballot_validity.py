@@ -49,12 +49,12 @@ class SelectionStatement:
 
     @property
     def options(self) -> int:
-        """The number of linear forms in the proof; in a contest of lists, one per option."""
+        """The number of alternatives (linear forms) in a ballot's validity proof; in a list contest, one per option."""
         return len(self.clauses.forms)
 
     @property
     def digit_bits(self) -> int:
-        """The length b of one counter."""
+        """The bit length of each vote counter that is packed into a ballot's plaintext."""
         return self.clauses.digit_bits
 
     @property
@@ -63,11 +63,14 @@ class SelectionStatement:
         return self.ciphertexts[0]
 
     def message(self, option: int) -> mpz:
-        """Return the plaintext M^j of an option in a contest of lists."""
+        """Return 2^(digit_bits * option), the plaintext of a vote for this option in a list contest."""
         return mpz(1) << (self.digit_bits * option)
 
     def encrypted(self, form: Form) -> mpz:
-        """Evaluate a linear form homomorphically on the ballot's ciphertexts, which must be units."""
+        """Return the encryption of a linear combination of the ballot's plaintexts, computed from its ciphertexts.
+
+        The ciphertexts must be invertible.
+        """
         key = self.key
         factors = [power(self.ciphertexts[k - 1], mpz(x), key.square) for k, x in form.items() if k]
         return product((key.message_power(mpz(form.get(0, 0))), *factors), key.square)
@@ -101,7 +104,10 @@ class SelectionWitness:
     nonces: tuple[mpz, ...] = field(repr=False)
 
     def openings(self, clauses: Clauses) -> tuple[list[mpz], list[mpz]]:
-        """Return the plaintexts and exponents of g, c_1, c_2, ...; raise `ParameterError` for a false witness.
+        """Return the secret plaintexts and encryption exponents of a ballot's ciphertexts, derived from this witness.
+
+        Both lists start with those of the generator g. Raises `ParameterError` if the witness does not satisfy the
+        clauses.
 
         Spec: SEL-P1, SEL-P2
         """
@@ -121,12 +127,12 @@ class SelectionWitness:
 
 
 def exponent_bits(key: PublicKey, clauses: Clauses) -> int:
-    """Return a length s such that every exponent of the prover lies between -2^s and 2^s."""
+    """Return a bit length s such that every exponent used to make a ballot's proof lies between -2^s and 2^s."""
     return key.parameters.response_bits + clauses.multiple_bits
 
 
 def encrypt_option(key: PublicKey, message: mpz, nonce: mpz, powers: PowerOfBase) -> mpz:
-    """Encrypt a message m with a secret exponent alpha: g^m H^alpha mod n^2.
+    """Paillier-encrypt a vote's plaintext m with the secret random exponent alpha: return g^m H^alpha mod n^2.
 
     Spec: KEY-1
     """
@@ -136,7 +142,9 @@ def encrypt_option(key: PublicKey, message: mpz, nonce: mpz, powers: PowerOfBase
 def encrypt_selection(
     key: PublicKey, clauses: Clauses, witness: SelectionWitness, powers: PowerOfBase
 ) -> tuple[mpz, ...]:
-    """Encrypt a secret selection: return ciphertexts on which the witness's picked forms encrypt 0.
+    """Encrypt a voter's secret selection, and return the ballot's ciphertexts.
+
+    On them, the linear forms that the witness picks encrypt 0.
 
     `powers` is as in `prove_selection`. Raises `ParameterError` if the witness does not fit the clauses.
 
@@ -149,7 +157,7 @@ def encrypt_selection(
 
 
 def selection_challenge(statement: SelectionStatement, commitments: Sequence[mpz]) -> mpz:
-    """Return a selection proof's Fiat-Shamir challenge, to which the partial challenges of each clause add up.
+    """Return the Fiat-Shamir challenge of a ballot's validity proof; each clause's partial challenges add up to it.
 
     Spec: SEL-3
     """
@@ -171,7 +179,9 @@ def selection_challenge(statement: SelectionStatement, commitments: Sequence[mpz
 def prove_selection(
     statement: SelectionStatement, witness: SelectionWitness, powers: PowerOfBase, randomness: RandomBits
 ) -> SelectionProof:
-    """Prove that one linear form of every clause encrypts 0, without revealing which.
+    """Make a ballot's zero-knowledge validity proof, which does not reveal the vote.
+
+    It proves that in every clause at least one linear form encrypts 0, without revealing which.
 
     Args:
         statement: With the ciphertexts that `encrypt_selection` made from this witness.
@@ -210,14 +220,14 @@ def prove_selection(
 
 
 def _random_at_least(minimum: mpz, bits: int, randomness: RandomBits) -> mpz:
-    """Return a uniform value of `bits` bits that is at least `least`."""
+    """Return a uniform random integer below 2^bits that is at least `minimum`."""
     while (value := randomness(bits)) < minimum:
         pass
     return value
 
 
 def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof) -> None:
-    """Check a selection proof's counts, ranges and challenge sums: everything but its equations.
+    """Check everything in a ballot's validity proof but its equations: counts, ranges and the sums of challenges.
 
     Units are checked with the equations: a batch inverts the product of all its numbers.
 
@@ -247,7 +257,7 @@ def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof)
 
 
 def verify_selection(statement: SelectionStatement, proof: SelectionProof) -> None:
-    """Verify one ballot's selection proof, equation by equation.
+    """Verify one ballot's validity proof, equation by equation.
 
     This is the reference for the batch test. Not constant time; handles no secret.
 
@@ -268,14 +278,20 @@ SelectionItem = tuple[SelectionStatement, SelectionProof]
 
 
 def _check_units(statement: SelectionStatement, proof: SelectionProof) -> None:
-    """Raise `InvalidProof` unless all ciphertexts and commitments are invertible (SEL-2); one gcd tests them all."""
+    """Raise `InvalidProof` unless a ballot's ciphertexts and proof commitments are all invertible (SEL-2).
+
+    One gcd tests them all.
+    """
     n = statement.key.n
     if gcd(product((*statement.ciphertexts, *proof.commitments), n), n) != 1:
         raise InvalidProof("A ciphertext or commitment is not a unit modulo n squared.", check="SEL-2")
 
 
 def _verify_equations(item: SelectionItem) -> None:
-    """Check units (SEL-2) and each H^z = a F^e, up to a factor of small order, an n-th power (SEL-4)."""
+    """Check the equations of one ballot's validity proof (SEL-4), and that its numbers are invertible (SEL-2).
+
+    Each equation H^z = a F^e must hold up to a factor of small order, which is an n-th power.
+    """
     statement, proof = item
     key, modulus = statement.key, statement.key.square
     _check_units(statement, proof)
@@ -291,7 +307,7 @@ def _verify_equations(item: SelectionItem) -> None:
 def find_invalid_selections(
     items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
 ) -> dict[int, InvalidProof]:
-    """Verify selection proofs in a batch, and return the index and error of each invalid one.
+    """Verify ballots' validity proofs in a batch, and return the index and error of each invalid one.
 
     Args:
         items: Statements of one key, with untrusted proofs; all fixed before this call.
@@ -314,7 +330,9 @@ def find_invalid_selections(
 def verify_selections(
     items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
 ) -> None:
-    """Verify selection proofs in a batch, and raise if any is invalid. This is faster even for a single proof.
+    """Verify ballots' validity proofs in a batch, and raise if any is invalid.
+
+    This is faster even for a single proof.
 
     Args:
         items: As in `find_invalid_selections`.
@@ -337,7 +355,10 @@ def verify_selections(
 def _batch_holds(
     items: Sequence[SelectionItem], randomness: RandomBits, powers: PowerOfBase | None = None
 ) -> bool:
-    """Batch-test all equations with random rho: (H^(sum rho z))^2 = (prod a^rho prod c_k^(sum rho e x_k))^2."""
+    """Tell whether a batch of ballot proofs holds, by testing a random combination of all their equations.
+
+    With random exponents rho, the test is (H^(sum rho z))^2 = (prod a^rho prod c_k^(sum rho e x_k))^2.
+    """
     key = items[0][0].key
     bits = key.parameters.batch_bits
     bases: list[mpz] = []

@@ -19,7 +19,7 @@ SMALL_ORDERS: Final = mpz(lcm(*range(1, 1 << 10, 2)))
 
 
 def is_equal_up_to_small_order(left: mpz, right: mpz, modulus: mpz) -> bool:
-    """Tell whether two units are equal up to a factor of small order.
+    """Tell whether two invertible numbers are equal, modulo the modulus, up to a factor of small order.
 
     Apart from order two, only a malformed modulus has such factors. A batch can pass them by chance, so no
     verifier may be stricter.
@@ -36,7 +36,7 @@ def find_invalid(
     accepts: Callable[[Sequence[T]], bool],
     verify: Callable[[T], None],
 ) -> dict[int, InvalidProof]:
-    """Return the index and error of every invalid item.
+    """Verify zero-knowledge proofs in a batch, and return the index and error of every invalid one.
 
     Args:
         items: Statements with untrusted proofs, all fixed before this call.
@@ -59,7 +59,7 @@ def find_invalid(
 def _bisect(
     items: Sequence[T], accepts: Callable[[Sequence[T]], bool], verify: Callable[[T], None]
 ) -> dict[int, InvalidProof]:
-    """Find the items whose equations fail, by halving each batch that fails; return index -> error."""
+    """Find the invalid proofs in a batch by halving each batch that fails verification; return index -> error."""
     if not items or (len(items) > 1 and accepts(items)):
         return {}
     if len(items) == 1:

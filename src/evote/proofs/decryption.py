@@ -31,7 +31,7 @@ _DRILL_DOMAIN = "evote/v1/drill"
 
 @dataclass(frozen=True, slots=True)
 class Position:
-    """A trustee's group and member index in the key policy, and the verification key of their share.
+    """A trustee's group and member index in the key policy, and the public verification key of their key share.
 
     Attributes:
         group: Index of the group, from 1.
@@ -46,7 +46,7 @@ class Position:
 
 @dataclass(frozen=True, slots=True)
 class DecryptionContext:
-    """The value being decrypted, with the tally or drill data to which a decryption proof is bound.
+    """The value being decrypted, with the data of the tally or test decryption to which its proof is bound.
 
     Attributes:
         domain: Separates tally and drill.
@@ -61,7 +61,7 @@ class DecryptionContext:
 
 @dataclass(frozen=True, slots=True)
 class DecryptionStatement:
-    """The public inputs of a decryption proof.
+    """The public inputs of the proof that a trustee's decryption share is correct.
 
     Attributes:
         clearing: Delta, the factorial of the largest group's size.
@@ -95,18 +95,18 @@ class DecryptionProof:
 def tally_context(
     key: PublicKey, election: bytes, size: int, root: bytes, unit: str, ciphertext: mpz
 ) -> DecryptionContext:
-    """Return the context that binds a decryption proof to one election id, closing checkpoint and named sum (FS-4)."""
+    """Return the context that binds a decryption proof to one election, closing log state and encrypted sum (FS-4)."""
     items = (election, u64(size), root, unit.encode(), key.ciphertext_bytes(ciphertext))
     return DecryptionContext(_DOMAIN, items, ciphertext % key.n)
 
 
 def drill_context(key: PublicKey, keys_digest: bytes, index: int, value: mpz) -> DecryptionContext:
-    """Return the context that binds a decryption proof to one key and one test value of its drill (FS-4)."""
+    """Return the context that binds a decryption proof to one election key and one test decryption value (FS-4)."""
     return DecryptionContext(_DRILL_DOMAIN, (keys_digest, u32(index), key.number_bytes(value)), value)
 
 
 def compute_decryption_share(key: PublicKey, clearing: int, value: mpz, key_share: mpz) -> mpz:
-    """Compute a trustee's decryption share of X: the smaller of +-X^(2 Delta s) mod n.
+    """Compute a trustee's decryption share of a value X with their key share s: the smaller of +-X^(2 Delta s) mod n.
 
     Args:
         clearing: Delta, the factorial of the largest group's size.
@@ -173,7 +173,7 @@ def check_decryption_ranges(statement: DecryptionStatement, proof: DecryptionPro
 
 
 def verify_decryption(statement: DecryptionStatement, proof: DecryptionProof) -> None:
-    """Verify one decryption share.
+    """Verify the proof that one trustee's decryption share is correct.
 
     Args:
         statement: Context rebuilt by the caller; the share in it untrusted.
@@ -211,7 +211,7 @@ def _verify_equations(item: DecryptionItem) -> None:
 def find_invalid_decryptions(
     items: Sequence[DecryptionItem], randomness: RandomBits = random_bits
 ) -> dict[int, InvalidProof]:
-    """Verify shares in a batch and return the index and error of each invalid one.
+    """Verify the proofs of decryption shares in a batch, and return the index and error of each invalid one.
 
     Args:
         items: Statements of one key and one Delta, with untrusted proofs.
@@ -228,7 +228,10 @@ def find_invalid_decryptions(
 
 
 def _batch_holds(items: Sequence[DecryptionItem], randomness: RandomBits) -> bool:
-    """Test the product of all equations, each raised to a random power, merging equal bases."""
+    """Tell whether a batch of decryption proofs holds, by testing a random combination of all their equations.
+
+    Each equation is raised to a random power, and equal bases are merged.
+    """
     first = items[0][0]
     key, n, bits = first.key, first.key.n, first.key.parameters.batch_bits
     left: defaultdict[mpz, mpz] = defaultdict(mpz)

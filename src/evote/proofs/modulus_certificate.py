@@ -36,13 +36,16 @@ from evote.params import MOD_ROOTS, MOD_SQUARES, MOD_TRIAL_BOUND
 
 
 def root_challenges(key: PublicKey) -> list[mpz]:
-    """Hash n to the 8 challenge units whose n-th roots a modulus certificate must give."""
+    """Hash the Paillier modulus n to the 8 challenges whose n-th roots its certificate of correctness must give."""
     width = key.parameters.number_bytes
     return [hash_to_unit(key.n, width, b"gcd", index) for index in range(1, MOD_ROOTS + 1)]
 
 
 def _units_with_jacobi_symbol(key: PublicKey, label: bytes, symbol: int) -> Iterator[mpz]:
-    """Yield the derived units of a label that have this Jacobi symbol; none has -1 if n is a perfect square."""
+    """Yield the numbers hashed from the modulus n and a label that have the given Jacobi symbol modulo n.
+
+    None of them has the symbol -1 if n is a perfect square.
+    """
     for index in count():
         value = hash_to_unit(key.n, key.parameters.number_bytes, label, index)
         if jacobi(value, key.n) == symbol:
@@ -50,12 +53,14 @@ def _units_with_jacobi_symbol(key: PublicKey, label: bytes, symbol: int) -> Iter
 
 
 def square_challenges(key: PublicKey, number: int = MOD_SQUARES) -> list[mpz]:
-    """Hash n to the challenge units y for which a modulus certificate must give a square root of y or -y."""
+    """Hash the Paillier modulus n to the challenges y for which its certificate must give a square root of y or -y."""
     return list(islice(_units_with_jacobi_symbol(key, b"blum", 1), number))
 
 
 def _passes_as_prime(key: PublicKey) -> bool:
-    """Tell whether Euler's criterion holds for one non-square: always for a prime n, never for a valid modulus.
+    """Tell whether the modulus n behaves like a prime under Euler's criterion, tested on one non-square.
+
+    A prime always does, and a valid Paillier modulus never does.
 
     n must not be a perfect square.
 
@@ -66,7 +71,7 @@ def _passes_as_prime(key: PublicKey) -> bool:
 
 
 def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
-    """Make the modulus certificate of a key from its two secret prime factors, both 3 modulo 4.
+    """Prove that a Paillier modulus is well formed, from its two secret prime factors, both 3 modulo 4.
 
     Spec: MOD-P1, MOD-P2
     """
@@ -82,7 +87,7 @@ def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
 
 
 def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
-    """Verify an untrusted modulus against its untrusted certificate.
+    """Verify the untrusted proof (certificate) that an untrusted Paillier modulus is well formed.
 
     Raises:
         InvalidProof: Not proven; `check` is the step, MOD-1 to MOD-8.

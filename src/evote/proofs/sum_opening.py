@@ -21,7 +21,7 @@ from evote.errors import InvalidProof
 
 @dataclass(frozen=True, slots=True)
 class OpeningStatement:
-    """The public inputs for checking a sum's decryption: its ciphertext and the layout of its counters.
+    """The public inputs for checking the decryption of a sum of ballots: its ciphertext and its counters' layout.
 
     Attributes:
         ciphertext: C in (0, n^2), a unit.
@@ -38,7 +38,7 @@ class OpeningStatement:
 
 
 def open_with_root(statement: OpeningStatement, root: mpz) -> mpz:
-    """Decrypt a sum C with its untrusted nonce R: m = ((C R^-n mod n^2) - 1) / n.
+    """Decrypt a Paillier ciphertext C, given its untrusted nonce R: return ((C R^-n mod n^2) - 1) / n.
 
     Raises:
         InvalidProof: R is not the nonce of this ciphertext (OPN-2).
@@ -53,7 +53,7 @@ def open_with_root(statement: OpeningStatement, root: mpz) -> mpz:
 
 
 def decode_counts(statement: OpeningStatement, value: mpz) -> tuple[int, ...]:
-    """Split a decrypted sum into its counters: blank first, then the lists.
+    """Split the plaintext of a sum of ballots into its vote counts: blank first, then each candidate list.
 
     Raises:
         InvalidProof: m is too large (OPN-3), or the counters do not add up to the weight (OPN-4).
@@ -71,7 +71,9 @@ def decode_counts(statement: OpeningStatement, value: mpz) -> tuple[int, ...]:
 
 
 def verify_opening(statement: OpeningStatement, value: mpz, root: mpz) -> tuple[int, ...]:
-    """Check an opening and return the counts it proves: blank first, then the lists in order.
+    """Verify a claimed decryption (plaintext and nonce) of a sum of ballots, and return the vote counts.
+
+    Blank votes come first, then the candidate lists in order.
 
     Args:
         statement: Recomputed by the caller.

@@ -33,7 +33,9 @@ _SQUARES_AT_ONCE: Final = 1 << 18  # per pass of the search for duplicates
 
 
 def square_digest(election: PublicElection, ciphertext: mpz) -> bytes:
-    """Return the digest of c^2 mod n^2, which detects both a copy of c and n^2 - c.
+    """Return the digest of a ballot ciphertext's square modulo n^2, by which copied ballots are detected.
+
+    Squaring detects both a copy of the ciphertext c and its negative, n^2 - c.
 
     Spec: BAL-4
     """
@@ -60,12 +62,12 @@ def verify_ballot(election: PublicElection, data: bytes) -> Ballot:
 
 
 def invalid_ballot(cause: EvoteError | BallotFinding) -> InvalidBallot:
-    """Wrap a failed check in the `InvalidBallot` error that callers see."""
+    """Wrap the error of a failed ballot check in the `InvalidBallot` error that callers see."""
     return InvalidBallot("The ballot is refused: {error}", error=cause.phrase, check=cause.check)
 
 
 def verify_ballot_proof(election: PublicElection, ballot: Ballot, powers: PowerOfBase | None = None) -> bytes:
-    """Verify one untrusted ballot, and return its `square_digest`.
+    """Verify one untrusted ballot, and return the digest by which copies of it are detected (`square_digest`).
 
     Raises:
         VerificationError, EncodingError: The ballot is invalid (BAL, SEL, PAR-3).
@@ -77,7 +79,7 @@ def verify_ballot_proof(election: PublicElection, ballot: Ballot, powers: PowerO
 
 @dataclass(frozen=True, slots=True)
 class BallotFinding:
-    """A failed check of the ballot at a log index."""
+    """An audit finding: the ballot at some index of the public log failed a check."""
 
     index: int
     check: str
@@ -85,12 +87,12 @@ class BallotFinding:
 
     @property
     def detail(self) -> str:
-        """The finding's message in English."""
+        """The English message that says why the ballot failed its check."""
         return str(self.phrase)
 
 
 class BallotAuditor:
-    """Takes ballots one by one and verifies them in batches of bounded memory.
+    """Takes ballots one by one, verifies them in batches of bounded memory, and adds up the valid ones.
 
     Duplicates are found afterwards by `find_duplicates`, which sees all ballots.
 
@@ -108,7 +110,7 @@ class BallotAuditor:
         self.findings: list[BallotFinding] = []
 
     def add(self, index: int, data: bytes) -> None:
-        """Queue the untrusted ballot at a log index.
+        """Queue an untrusted ballot, found at this index of the public log, for verification in a batch.
 
         Spec: BAL-1 to BAL-3
         """
@@ -136,11 +138,14 @@ class BallotAuditor:
                 self._add_to_tally(statement)
 
     def _add_finding(self, index: int, error: EvoteError) -> None:
-        """Record that the ballot at a log index is invalid."""
+        """Record that the ballot at this index of the public log is invalid."""
         self.findings.append(BallotFinding(index, error.check, error.phrase))
 
     def _add_to_tally(self, statement: SelectionStatement) -> None:
-        """Add a valid ballot to its unit's tally; raising a ciphertext to the weight multiplies its vote."""
+        """Add a valid ballot to its counting unit's encrypted total, multiplied by the voter's weight.
+
+        Raising a ciphertext to the weight multiplies its vote.
+        """
         modulus, weighted, weight = self._election.key.square, statement.ciphertexts, statement.weight
         if weight > 1:
             weighted = tuple(power(ciphertext, mpz(weight), modulus) for ciphertext in weighted)
@@ -148,7 +153,7 @@ class BallotAuditor:
 
 
 def find_duplicates(parts: Callable[[], Iterable[bytes]]) -> Iterator[BallotFinding]:
-    """Yield a finding for each ballot that repeats an earlier one.
+    """Yield an audit finding for each ballot that is a copy of an earlier one.
 
     `parts` returns the `BallotAuditor.squares` of all ballots. To bound memory, it is called once for each slice of
     the digests.

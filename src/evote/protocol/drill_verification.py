@@ -29,7 +29,7 @@ _valid: set[bytes] = set()  # digests of the transcripts that this process has v
 
 
 def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> bytes:
-    """Hash all trustees' random contributions into the seed of the drill's values, so that nobody chooses them.
+    """Hash all trustees' random contributions into the seed of the test decryption, so nobody chooses its values.
 
     Args:
         contributions: One from every position, in order of (group, member).
@@ -51,7 +51,7 @@ def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> b
 
 
 def drill_contexts(keys: KeyRecord, seed: bytes) -> list[DecryptionContext]:
-    """Return the drill's values X_1 ... X_48, each with its context.
+    """Derive the 48 values of the key's test decryption from a seed, each with the context that binds its proofs.
 
     Spec: DRL-2
     """
@@ -63,7 +63,9 @@ def drill_contexts(keys: KeyRecord, seed: bytes) -> list[DecryptionContext]:
 
 
 def required_quorums(keys: KeyRecord) -> Iterator[SelectedMembers]:
-    """Yield the base quorum (lowest indices of each group) and all that differ from it in one member.
+    """Yield the sets of trustees that must each succeed in the key's test decryption.
+
+    They are the base quorum (the lowest indices of each group) and all quorums that differ from it in one member.
 
     Spec: DRL-5
     """
@@ -78,7 +80,7 @@ def required_quorums(keys: KeyRecord) -> Iterator[SelectedMembers]:
 def drill_items(
     keys: KeyRecord, shares: DrillShares, contexts: Sequence[DecryptionContext]
 ) -> list[DecryptionItem]:
-    """Return the statements and proofs to verify for one trustee's drill shares."""
+    """Return the statements and proofs to verify for one trustee's decryption shares in the test decryption."""
     position = keys.positions[shares.group, shares.member]
     pairs = zip(contexts, shares.values, strict=True)
     return [proven.item(keys, position, context) for context, proven in pairs]
@@ -87,7 +89,7 @@ def drill_items(
 def verify_drill_shares(
     keys: KeyRecord, seed: bytes, contexts: Sequence[DecryptionContext], posted: Iterable[DrillShares]
 ) -> None:
-    """Check the shares of several positions in one batch.
+    """Verify, in one batch, the decryption shares that several trustees gave in the key's test decryption.
 
     Raises:
         VerificationError: Shares of another drill (DRL-3).
@@ -112,7 +114,7 @@ def verify_drill_shares(
 
 
 def verify_drill(keys: KeyRecord, drill: Drill, *, trusting: bool = False) -> None:
-    """Check the transcript of the drill: the key opens with every required quorum.
+    """Verify the transcript of the test decryption, which shows that every required quorum of trustees can decrypt.
 
     Args:
         keys: Checked before (KEY).
@@ -140,7 +142,7 @@ def verify_drill(keys: KeyRecord, drill: Drill, *, trusting: bool = False) -> No
 
 
 def remember_valid(drill: Drill) -> None:
-    """Cache that this process has verified a drill transcript (DRL-1 to DRL-5) against the key that it names."""
+    """Cache that this process has verified a test decryption's transcript (DRL-1 to DRL-5) for the key it names."""
     _valid.add(drill.digest())
 
 
@@ -149,7 +151,7 @@ ShareTable = Mapping[tuple[int, int], Sequence[mpz]]
 
 
 def drill_share_table(keys: KeyRecord, posted: Iterable[DrillShares]) -> ShareTable:
-    """Decode the posted drill shares into numbers, by (group, member)."""
+    """Decode the trustees' decryption shares from the test decryption into numbers, by (group, member) index."""
     return {
         (shares.group, shares.member): [proven.numbers(keys)[0] for proven in shares.values]
         for shares in posted
@@ -159,7 +161,7 @@ def drill_share_table(keys: KeyRecord, posted: Iterable[DrillShares]) -> ShareTa
 def verify_drill_roots(
     keys: KeyRecord, contexts: Sequence[DecryptionContext], table: ShareTable, roots: Sequence[mpz]
 ) -> None:
-    """Check that every value has its root and that every required quorum gives it.
+    """Check the test decryption's results: each value's n-th root is right, and every required quorum obtains it.
 
     Raises:
         InvalidProof: A root is invalid (DRL-4), or the quorum in `subject` gives a different one (DRL-5).

@@ -18,7 +18,9 @@ from evote.record.keys import CircleRecord, KeyRecord
 
 
 def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
-    """Check that a key record is valid for an election. Only the drill shows that the key can decrypt.
+    """Check that the public record of an election key, `keys.json`, is valid for an election.
+
+    Only the test decryption shows that the key can decrypt.
 
     Args:
         keys: Untrusted.
@@ -68,7 +70,7 @@ def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
 
 
 def verify_key_policy(keys: KeyRecord, plan: KeyPlan) -> None:
-    """Check that a key has the mode, parameter set, groups, thresholds and trustees that the election plans."""
+    """Check that an election key has the mode, parameter set, trustee groups and thresholds that the election plans."""
     if keys.mode != plan.mode:
         raise VerificationError(
             "The key was dealt in mode {dealt}, but this election is {mode}; deal a new key here.",
@@ -103,7 +105,9 @@ def are_names_distinct(participants: Sequence[tuple[str, str]], trustees: Contai
 
 
 def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
-    """Raise `VerificationError` unless all participants vouch for this key, and every other trustee was absent.
+    """Verify `circle.json`, the attestation that the election key was generated jointly, without a dealer.
+
+    Raises `VerificationError` unless all participants signed for this key, and every other trustee was absent.
 
     Spec: DKG-9
     """

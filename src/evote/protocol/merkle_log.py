@@ -17,7 +17,9 @@ from evote.record.log_entry import Entry
 
 
 class MerkleLog:
-    """The hashes of a log, in memory. It keeps no entries, and does not check their order.
+    """The Merkle tree of an append-only log, held in memory as hashes.
+
+    It keeps no entries, and does not check their order.
 
     Attributes:
         origin: The log's name, which is also that of the key that signs its checkpoints.
@@ -28,7 +30,7 @@ class MerkleLog:
         self._levels: list[list[bytes]] = [[]]  # the leaves, then the complete subtrees of each height
 
     def append(self, entry: Entry) -> int:
-        """Add an entry, such as `Entry.of(Kind.BALLOT, data)`, and return its index."""
+        """Append an entry to the log, such as `Entry.of(Kind.BALLOT, data)`, and return its index."""
         self._levels[0].append(merkle.leaf_hash(entry.to_bytes()))
         for height, level in enumerate(self._levels):
             if len(level) % 2:
@@ -39,12 +41,12 @@ class MerkleLog:
         return len(self._levels[0]) - 1
 
     def checkpoint(self) -> Checkpoint:
-        """Return the current size and root, to be signed with `Checkpoint.sign`."""
+        """Return the log's current size and Merkle root as a checkpoint, to be signed with `Checkpoint.sign`."""
         size = len(self._levels[0])
         return Checkpoint(self.origin, size, merkle.tree_root(size, self._node))
 
     def prove_inclusion(self, index: int, checkpoint: Checkpoint) -> list[bytes]:
-        """Return the proof that the entry at an index is under one of this log's checkpoints."""
+        """Return the Merkle proof that the entry at an index is included in the log as of one of its checkpoints."""
         return merkle.tree_inclusion(index, self._size_at(checkpoint), self._node)
 
     def prove_consistency(self, old: Checkpoint, new: Checkpoint) -> list[bytes]:
@@ -52,14 +54,14 @@ class MerkleLog:
         return merkle.tree_consistency(self._size_at(old), self._size_at(new), self._node)
 
     def _size_at(self, checkpoint: Checkpoint) -> int:
-        """Return a checkpoint's size; raise `ParameterError` unless it is a checkpoint of this log."""
+        """Return the log's number of entries at a checkpoint; raise `ParameterError` if it is not this log's."""
         size = checkpoint.size
         if size > len(self._levels[0]) or checkpoint.root != merkle.tree_root(size, self._node):
             raise ParameterError("The checkpoint is from another log.", check="BRD-7")
         return size
 
     def _node(self, height: int, index: int) -> bytes:
-        """Return the hash of the complete subtree at this height and index."""
+        """Return the hash of the log's complete Merkle subtree at this height and index."""
         return self._levels[height][index]
 
 

@@ -20,7 +20,7 @@ from evote.record.tally import AnyOutcome, DecryptionShare, Machine, SeatsRecord
 
 @dataclass(frozen=True, slots=True)
 class MinutesContext:
-    """The acts, closing checkpoint and key holders that the minutes report."""
+    """The facts that an election's official minutes report: signed acts, closing log checkpoint and key holders."""
 
     opening: Opening
     closing: Closing
@@ -31,7 +31,7 @@ class MinutesContext:
 def derive_minutes(
     election: PublicElection, contest: AnyContest, context: MinutesContext, seats: AnyOutcome
 ) -> AnyMinutes:
-    """Derive the minutes of a contest from the record.
+    """Derive a contest's official minutes (its report of results) from the election's public record.
 
     Spec: MIN-1
     """
@@ -74,7 +74,7 @@ def derive_minutes(
 
 
 def _list_figures(contest: AnyContest, seats: SeatsRecord) -> dict[str, object]:
-    """Return the quotient and each list's share of the vote, which only a list contest's minutes have."""
+    """Return the electoral quotient and each candidate list's share of the vote, for a list contest's minutes."""
     shares = [
         ListShare.make(
             list=option.id,
@@ -87,7 +87,9 @@ def _list_figures(contest: AnyContest, seats: SeatsRecord) -> dict[str, object]:
 
 
 def key_holders(election: PublicElection, shares: Iterable[DecryptionShare]) -> tuple[KeyHolder, ...]:
-    """Return the trustees of these shares in policy order, marked "common" if they ever used a shared machine.
+    """Return, for the minutes, the trustees who gave these decryption shares, in the key policy's order.
+
+    A trustee is marked "common" if they ever used a shared machine.
 
     Spec: MIN-1, SHR-7
     """

@@ -42,7 +42,10 @@ from evote.seats.union_votes import union_parts
 
 
 class _OutcomeContext(NamedTuple):
-    """The inputs of an outcome besides the votes: manifest version, the roll's weight, and full members elected."""
+    """What a contest's outcome depends on besides the votes.
+
+    That is the manifest's version, the registered voters' total weight, and the full members already elected.
+    """
 
     version: int
     registered: int
@@ -52,7 +55,10 @@ class _OutcomeContext(NamedTuple):
 def _outcome_context(
     election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None
 ) -> _OutcomeContext:
-    """Collect a contest's `_OutcomeContext`; raise `ParameterError` if substitutes come before full members."""
+    """Collect what a contest's outcome depends on besides the votes.
+
+    Raises `ParameterError` for a contest of substitutes if the outcome for their full members is not known yet.
+    """
     names: list[str] = []
     if full := counted.contest.substitutes_of:
         if not earlier or full not in earlier:
@@ -64,7 +70,9 @@ def _outcome_context(
 def counting_order(
     counts: Iterable[ContestCount], outcomes: Mapping[str, AnyOutcome]
 ) -> Iterator[ContestCount]:
-    """Yield the contests with substitutes' last, skipping those whose full members are not yet in `outcomes`.
+    """Yield the contests' vote counts in the order for allocating seats: contests that elect substitutes last.
+
+    Such a contest is skipped if the contest of its full members is not yet in `outcomes`.
 
     Spec: SEA-19
     """
@@ -76,7 +84,10 @@ def counting_order(
 def derive_outcomes(
     election: PublicElection, counts: Iterable[ContestCount], drawings: Mapping[str, Drawing] | None = None
 ) -> dict[str, AnyOutcome]:
-    """Return the seats or winners of every contest, by id; `drawings` and the errors are those of `derive_outcome`."""
+    """Return the seats or winners of every contest, by contest id.
+
+    `drawings` holds the drawings of lots that break ties; it and the errors raised are as in `derive_outcome`.
+    """
     outcomes: dict[str, AnyOutcome] = {}
     for counted in counting_order(counts, outcomes):
         outcomes[counted.contest.id] = derive_outcome(election, counted, drawings or {}, outcomes)
@@ -86,7 +97,7 @@ def derive_outcomes(
 def find_ties(
     election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None = None
 ) -> dict[str, DrawingSubject]:
-    """Return the subjects of the drawings that a contest's ties need, by the name of their question.
+    """Return the ties in a contest that must be broken by drawing lots, as drawing subjects by question name.
 
     `earlier` is as in `derive_outcome`.
 
@@ -102,7 +113,7 @@ def find_ties(
 
 
 def tie_subject(election: PublicElection, name: str, tied: Sequence[str]) -> DrawingSubject:
-    """Return the subject of a drawing between the tied options of a question, which are in ascending order.
+    """Return the subject of the drawing of lots between a question's tied options, given in ascending order.
 
     Spec: SEA-12
     """
@@ -113,7 +124,7 @@ def tie_subject(election: PublicElection, name: str, tied: Sequence[str]) -> Dra
 
 
 def _verify_tie_drawing(name: str, tie: DrawingSubject | None, drawing: Drawing | None) -> None:
-    """Check that a valid drawing exists exactly when a tie needs one (SEA-6, SEA-8, SEA-12)."""
+    """Check that a valid drawing of lots exists exactly when a tie needs one (SEA-6, SEA-8, SEA-12)."""
     if tie and drawing:
         verify_drawing(drawing, tie)
     elif drawing:
@@ -134,7 +145,7 @@ def derive_outcome(
     drawings: Mapping[str, Drawing],
     earlier: Mapping[str, AnyOutcome] | None = None,
 ) -> AnyOutcome:
-    """Apply the rule of each question of a contest to its votes.
+    """Determine a contest's seats or winners by applying each question's result rule to its votes.
 
     Args:
         drawings: The untrusted drawings of lots that ties needed, by the name of their question.
@@ -180,7 +191,7 @@ def derive_outcome(
 def _apply_rule(
     question: Question, count: QuestionCount, context: _OutcomeContext, lots: Sequence[str]
 ) -> dict[str, Any]:
-    """Apply a question's rule to its votes, and return the fields of `QuestionOutcome` that depend on the rule."""
+    """Apply a question's result rule to its votes, and return the `QuestionOutcome` fields that the rule decides."""
     rule, votes = question.result, dict(zip(question.ids, count.votes, strict=True))
     if isinstance(rule, SeatsRule):
         return _allocate_to_lists(question, rule, count, context, lots)
@@ -213,7 +224,10 @@ def _oldest_first(question: Question) -> list[str]:
 def _allocate_to_lists(
     question: Question, rule: SeatsRule, count: QuestionCount, context: _OutcomeContext, lots: Sequence[str]
 ) -> dict[str, Any]:
-    """Order each list's candidates and allocate the seats; without a quorum none is won (SEA-13 to SEA-15, SEA-19)."""
+    """Allocate a question's seats among the candidate lists, and order each list's candidates for election.
+
+    If the turnout quorum is not met, no seat is won (SEA-13 to SEA-15, SEA-19).
+    """
     lists, quorum = question.options, count.valid >= rule.quorum.fraction * context.registered
     youngest = max((candidate.age_rank for option in lists for candidate in option.candidates), default=0)
     tallies, names = [], []
@@ -262,7 +276,7 @@ def _list_outcomes(
 
 
 def _seat_steps(allocation: Allocation) -> Iterable[SeatStep]:
-    """Yield the award of each seat beyond the quotient in published form."""
+    """Yield, in published form, how each seat left over after the electoral quotient was awarded."""
     for step in allocation.steps:
         claims = tuple(
             Claim.make(list=claim.id, numerator=claim.numerator, denominator=claim.denominator)

@@ -17,7 +17,9 @@ from evote.record.election import PublicElection
 
 
 def verify_slot(election: PublicElection, slot: Slot) -> None:
-    """Raise VerificationError unless the service's untrusted slot is proved to be on the sealed roll.
+    """Raise VerificationError unless a voter's counting unit and weight are proved to be those on the sealed roll.
+
+    The slot that states them comes from the voting service, and is untrusted.
 
     This runs on the voter's device before encryption. The caller must pin the election by its id and check that
     `slot.voter` is the person voting.

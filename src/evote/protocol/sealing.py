@@ -22,7 +22,7 @@ from evote.record.signed_acts import Seal
 
 @dataclass(frozen=True, slots=True)
 class ServiceKeys:
-    """The three signing keys of the service; secret.
+    """The voting service's three secret signing keys: for the log, ballot references and the voter register.
 
     Attributes:
         log: Signs checkpoints; its name is the origin.
@@ -36,7 +36,9 @@ class ServiceKeys:
 
 
 def commit_to_roll(draft: Draft, roll: Roll, salt: bytes) -> tuple[Draft, tuple[RollCommitment, ...]]:
-    """Merge the draft's undersized counting units; return that draft and each unit's salted roll commitment.
+    """Commit to the voter roll of a draft election, after merging counting units that have too few voters.
+
+    Returns the changed draft and each unit's salted roll commitment.
 
     Spec: ATT-2, WGT-7
     """
@@ -46,7 +48,10 @@ def commit_to_roll(draft: Draft, roll: Roll, salt: bytes) -> tuple[Draft, tuple[
 
 
 def make_manifest(draft: Draft, roll: tuple[RollCommitment, ...], software: Software) -> Manifest:
-    """Add the roll's commitments and the software to a completed draft; raise `ParameterError` if it breaks a rule."""
+    """Build an election's manifest from its completed draft, the voter roll's commitments and the software's digest.
+
+    Raises `ParameterError` if the manifest breaks a rule.
+    """
     fields = {name: getattr(draft, name) for name in Draft.model_fields if name not in ("type", "version")}
     made = Manifest.make(**fields, version=format_version(draft), roll=roll, software=software)
     manifest = Manifest.from_bytes(made.to_bytes())  # what a verifier could not read must not be sealed
@@ -57,7 +62,11 @@ def make_manifest(draft: Draft, roll: tuple[RollCommitment, ...], software: Soft
 def make_seal(
     digests: Mapping[str, bytes], signers: ServiceKeys, *, supersedes: bytes = b"", reason: str = ""
 ) -> Seal:
-    """Return the unsigned seal over the digests of `manifest`, `keys`, `drill` and, after a DKG, `circle`."""
+    """Build the unsigned seal, the document that fixes an election's setup by the digests of its files.
+
+    They are the manifest, the key record, the test decryption (`drill`) and, after distributed key generation, its
+    attestation (`circle`).
+    """
     return Seal.make(
         version=3 if "circle" in digests else 1,
         **digests,

@@ -25,7 +25,7 @@ from evote.record.tally import DecryptionShare, Result, Sum
 
 @dataclass(frozen=True, slots=True)
 class ClosingPoint:
-    """The log's size, root and number of amendments just after `close`."""
+    """The state of the public log just after voting was closed: its size, Merkle root and number of amendments."""
 
     size: int
     root: bytes
@@ -34,7 +34,7 @@ class ClosingPoint:
 
 @dataclass(frozen=True, slots=True)
 class VerifiedClosing:
-    """A record that was verified up to its closing, and the sums that follow from it.
+    """An election record verified up to the close of voting, with the encrypted sums of ballots to be decrypted.
 
     A key share decrypts whatever `sums` holds. So take it only from `verify_closing` in this process, and never build,
     change or unpickle one.
@@ -55,14 +55,14 @@ class VerifiedClosing:
 
     @property
     def root(self) -> bytes:
-        """The closing root, which everybody compares before decrypting."""
+        """The log's Merkle root at the close of voting, which everybody compares before decrypting."""
         return self.point.root
 
 
 def opened_groups(
     manifest: Manifest, contest: str, tallies: Mapping[str, UnitTally]
 ) -> tuple[tuple[Unit, ...], ...]:
-    """Return the groups of units whose sums are opened; none if the contest is withheld.
+    """Return the groups of a contest's counting units whose sums are decrypted; none if it has too few ballots.
 
     Spec: SUM-2, WGT-6
     """
@@ -75,7 +75,7 @@ def opened_groups(
 def expected_sums(
     election: PublicElection, closing: ClosingPoint, tallies: Mapping[str, UnitTally]
 ) -> dict[str, Sum]:
-    """Return the sums of verified ballots that the sealed plan opens, by name.
+    """Return the encrypted sums of verified ballots that the sealed counting plan allows to be decrypted, by name.
 
     Spec: SUM-1, SUM-2
     """
@@ -103,19 +103,22 @@ def expected_sums(
 
 
 def sum_context(election: PublicElection, total: Sum) -> DecryptionContext:
-    """Return the decryption context of a sum (FS-4)."""
+    """Return the context that binds decryption proofs to one encrypted sum of ballots (FS-4)."""
     key = election.key
     ciphertext = key.read_ciphertext(total.ciphertext)
     return tally_context(key, election.id, total.closing_size, total.closing_root, total.unit, ciphertext)
 
 
 def needs_opening(total: Sum) -> bool:
-    """Tell whether a sum holds any ballot; an empty one opens to 0 with nonce 1 by itself."""
+    """Tell whether an encrypted sum holds any ballot, and so needs the trustees to decrypt it.
+
+    A sum without ballots is known to have the plaintext 0 and the nonce 1.
+    """
     return total.ballots > 0
 
 
 def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) -> DecryptionItem:
-    """Check an untrusted share except for its proof, and return the statement and proof to verify.
+    """Check an untrusted decryption share except for its proof, and return the statement and proof to verify.
 
     Raises:
         VerificationError: SHR-1 another election, closing or sum; SHR-2 an unknown trustee.
@@ -139,7 +142,7 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
 def find_invalid_shares(
     election: PublicElection, sums: Mapping[str, Sum], posted: Iterable[DecryptionShare]
 ) -> dict[tuple[str, str], VerificationError]:
-    """Verify untrusted shares and return (unit, trustee) -> error for the invalid ones.
+    """Verify untrusted decryption shares, and return (counting unit, trustee) -> error for the invalid ones.
 
     Spec: SHR-1 to SHR-4, DEC-5
     """
@@ -179,14 +182,17 @@ def find_invalid_shares(
 
 
 def verify_quorum(election: PublicElection, total: Sum, shares: Iterable[DecryptionShare]) -> None:
-    """Raise `VerificationError` unless the valid shares include a lawful quorum's for a sum with ballots (RES-3)."""
+    """Raise `VerificationError` unless a quorum of trustees gave valid decryption shares of a sum (RES-3).
+
+    A sum without ballots needs none.
+    """
     trustees = [share.trustee for share in shares if share.unit == total.unit]
     if needs_opening(total) and election.keys.still_needed(trustees):
         raise VerificationError("The sum was opened without a lawful quorum.", check="RES-3")
 
 
 def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
-    """Return the statement against which the decryption of a sum is verified."""
+    """Return the public inputs against which the decryption of an encrypted sum of ballots is verified."""
     plan = election.plan(total.contest)
     return OpeningStatement(
         election.key,
@@ -198,7 +204,7 @@ def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
 
 
 def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
-    """Check an untrusted opening and its counts against the sum.
+    """Verify an untrusted published result, its decryption and vote counts, against the encrypted sum of ballots.
 
     Raises:
         TallyMismatch: Another sum (RES-1), or counts other than the opening's (RES-2).
@@ -220,7 +226,10 @@ def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
 
 @dataclass(frozen=True, slots=True)
 class ContestCount:
-    """The votes of a contest over all its units; all are 0 if it is `withheld`. `registered` is the roll's weight."""
+    """A contest's vote counts over all its counting units; all 0 if it is `withheld` for having too few ballots.
+
+    `registered` is the roll's weight.
+    """
 
     contest: AnyContest
     questions: tuple[QuestionCount, ...]
@@ -231,7 +240,7 @@ class ContestCount:
 def opened_group_sums(
     election: PublicElection, sums: Mapping[str, Sum], results: Mapping[str, Result]
 ) -> list[Sum]:
-    """Return the first sum of each group of units whose sums all have a result."""
+    """Return the first encrypted sum of each group of counting units whose sums have all been decrypted."""
     firsts = (total for total in sums.values() if total.unit == total.units[0])
     return [
         total for total in firsts if election.plan(total.contest).sums_of(total.unit).keys() <= results.keys()
@@ -241,7 +250,7 @@ def opened_group_sums(
 def _count_questions(
     plan: BallotPlan, groups: Iterable[Sum], results: Mapping[str, Result]
 ) -> tuple[QuestionCount, ...]:
-    """Add up the decrypted counters of these groups of units, and decode them into each question's votes."""
+    """Add up the decrypted counters of these groups of counting units, and decode them into each question's votes."""
     counters, weight = Counter[Label](), 0
     for group in groups:
         weight += group.weight
@@ -252,7 +261,10 @@ def _count_questions(
 
 
 def verify_counters(election: PublicElection, group: Sum, results: Mapping[str, Result]) -> None:
-    """Check that lawful ballots can give the counters of all sums of a group; raise `InvalidProof` (OPN-4)."""
+    """Check that valid ballots could have produced the decrypted counters of a group of counting units.
+
+    All of the group's sums are checked together. Raises `InvalidProof` otherwise (OPN-4).
+    """
     plan = election.plan(group.contest)
     counts = zip(_count_questions(plan, [group], results), plan.contest.questions, strict=True)
     if group.weight >> plan.clauses.digit_bits or not all(
@@ -266,7 +278,7 @@ def verify_counters(election: PublicElection, group: Sum, results: Mapping[str, 
 def count_contests(
     election: PublicElection, sums: Mapping[str, Sum], results: Mapping[str, Result]
 ) -> list[ContestCount]:
-    """Add up verified results, contest by contest.
+    """Add up the verified results of the counting units into the vote counts of each contest.
 
     Spec: RES-4
     """

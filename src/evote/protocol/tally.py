@@ -47,7 +47,7 @@ class VerifiedSums:
     sums: Mapping[str, Sum]
 
     def __init__(self, election: PublicElection, ballots: Iterable[bytes]) -> None:
-        """Verify and add up the ballots; see `add_ballots`."""
+        """Verify the ballots, and add them homomorphically into encrypted sums, as `add_ballots` describes."""
         verify_type("election", election, PublicElection)
         auditor, leaves = BallotAuditor(election), []
         for index, data in enumerate(ballots):
@@ -99,14 +99,20 @@ class TallyResult:
         openings: Mapping[str, Result],
         shares: Sequence[DecryptionShare],
     ) -> TallyResult:
-        """Add up the verified openings of all sums; raise `InvalidProof` if no valid ballots give them (OPN-4)."""
+        """Build the tally's result by adding up the verified decryptions of all encrypted sums.
+
+        Raises `InvalidProof` if no valid ballots could have produced them (OPN-4).
+        """
         for group in opened_group_sums(election, sums, openings):
             verify_counters(election, group, openings)
         return cls(tuple(count_contests(election, sums, openings)), openings, tuple(shares))
 
     @property
     def votes(self) -> dict[str, dict[str, int]]:
-        """Question name -> option id -> votes. A contest with too few ballots to be opened is left out (SUM-2)."""
+        """The decrypted vote counts, as question name -> option id -> votes.
+
+        A contest with too few ballots to be decrypted is left out (SUM-2).
+        """
         return {
             name: dict(zip(question.ids, count.votes, strict=True))
             for counted in self.counts
@@ -126,7 +132,7 @@ def verify_shares(
 
 
 def verify_tally(election: PublicElection, ballots: Iterable[bytes], result: TallyResult) -> None:
-    """Check that an untrusted result is the tally of exactly these ballots, decrypted by a lawful quorum.
+    """Check that an untrusted result is the tally of exactly these ballots, decrypted by a quorum of trustees.
 
     It says nothing of who cast them, or of the key; `verify_record` checks a whole election.
 
@@ -148,7 +154,7 @@ def verify_tally(election: PublicElection, ballots: Iterable[bytes], result: Tal
 
 
 def add_ballots(election: PublicElection, ballots: Iterable[bytes]) -> VerifiedSums:
-    """Verify ballots in batches, and multiply their ciphertexts into the sums that the sealed plan opens.
+    """Verify ballots in batches, and add them homomorphically into the encrypted sums that may be decrypted.
 
     Counting units with fewer ballots than the plan's minimum are merged; a contest with too few gets no sum.
 

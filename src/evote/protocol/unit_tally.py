@@ -34,22 +34,25 @@ class UnitTally:
 
     @property
     def ballots(self) -> int:
-        """The number of ballots."""
+        """The number of ballots in this counting unit's encrypted total."""
         return self.weights.total()
 
     @property
     def weight(self) -> int:
-        """The total weight of the ballots."""
+        """The total vote weight of the ballots in this counting unit's encrypted total."""
         return total_weight(self.weights)
 
     def add(self, other: UnitTally, modulus: mpz) -> None:
-        """Add another tally of the same unit: multiplying Paillier ciphertexts adds their plaintexts."""
+        """Add another encrypted total of the same counting unit to this one, by multiplying their ciphertexts.
+
+        Multiplying Paillier ciphertexts adds their plaintexts.
+        """
         self.weights += other.weights
         pairs = zip_longest(self.products, other.products, fillvalue=mpz(1))
         self.products = tuple(left * right % modulus for left, right in pairs)
 
     def encrypted(self, form: Form, modulus: mpz) -> mpz:
-        """Return the ciphertext of one of the plan's sums (SUM-1)."""
+        """Return the ciphertext of one of the sums that the ballot layout defines, over this unit's ballots (SUM-1)."""
         factors = (power(total, mpz(form.get(k, 0)), modulus) for k, total in enumerate(self.products, 1))
         return product(factors, modulus)
 
@@ -59,12 +62,14 @@ Tallies = dict[str, UnitTally]
 
 
 def empty_tallies(election: PublicElection) -> Tallies:
-    """Return an empty tally for every unit."""
+    """Return an encrypted running total without any ballots for every counting unit."""
     return {unit.id: UnitTally() for unit in election.manifest.counting.units}
 
 
 def verify_marks(manifest: Manifest, act: Closing) -> None:
-    """Check that a closing's attendance totals name each unit once, and that each fits the unit's sealed roll.
+    """Check the numbers of voters who voted, as stated at the close of voting, against the sealed voter roll.
+
+    The closing must name each counting unit exactly once, and each unit's totals must fit its roll.
 
     Spec: ACT-3
     """
@@ -81,7 +86,9 @@ def verify_marks(manifest: Manifest, act: Closing) -> None:
 
 
 def verify_ballots_fit_roll(manifest: Manifest, tallies: Mapping[str, UnitTally]) -> None:
-    """Check that the number and weights of each unit's ballots fit its sealed roll; needs no closing act.
+    """Check that the number and vote weights of each counting unit's ballots fit its sealed voter roll.
+
+    This does not need the signed act that closes the vote.
 
     Spec: ACT-4
     """
@@ -97,7 +104,7 @@ def verify_ballots_fit_roll(manifest: Manifest, tallies: Mapping[str, UnitTally]
 
 
 def _fits_roll(roll: RollCommitment, voters: int, weight: int, by_weight: Counter[int]) -> bool:
-    """Tell whether some of a roll's voters can have this total weight, given that each voter weighs at least 1."""
+    """Tell whether a given number of a roll's voters can have this total vote weight, as each weighs at least 1."""
     if roll.weights is not None:
         return by_weight <= roll.voters_by_weight
     # Both those who voted and those who did not must be able to have their part of the weight.

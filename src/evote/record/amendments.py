@@ -29,7 +29,7 @@ What = Literal["reference-key", "hours", "software", "suspend", "resume"]
 
 
 class ReferenceKeyChange(Part):
-    """A new reference key to replace one that was lost or stolen."""
+    """An amendment that replaces the key that signs voters' ballot references, after it was lost or stolen."""
 
     what: Literal["reference-key"] = "reference-key"
     key: Text
@@ -61,7 +61,7 @@ Contests = Annotated[tuple[Identifier, ...], Field(max_length=1000)]
 
 
 class SuspendChange(Part):
-    """Suspends voting in these contests; if none is named, in all that are still running.
+    """An amendment that suspends voting in the named contests or, if it names none, in all that are running.
 
     Spec: AMD-3
     """
@@ -71,7 +71,7 @@ class SuspendChange(Part):
 
 
 class ResumeChange(Part):
-    """Resumes voting in these contests; if none is named, in all that are suspended.
+    """An amendment that resumes voting in the named contests or, if it names none, in all that are suspended.
 
     Spec: AMD-3
     """
@@ -105,7 +105,7 @@ class Amendment(SignedAct):
 
 @dataclass(frozen=True, slots=True)
 class ReferenceKey:
-    """A key for ballot references; `withdrawn` is the cause of its withdrawal, or "" while it is in use."""
+    """A public key that verifies voters' ballot references; `withdrawn` says why it was retired, or is "" if in use."""
 
     key: NoteKey
     withdrawn: Cause | Literal[""]
@@ -113,7 +113,7 @@ class ReferenceKey:
 
 @dataclass(frozen=True, slots=True)
 class EffectiveTerms:
-    """The amendable terms of an election, after some number of amendments.
+    """An election's amendable terms (times, keys, software and suspensions) after some number of amendments.
 
     Attributes:
         reference_keys: The keys of ballot references, the one in use last.
@@ -132,7 +132,7 @@ class EffectiveTerms:
 
     @classmethod
     def sealed(cls, seal: Seal, manifest: Manifest) -> Self:
-        """Return the terms as they were sealed, before any amendment.
+        """Return the election's amendable terms as they were sealed, before any amendment.
 
         Raises:
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
@@ -145,7 +145,7 @@ class EffectiveTerms:
         )
 
     def after(self, act: Amendment, seal: Seal, manifest: Manifest) -> EffectiveTerms:
-        """Return the terms after one more amendment.
+        """Apply one more amendment to the election's terms, and return the new terms.
 
         Args:
             act: Untrusted; its number, election and signatures are not checked.
@@ -172,7 +172,10 @@ class EffectiveTerms:
     def _with_reference_key(
         self, change: ReferenceKeyChange, seal: Seal, manifest: Manifest
     ) -> EffectiveTerms:
-        """Return the terms with a new reference key and the current one withdrawn; refuse a misnamed or reused key."""
+        """Return the election's terms with a new key for ballot references, and the current one withdrawn.
+
+        A key that is misnamed or was used before is refused.
+        """
         try:
             key = NoteKey.from_text(change.key)
         except EncodingError:
@@ -193,7 +196,10 @@ class EffectiveTerms:
         return replace(self, reference_keys=keys)
 
     def _with_hours(self, change: HoursChange, time: int) -> EffectiveTerms:
-        """Return the terms with a later closing; refuse an earlier one, or a change made after the closing."""
+        """Return the election's terms with a later closing time.
+
+        An earlier time is refused, and so is a change made after voting has closed.
+        """
         current = self.timetable
         if time >= current.closes:
             raise VerificationError("The times were changed after the vote had closed.", check="AMD-1")
@@ -210,7 +216,7 @@ class EffectiveTerms:
         return replace(self, timetable=hours, publication_times=times)
 
     def _with_suspension(self, change: SuspendChange, manifest: Manifest) -> EffectiveTerms:
-        """Return the terms with more contests suspended; refuse those that already are."""
+        """Return the election's terms with voting suspended in more contests; refuse any that is already suspended."""
         running = [contest.id for contest in manifest.contests if contest.id not in self.suspended]
         if not running:
             raise VerificationError("Every contest is already suspended.", check="AMD-3")
@@ -218,7 +224,7 @@ class EffectiveTerms:
         return replace(self, suspended=self.suspended | chosen)
 
     def _without_suspension(self, change: ResumeChange, manifest: Manifest) -> EffectiveTerms:
-        """Return the terms with suspended contests resumed; refuse those that are running."""
+        """Return the election's terms with voting resumed in suspended contests; refuse any that is not suspended."""
         stopped = [contest.id for contest in manifest.contests if contest.id in self.suspended]
         if not stopped:
             raise VerificationError("No contest is suspended.", check="AMD-3")
@@ -229,7 +235,7 @@ class EffectiveTerms:
 def _selected_contests(
     named: tuple[str, ...], possible: list[str], manifest: Manifest, otherwise: Phrase
 ) -> frozenset[str]:
-    """Validate the contests that a suspension or resumption names; naming none selects all of `possible`."""
+    """Validate and return the contests that an amendment suspends or resumes; naming none selects all of `possible`."""
     order = [contest.id for contest in manifest.contests]
     for contest in named:
         if contest not in order:

@@ -30,7 +30,10 @@ class ArchivedFile(Part):
 
 
 class Archive(Document):
-    """`contents.json`: every other file of the bundle, signed by one of the service's keys if available."""
+    """`contents.json`: the table of contents of an election's archive, which lists every other file in it.
+
+    It is signed with one of the voting service's keys, if one is available.
+    """
 
     max_bytes: ClassVar[int] = 256 << 20
 
@@ -44,19 +47,22 @@ class Archive(Document):
     signature: Annotated[Bytes, Field(max_length=64)]
 
     def signed_bytes(self) -> bytes:
-        """Return the message that is signed: a digest of this table of contents without its signature."""
+        """Return the message that is signed for the archive: a digest of its unsigned table of contents."""
         return framed_digest("evote/v1/archive", (self.replace(signature=b"").to_bytes(),))
 
 
 class RollLock(Part):
-    """The key of the archive's encrypted voter roll, encrypted under one person's code."""
+    """The key that decrypts the archived voter roll, itself encrypted under one authorised person's password."""
 
     holder: Text
     sealed: SealedSecret
 
 
 class SealedRoll(Document):
-    """`sealed/roll.json`: the key of the encrypted roll `sealed/roll.bin`, once for each person who may open it."""
+    """`sealed/roll.json`: the key to the archive's encrypted voter roll, encrypted for each person who may read it.
+
+    The roll itself is `sealed/roll.bin`.
+    """
 
     type: Literal["evote/sealed-roll"] = "evote/sealed-roll"
     version: Literal[1] = 1
@@ -65,7 +71,7 @@ class SealedRoll(Document):
 
     @staticmethod
     def associated(election: bytes, what: Literal["key", "list"]) -> bytes:
-        """Return the AEAD associated data that binds the encrypted roll, or its key, to an election."""
+        """Return the AEAD associated data that binds the archive's encrypted voter roll, or its key, to an election."""
         return framed_digest("evote/v1/sealed-roll", (election, what.encode()))
 
 
@@ -80,7 +86,7 @@ class PurgeEntry(Part):
 
 
 class Purge(Document):
-    """`purge.json`: when destruction is due, what has been destroyed, and the reason for any hold."""
+    """`purge.json`: when an election's personal data must be destroyed, what has been, and why any is kept longer."""
 
     type: Literal["evote/purge"] = "evote/purge"
     version: Literal[1] = 1

@@ -79,7 +79,9 @@ class AttendanceLine:
 
 
 def roll_entry(unit: str, voter: str, section: str, weight: int, salt: bytes) -> bytes:
-    """Return a voter's entry on the roll of a unit: 32 bytes that reveal nothing without the salt.
+    """Return the salted 32-byte hash that stands for a voter on a counting unit's roll.
+
+    It reveals nothing without the salt.
 
     Spec: ATT-2
     """
@@ -88,7 +90,9 @@ def roll_entry(unit: str, voter: str, section: str, weight: int, salt: bytes) ->
 
 
 def attendance_mark(election: bytes, unit: str, voter: str, salt: bytes, *, voted: bool) -> bytes:
-    """Hash whether a voter voted into 32 bytes that reveal nothing without the salt and omit the voting time.
+    """Return the salted 32-byte hash that records whether a voter has voted.
+
+    It reveals nothing without the salt, and omits the time of voting.
 
     Spec: ATT-3
     """
@@ -100,7 +104,9 @@ TreePath = Annotated[tuple[Digest, ...], Field(max_length=53)]
 
 
 class AttendanceProof(Document):
-    """A voter's offline proof of whether the closing records them as having voted. Private; never published.
+    """A voter's offline Merkle proof of whether they were recorded as having voted when the vote closed.
+
+    Private; never published.
 
     Both paths refer to the same leaf index, `place`. The proof is true in an `if` only if the voter is `present`.
 
@@ -127,13 +133,15 @@ class AttendanceProof(Document):
 
 
 class UnitTrees:
-    """A unit's roll and attendance Merkle trees; `lines` and `entries` are in their shared leaf order.
+    """A counting unit's two Merkle trees: one over its registered voters, and one over who has voted.
+
+    `lines` and `entries` are in the order of the leaves, which both trees share.
 
     Spec: ATT-2, ATT-3
     """
 
     def __init__(self, unit: str, lines: Iterable[AttendanceLine]) -> None:
-        """Sort the voters by roll entry."""
+        """Prepare a counting unit's Merkle trees by sorting its voters by their salted hashes on the roll."""
         entries = sorted(((line.entry(unit), line) for line in lines), key=itemgetter(0))
         self.unit = unit
         self.lines = tuple(line for _, line in entries)
@@ -142,25 +150,25 @@ class UnitTrees:
 
     @property
     def weights(self) -> Counter[int]:
-        """Weight -> voters on the roll."""
+        """The number of the counting unit's registered voters who have each vote weight."""
         return Counter(line.weight for line in self.lines)
 
     @cached_property
     def roll_root(self) -> bytes:
-        """The Merkle root that commits to the unit's roll."""
+        """The Merkle root that commits to the counting unit's registered voters."""
         return root_of(self.roll_leaves)
 
     @property
     def marked(self) -> Counter[int]:
-        """Weight -> voters who have voted."""
+        """The number of the counting unit's voters who have voted, for each vote weight."""
         return Counter(line.weight for line in self.lines if line.voted)
 
     def marks(self, election: bytes) -> list[bytes]:
-        """Return every voter's attendance mark, in roll order."""
+        """Return, for every voter in roll order, the salted hash that records whether they have voted."""
         return [line.mark(election, self.unit) for line in self.lines]
 
     def attendance_leaves(self, election: bytes) -> list[bytes]:
-        """Return the Merkle leaf hashes of all attendance marks."""
+        """Return the attendance Merkle tree's leaf hashes, each of which commits to whether one voter has voted."""
         return [leaf_hash(mark) for mark in self.marks(election)]
 
     def attendance_root(self, election: bytes) -> bytes:
@@ -168,7 +176,7 @@ class UnitTrees:
         return root_of(self.attendance_leaves(election))
 
     def prove(self, election: bytes, voter: str) -> AttendanceProof:
-        """Return a voter's proof that they have voted, or have not.
+        """Return the Merkle proof that a voter has voted, or that they have not.
 
         Raises:
             NotEligible: Not on the roll of this unit (BOX-7).
@@ -194,7 +202,9 @@ class UnitTrees:
 
 
 def unit_trees(election: Election, lines: Iterable[AttendanceLine]) -> dict[str, UnitTrees]:
-    """Build the trees of every unit, in plan order, from the whole untrusted roll.
+    """Build every counting unit's Merkle trees of registered voters and of attendance, from the untrusted roll.
+
+    The units are in the order of the counting plan.
 
     Raises:
         VerificationError: A line names a contest or section that no unit counts (ATT-8).
@@ -218,7 +228,7 @@ def unit_trees(election: Election, lines: Iterable[AttendanceLine]) -> dict[str,
 
 
 def units_by_section(election: Election) -> Mapping[tuple[str, str], str]:
-    """Return (contest, section) -> the unit that counts it."""
+    """Map each (contest id, section of its electorate) to the counting unit in which its ballots are counted."""
     return {(unit.contest, section): unit.id for unit in election.counting.units for section in unit.sections}
 
 
@@ -237,17 +247,17 @@ class AttendanceNote(Part):
     minute: Annotated[Time, Field(ge=1)]
 
     def to_text(self, election: PublicElection) -> str:
-        """Return the note's text, which the register's key signs."""
+        """Return the text of this statement that a voter has voted, which the voter register's key signs."""
         head = (ATTENDANCE_NOTE_HEADER, election.manifest.origin, encode_base64url(election.id))
         return "".join(f"{line}\n" for line in (*head, self.contest, self.voter, self.minute))
 
     def sign(self, election: PublicElection, signer: NoteSigner) -> bytes:
-        """Return the note signed with the register's secret key."""
+        """Sign this statement that a voter has voted with the voter register's secret key; return the signed note."""
         return sign_note(self.to_text(election), [signer])
 
     @classmethod
     def from_note(cls, data: bytes, election: PublicElection) -> Self:
-        """Verify and parse an untrusted note.
+        """Verify and parse an untrusted signed statement that a voter has voted.
 
         Raises:
             EncodingError: Not a note (BRD-4).
@@ -287,7 +297,7 @@ def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:
 
 
 def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
-    """Parse an untrusted list: UTF-8 CSV of at most 1 GiB.
+    """Parse an untrusted attendance list, which says who has voted, from UTF-8 CSV of at most 1 GiB.
 
     Raises:
         EncodingError: Not an attendance list; the message names the first bad line (ATT-7).

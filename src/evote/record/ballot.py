@@ -29,7 +29,7 @@ class BallotProof(Part):
 
 
 class Ballot(Document):
-    """One encrypted choice, bound to election, contest, unit and weight.
+    """A voter's encrypted choice with its validity proof, bound to an election, contest, counting unit and weight.
 
     Version 1 has one `ciphertext`; version 2, for questions, has `ciphertexts`. The fields are declared in canonical
     JSON order.
@@ -49,7 +49,7 @@ class Ballot(Document):
 
     @classmethod
     def of(cls, statement: SelectionStatement, proof: SelectionProof, version: int) -> Self:
-        """Build a ballot from a statement's ciphertexts and their proof."""
+        """Build a ballot from its validity proof and the statement proved, which holds the ciphertexts."""
         written = tuple(map(statement.key.ciphertext_bytes, statement.ciphertexts))
         return cls.make(
             version=version,
@@ -63,7 +63,7 @@ class Ballot(Document):
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Parse and validate canonical bytes; see `Document.from_bytes`.
+        """Parse and validate a ballot from its canonical JSON bytes, as `Document.from_bytes` does.
 
         Ballots are untrusted, so one with impossibly many values is refused before any of them is parsed.
         """
@@ -79,14 +79,14 @@ class Ballot(Document):
         return self.ciphertext is not None and self.ciphertexts is None and moves <= MAX_OPTIONS
 
     def _serialise(self) -> bytes:
-        """Return the canonical bytes without sorting keys: this is the verifier's most frequent operation.
+        """Encode the ballot as canonical JSON without sorting keys, as this is the verifier's most frequent operation.
 
         Spec: ENC-1
         """
         return self.model_dump_json(exclude_none=True).encode()
 
     def numbers(self, key: PublicKey) -> tuple[mpz, SelectionProof]:
-        """Return the first ciphertext and the proof as numbers.
+        """Decode the ballot's first ciphertext and its validity proof from bytes to numbers.
 
         Raises:
             EncodingError: A number has the wrong width (PAR-3).
@@ -94,7 +94,7 @@ class Ballot(Document):
         return self.ciphertext_numbers(key)[0], self.proof_numbers(key)
 
     def proof_numbers(self, key: PublicKey) -> SelectionProof:
-        """Return the proof as numbers; raises as `numbers`."""
+        """Decode the ballot's validity proof from bytes to numbers; raise `EncodingError` for a wrong width."""
         sizes = key.parameters
         return SelectionProof(
             tuple(key.read_ciphertext(a) for a in self.proof.a),
@@ -103,12 +103,12 @@ class Ballot(Document):
         )
 
     def ciphertext_numbers(self, key: PublicKey) -> tuple[mpz, ...]:
-        """Return all ciphertexts as numbers; raises as `numbers`."""
+        """Decode all of the ballot's ciphertexts from bytes to numbers; raise `EncodingError` for a wrong width."""
         return tuple(map(key.read_ciphertext, self.ciphertexts or (self.ciphertext or b"",)))
 
 
 def proof_bytes(key: PublicKey, proof: SelectionProof) -> BallotProof:
-    """Encode a selection proof's numbers as fixed-width bytes."""
+    """Encode the numbers of a ballot's validity proof as fixed-width bytes."""
     sizes = key.parameters
     return BallotProof.make(
         a=tuple(key.ciphertext_bytes(a) for a in proof.commitments),
@@ -119,7 +119,7 @@ def proof_bytes(key: PublicKey, proof: SelectionProof) -> BallotProof:
 
 @dataclass(frozen=True, slots=True)
 class Slot:
-    """Where a voter's ballot is counted, with proof that the slot is theirs.
+    """A voter's place in one contest (section, counting unit and vote weight), with proof that it is theirs.
 
     The last four fields are the voter's private entry on the sealed roll and are hidden from `repr`. They are empty
     if the election seals no weights. Otherwise `encrypt_ballot` needs them, unless all voters of the contest share

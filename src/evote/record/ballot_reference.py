@@ -37,7 +37,9 @@ _CODE: Final = re.compile(r"(?:.*[\W_])?((?:[^\W_][\W_]*){12})", re.ASCII | re.D
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """A ballot reference in its compact form: 119 bytes, 159 characters of base64url.
+    """A ballot reference: the voting service's signed promise to publish a ballot, which the voter keeps.
+
+    Its compact form has 119 bytes, or 159 characters of base64url.
 
     Attributes:
         key_id: Id of the reference key, 4 bytes.
@@ -58,17 +60,17 @@ class Reference:
     signature: bytes
 
     def to_bytes(self) -> bytes:
-        """Serialize the reference into its 119 bytes."""
+        """Serialize the ballot reference into its 119 bytes."""
         head = bytes([_VERSION]) + self.key_id + self.election_prefix + self.contest_number.to_bytes(2, "big")
         return head + self.leaf_hash + self.publish_by.to_bytes(8, "big") + self.signature
 
     def __str__(self) -> str:
-        """Return the compact form that voters copy."""
+        """Return the ballot reference as the compact base64url text that voters copy."""
         return encode_base64url(self.to_bytes())
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Extract a reference from pasted or scanned text, ignoring any label, address or other text around it.
+        """Extract a ballot reference from pasted or scanned text, ignoring any label, URL or other text around it.
 
         Args:
             text: Untrusted.
@@ -86,7 +88,7 @@ class Reference:
 
 
 def _extract_reference(text: str) -> str:
-    """Return the reference in a text; if there is none, what follows a label or an address.
+    """Find the ballot reference in pasted text; if there is none, return what follows the last `:` or `#`.
 
     Spec: REF-1
     """
@@ -95,7 +97,7 @@ def _extract_reference(text: str) -> str:
 
 
 def is_incomplete(text: str) -> bool:
-    """Tell whether untrusted text, after any label or address, looks like a reference truncated at any point.
+    """Tell whether untrusted pasted text looks like a truncated ballot reference, ignoring any label or URL.
 
     Where it was cut is not known.
 
@@ -107,14 +109,14 @@ def is_incomplete(text: str) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Receipt:
-    """A voter's receipt for a ballot that is durably stored in the box."""
+    """A voter's receipt, which confirms that their ballot is durably stored in the ballot box."""
 
     reference: Reference
     code: str
 
 
 def _note_text(election: PublicElection, contest_id: str, leaf_hash: bytes, publish_by: int) -> bytes:
-    """Return the message that the reference key signs for a ballot."""
+    """Return the text that the voting service signs in a ballot reference, its promise to publish the ballot."""
     election_id, leaf = encode_base64url(election.id), encode_base64url(leaf_hash)
     lines = ("evote/reference/v1", election.manifest.origin, election_id, contest_id, leaf, publish_by)
     return "".join(f"{line}\n" for line in lines).encode()
@@ -123,7 +125,7 @@ def _note_text(election: PublicElection, contest_id: str, leaf_hash: bytes, publ
 def sign_reference(
     election: PublicElection, signer: NoteSigner, contest_id: str, leaf_hash: bytes, publish_by: int
 ) -> Reference:
-    """Sign the reference of a ballot; the same ballot and slot give the same bytes again.
+    """Sign a ballot reference, the promise to publish a ballot in time; equal arguments give equal bytes.
 
     Args:
         signer: The reference key; secret.
@@ -137,20 +139,20 @@ def sign_reference(
 
 
 def current_reference_key(election: PublicElection) -> NoteKey:
-    """Return the current reference key; the amendments must be valid (ACT-7)."""
+    """Return the public key that verifies newly issued ballot references; the amendments must be valid (ACT-7)."""
     return election.reference_keys[-1].key
 
 
 @dataclass(frozen=True, slots=True)
 class SignedReference:
-    """The contest id and signing key of a verified reference."""
+    """The result of verifying a ballot reference: its contest's id, and the key that signed it."""
 
     contest: str
     key: ReferenceKey
 
 
 def verify_reference(election: PublicElection, reference: Reference) -> SignedReference:
-    """Verify a reference's signature under the current key or a withdrawn one.
+    """Verify the signature on a voter's ballot reference, under the election's current key or a withdrawn one.
 
     Args:
         election: Pinned by the id that the bureau announced, or by the device.
@@ -190,7 +192,7 @@ def short_code(election_id: bytes, leaf_hash: bytes) -> str:
 
 
 def code_bits(election_id: bytes, leaf_hash: bytes) -> bytes:
-    """Return the 55 bits of a ballot's short code, and a 0: 7 bytes, quicker to compare than the code.
+    """Return a ballot's short code in binary form, which is quicker to compare: 55 bits and a 0, in 7 bytes.
 
     Spec: REF-5
     """
@@ -199,7 +201,7 @@ def code_bits(election_id: bytes, leaf_hash: bytes) -> bytes:
 
 
 def bits_of_code(code: str) -> bytes:
-    """Return the bits of a code normalised by `parse_code`."""
+    """Convert a ballot's short code, as normalised by `parse_code`, to its 7-byte binary form."""
     number = 0
     for symbol in code.replace("-", "")[:11]:
         number = number << 5 | _ALPHABET.index(symbol)
@@ -207,7 +209,9 @@ def bits_of_code(code: str) -> bytes:
 
 
 def parse_code(text: str) -> str:
-    """Parse a typed code, ignoring case, separators and a leading label, and reading O as 0 and I or L as 1.
+    """Parse a ballot's short code as typed, and return its normal form.
+
+    Case, separators and a leading label are ignored; O is read as 0, and I or L as 1.
 
     Raises:
         ParameterError: Not a code, or one symbol is wrong (REF-5).
@@ -224,7 +228,9 @@ def parse_code(text: str) -> str:
 
 
 def _check_symbol(digits: list[int]) -> int:
-    """Return a short code's check digit: the sum of alpha^(i+1) d_i over GF(32) = GF(2)[x]/(x^5 + x^2 + 1).
+    """Compute the check digit of a ballot's short code.
+
+    It is the sum of alpha^(i+1) d_i over the digits d_i, in GF(32) = GF(2)[x]/(x^5 + x^2 + 1).
 
     It detects any single wrong symbol and any transposition.
     """

@@ -28,7 +28,7 @@ _SIZE_BOUND: Final = 1 << 53
 
 @dataclass(frozen=True, slots=True)
 class Checkpoint:
-    """The size and root of a log at one moment.
+    """The state of an append-only log at one moment: its number of entries and its Merkle root.
 
     Attributes:
         origin: Name of the log.
@@ -52,12 +52,12 @@ class Checkpoint:
             raise EncodingError("The origin, size and root do not form a checkpoint.", check="BRD-7")
 
     def to_text(self) -> str:
-        """Return the checkpoint's text, which the log's key signs: origin, size and root, one per line."""
+        """Return the log checkpoint's text, which the log's key signs: log name, size and root hash, one per line."""
         return f"{self.origin}\n{self.size}\n{encode_base64(self.root)}\n"
 
     @classmethod
     def from_text(cls, text: str) -> Self:
-        """Parse a checkpoint's text: origin, size and root, one per line.
+        """Parse a log checkpoint's text: the log's name, size and root hash, one per line.
 
         Raises:
             EncodingError: Not the canonical text of a checkpoint (BRD-7).

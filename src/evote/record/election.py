@@ -57,7 +57,7 @@ class PublicElection:
         *,
         election: bytes | str = b"",
     ) -> Self:
-        """Parse a record's files, for example as fetched by a voter's device.
+        """Parse an election's public data from its published files, for example as fetched by a voter's device.
 
         This checks that they belong together; `verify_record` checks the manifest's rules and the key.
 
@@ -82,7 +82,7 @@ class PublicElection:
 
     @cached_property
     def id(self) -> bytes:
-        """The election id, SHA-256 of the seal: 32 bytes."""
+        """The 32-byte election id: the SHA-256 of `seal.json`, the document that fixes the election's setup."""
         return self.seal.digest()
 
     @property
@@ -91,13 +91,13 @@ class PublicElection:
         return self.keys.public_key
 
     def _apply_amendment(self, before: EffectiveTerms, number: int, act: Amendment) -> EffectiveTerms:
-        """Check an amendment, except for its signatures, and return the terms in force after it."""
+        """Check an amendment, except for its signatures, and return the election's terms in force after it."""
         if (act.election, act.number) != (self.id, number):
             raise VerificationError("The amendment has the wrong election or number.", check="ACT-7")
         return before.after(act, self.seal, self.manifest)
 
     def course(self) -> Iterator[EffectiveTerms]:
-        """Yield the terms in force after each amendment, in order, up to the first invalid one.
+        """Verify the election's amendments in order, yielding the terms in force after each; raise at an invalid one.
 
         Raises:
             VerificationError: An amendment has the wrong election or number (ACT-7), conflicts with the terms before
@@ -114,7 +114,7 @@ class PublicElection:
             yield state
 
     def verify_proposed(self, act: Amendment) -> EffectiveTerms:
-        """Check a proposed amendment, except for its signatures, and return the terms it would put in force.
+        """Check a proposed amendment, except for its signatures, and return the election terms it would put in force.
 
         Raises:
             VerificationError: As in `course`.
@@ -125,7 +125,7 @@ class PublicElection:
 
     @property
     def sealed(self) -> EffectiveTerms:
-        """The amendable terms as they were sealed.
+        """The election's amendable terms (times, keys and software) as they were sealed, before any amendment.
 
         Raises:
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
@@ -134,7 +134,7 @@ class PublicElection:
 
     @cached_property
     def in_force(self) -> EffectiveTerms:
-        """The amendable terms currently in force.
+        """The election's amendable terms (times, keys, software and suspensions) after all amendments so far.
 
         Raises:
             VerificationError: An amendment is invalid (as in `course`).
@@ -146,53 +146,74 @@ class PublicElection:
 
     @property
     def reference_keys(self) -> tuple[ReferenceKey, ...]:
-        """The keys of ballot references, the one in use last; raises as `in_force`."""
+        """The public keys that verify voters' ballot references: withdrawn ones first, the current one last.
+
+        An invalid amendment raises an error, as in `in_force`.
+        """
         return self.in_force.reference_keys
 
     @property
     def timetable(self) -> Timetable:
-        """The timetable in force; raises as `in_force`."""
+        """The election's opening and closing times, after all amendments so far.
+
+        An invalid amendment raises an error, as in `in_force`.
+        """
         return self.in_force.timetable
 
     @property
     def publication_times(self) -> tuple[int, ...]:
-        """The publication times, of which the last is the current end of grace; raises as `in_force`."""
+        """The times at which ballots are published in the log; the last is the current end of the grace period.
+
+        An invalid amendment raises an error, as in `in_force`.
+        """
         return self.in_force.publication_times
 
     @property
     def software(self) -> Software:
-        """The software that the service must run; raises as `in_force`."""
+        """The software release that the voting service must run, after all amendments so far.
+
+        An invalid amendment raises an error, as in `in_force`.
+        """
         return self.in_force.software
 
     def is_suspended(self, contest: str) -> bool:
-        """Tell whether voting in a contest is suspended; raises as `in_force` and `Election.contest`."""
+        """Tell whether voting in a contest is currently suspended by an amendment.
+
+        An unknown contest raises `ParameterError`, and an invalid amendment raises an error as in `in_force`.
+        """
         return self.manifest.contest(contest).id in self.in_force.suspended
 
     @cached_property
     def _plans(self) -> dict[str, BallotPlan]:
-        """The cache of `plan`, by contest id."""
+        """The cache of the ballot layouts that `plan` has derived, by contest id."""
         return {}
 
     def plan(self, contest: str) -> BallotPlan:
-        """Return what the ballots of a contest prove, and which sums are opened; raises as `Election.contest`."""
+        """Return a contest's ballot layout: what each ballot proves, and which encrypted sums are decrypted.
+
+        Raises `ParameterError` for an unknown contest.
+        """
         if contest not in self._plans:
             self._plans[contest] = self.manifest.ballot_plan(contest)
         return self._plans[contest]
 
     @cached_property
     def sum_names(self) -> tuple[str, ...]:
-        """The names of all sums that can be opened, whichever units are merged (SUM-1)."""
+        """The names of all encrypted sums that might be decrypted, whichever counting units are merged (SUM-1)."""
         units = self.manifest.counting.units
         return tuple(name for unit in units for name in self.plan(unit.contest).sums_of(unit.id))
 
     @cached_property
     def _weights(self) -> dict[tuple[str, str], Container[int]]:
-        """The vote weights that the sealed roll allows, by (contest, unit)."""
+        """The vote weights that the sealed voter roll allows, by (contest, counting unit)."""
         weights = {commitment.unit: commitment.possible_weights for commitment in self.manifest.roll}
         return {(unit.contest, unit.id): weights.get(unit.id, ()) for unit in self.manifest.counting.units}
 
     def _plan_for_slot(self, contest: str, unit: str, weight: int) -> BallotPlan:
-        """Return a contest's ballot plan; raise `VerificationError` if the roll has no such unit or weight (BAL-3)."""
+        """Return a contest's ballot layout, after checking a ballot's counting unit and weight against the roll.
+
+        Raises `VerificationError` if the roll has no such unit or weight (BAL-3).
+        """
         if weight not in self._weights.get((contest, unit), ()):
             raise VerificationError(
                 "The ballot names a contest, unit or weight that the election does not have.", check="BAL-3"
@@ -202,7 +223,7 @@ class PublicElection:
     def statement(
         self, contest: str, unit: str, weight: int, ciphertext: mpz, *further: mpz
     ) -> SelectionStatement:
-        """Return the statement that a ballot's proof must prove.
+        """Return the public inputs of a ballot's validity proof, for its contest, counting unit and weight.
 
         Raises:
             VerificationError: A contest, unit or weight that the election does not have (BAL-3).
@@ -216,7 +237,7 @@ class PublicElection:
         return SelectionStatement(self.key, self.id, contest, unit, weight, plan.clauses, ciphertexts)
 
     def selection_item(self, ballot: Ballot) -> SelectionItem:
-        """Return the statement and proof to verify for a ballot.
+        """Return a ballot's validity proof together with the statement against which it must be verified.
 
         Raises:
             VerificationError: Another election (BAL-2), or a contest, unit or weight that it does not

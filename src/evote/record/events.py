@@ -41,7 +41,9 @@ Operation = Literal[
 
 
 class Event(Document):
-    """`events/<n>.json`: who did what, in which minute and why. It is published and reveals nothing about voters.
+    """`events/<n>.json`: an entry in the election's log of operations, saying who did what, in which minute and why.
+
+    It is published and reveals nothing about voters.
 
     Spec: EVT-1, EVT-2
     """
@@ -60,7 +62,9 @@ class Event(Document):
 
 
 def withdrawal(name: str, act: SignedAct) -> str:
-    """Return the event detail that records the withdrawal of a proposed act, such as `amend-2`.
+    """Return the text for the log of operations that identifies a withdrawn proposal of a signed act.
+
+    `name` is the act's name, such as `amend-2`.
 
     Spec: ACT-11
     """
@@ -69,14 +73,19 @@ def withdrawal(name: str, act: SignedAct) -> str:
 
 @dataclass(frozen=True, slots=True)
 class ChainHead:
-    """The number, SHA-256 and time of a chain's last event; the default is the empty chain."""
+    """The number, SHA-256 and time of the last event in the hash-chained log of operations.
+
+    The default stands for a log without events.
+    """
 
     number: int = 0
     digest: bytes = bytes(32)
     time: int = 0
 
     def after(self, event: Event) -> ChainHead:
-        """Extend the chain by one event; raise VerificationError if it is out of sequence.
+        """Return the head of the hash-chained log of operations after one more event.
+
+        Raises VerificationError if the event is out of sequence.
 
         Spec: EVT-1
         """
@@ -102,7 +111,7 @@ def _ballots(number: str) -> Phrase:
 
 
 def _format_time(text: str, hour: TimeFormat) -> object:
-    """Reformat an ISO 8601 time from an event's detail for display."""
+    """Reformat an ISO 8601 time, taken from a logged operation's description, for display."""
     return hour(int(datetime.fromisoformat(text).timestamp()))
 
 
@@ -163,7 +172,7 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
 
 
 def translate_event_detail(detail: str, hour: TimeFormat) -> Phrase | str:
-    """Return an operation's detail as a translatable text, or unchanged if the software did not write it."""
+    """Return a logged operation's description as translatable text; unchanged if the software did not write it."""
     for pattern, translate in _TRANSLATIONS.items():
         if found := re.fullmatch(pattern, detail):
             with suppress(ValueError):  # a date that does not exist

@@ -23,7 +23,7 @@ from evote.record.election import PublicElection
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """A re-sealing or an amendment of the election, as reported in the minutes.
+    """A change to an election after it was first sealed, as the minutes report it: a re-sealing or an amendment.
 
     Attributes:
         what: "resealed", or what an amendment changed.
@@ -52,7 +52,7 @@ class Incident:
 
 @dataclass(frozen=True, slots=True)
 class Suspension:
-    """A period during which a contest was suspended; `reason` is untrusted.
+    """A period during which voting in a contest was suspended; `reason` is untrusted text.
 
     Times are the POSIX seconds of the acts; `until` is -1 if the contest was never resumed.
     """
@@ -64,7 +64,7 @@ class Suspension:
 
 
 def incidents(election: PublicElection) -> tuple[Incident, ...]:
-    """List the incidents in order: any re-sealing, then the amendments.
+    """List the changes made to an election after it was first sealed: any re-sealing, then the amendments in order.
 
     Raises:
         VerificationError: An amendment is invalid (ACT-7, AMD-1 to AMD-3).
@@ -98,7 +98,9 @@ def incidents(election: PublicElection) -> tuple[Incident, ...]:
 
 
 def incidents_of(election: PublicElection, contest: str) -> tuple[Incident, ...]:
-    """List the re-sealing and amendments that concern one contest; raises as `incidents`.
+    """List the election's re-sealing, if any, and the amendments that concern one contest.
+
+    Raises `VerificationError` if an amendment is invalid.
 
     Spec: AMD-5
     """
@@ -106,7 +108,9 @@ def incidents_of(election: PublicElection, contest: str) -> tuple[Incident, ...]
 
 
 def suspensions(election: PublicElection, contest: str = "") -> tuple[Suspension, ...]:
-    """List the suspensions of one contest or of all, in starting order; raises as `incidents`.
+    """List the periods during which voting was suspended, in one contest or in all, in the order they began.
+
+    Raises `VerificationError` if an amendment is invalid.
 
     Spec: AMD-5
     """

@@ -45,7 +45,10 @@ class KeyShare:
 
     @classmethod
     def of(cls, keys: KeyRecord, trustee_id: str, secret: KeyShareSecret) -> Self:
-        """Decode a trustee's secret without checking it against the commitments; raises `EncodingError` (PAR-3)."""
+        """Decode a trustee's key share from its file's decrypted contents, without checking it against commitments.
+
+        Raises `EncodingError` if it is malformed (PAR-3).
+        """
         value = decode_number(secret.key_share, (keys.share_bits + 7) // 8)
         return cls(*keys.trustee(trustee_id), value, SigningKey.from_seed(secret.signing_seed), keys.digest())
 
@@ -70,7 +73,7 @@ def prove_share(
 
 
 def verify_own_share(keys: KeyRecord, share: KeyShare) -> None:
-    """Raise StateError unless the share belongs to this key (KEY-8)."""
+    """Raise StateError unless a trustee's key share belongs to this election key (KEY-8)."""
     # Anybody can copy a trustee's entry into another key record. A power of the share modulo a number of their
     # choice, or a proof with a mask of the length of their choice, would reveal the share.
     if share.trustee not in keys.trustees or share.key_digest not in (None, keys.digest()):
@@ -91,7 +94,7 @@ class SealedSecret(Part):
 
     @classmethod
     def of(cls, box: PasswordBox) -> SealedSecret:
-        """Convert the output of `password_encryption.encrypt_with_password` to its stored form."""
+        """Convert a password-encrypted secret, as `encrypt_with_password` returns it, to its stored JSON form."""
         return cls.make(**asdict(box))
 
     @property
@@ -101,7 +104,7 @@ class SealedSecret(Part):
 
 
 class KeyShareHeader(Part):
-    """The public part of a share file; authenticated with the secret."""
+    """The public header of a trustee's key share file, which is authenticated together with the encrypted share."""
 
     keys: Digest
     trustee: Identifier
@@ -123,7 +126,7 @@ class KeyShareFile(Document):
 
 
 class KeyShareSecret(Document):
-    """The secret contents of a share file."""
+    """The secret contents of a trustee's key share file: the key share and the seed of their signing key."""
 
     type: Literal["evote/key-share-secret"] = "evote/key-share-secret"
     version: Literal[1] = 1
@@ -132,7 +135,10 @@ class KeyShareSecret(Document):
 
 
 class ShareStatement(Document):
-    """A trustee's statement about their key share, signed with the key in the share file."""
+    """Base class of a trustee's signed statements that their key share was checked or destroyed.
+
+    They are signed with the signing key in the share file.
+    """
 
     version: Literal[1] = 1
     election: Digest
@@ -141,18 +147,18 @@ class ShareStatement(Document):
     signature: Annotated[Bytes, Field(max_length=64)]
 
     def signed_bytes(self) -> bytes:
-        """Return the message that the trustee signs: a digest of this statement without its signature."""
+        """Return the message that a trustee signs: a digest of this statement on their key share, unsigned."""
         return framed_digest("evote/v1/share-statement", (self.replace(signature=b"").to_bytes(),))
 
 
 class ShareCheck(ShareStatement):
-    """`checked.json`: the share was opened at this time and matched its commitment."""
+    """`checked.json`: a trustee's statement that their key share decrypted and matched its commitment at this time."""
 
     type: Literal["evote/share-check"] = "evote/share-check"
 
 
 class ShareDestruction(ShareStatement):
-    """`destroyed.json`: the share file is destroyed, and its trustee knows of no other copy.
+    """`destroyed.json`: a trustee's statement that their key share file is destroyed, and no other copy is known.
 
     `method`: `overwritten` by the software, or the medium destroyed `by-hand`.
     """
@@ -165,7 +171,7 @@ Statement = TypeVar("Statement", bound=ShareStatement)
 
 
 def sign_statement(bare: Statement, key: SigningKey) -> Statement:
-    """Sign an unsigned statement with the trustee's secret key.
+    """Sign a trustee's statement that their key share was checked or destroyed, with their secret signing key.
 
     Spec: KEY-10, KEY-12
     """
@@ -173,7 +179,9 @@ def sign_statement(bare: Statement, key: SigningKey) -> Statement:
 
 
 def verify_statement(keys: KeyRecord, election: bytes, statement: ShareStatement, *, check: str) -> None:
-    """Check that an untrusted statement is for this election and signed by a trustee; errors cite `check`.
+    """Check that an untrusted statement about a key share is for this election and signed by a trustee.
+
+    Errors cite the specification's rule `check`.
 
     Spec: KEY-10, KEY-12
     """

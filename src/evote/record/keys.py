@@ -39,7 +39,7 @@ Index = Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
 
 
 class TrusteeRecord(Part):
-    """A trustee's public entry in `keys.json`, with the Ed25519 key that signs their acts."""
+    """A trustee's public entry in `keys.json`, with the Ed25519 key that verifies their signatures."""
 
     index: Index
     id: Identifier
@@ -59,7 +59,7 @@ class KeyGroup(Part):
 
 
 class CertificateRecord(Part):
-    """The proof that the key's modulus is well formed, as bytes."""
+    """The proof that the election key's Paillier modulus is well formed, encoded as bytes for `keys.json`."""
 
     roots: Annotated[tuple[Bytes, ...], Field(max_length=2 * MOD_ROOTS)]
     square_roots: Annotated[tuple[Bytes, ...], Field(max_length=2 * MOD_SQUARES)]
@@ -80,7 +80,7 @@ class KeyRecord(Document):
 
     @cached_property
     def public_key(self) -> PublicKey:
-        """The public key; not trusted before its certificate was verified.
+        """The election's Paillier public key; not to be trusted until its modulus certificate has been verified.
 
         Raises:
             EncodingError: Wrong width (PAR-3).
@@ -94,12 +94,12 @@ class KeyRecord(Document):
 
     @cached_property
     def clearing(self) -> int:
-        """Delta, the factorial of the largest group size, which makes Lagrange coefficients integers."""
+        """Delta, the factorial of the largest trustee group's size, which makes Lagrange coefficients integers."""
         return delta(max(group.size for group in self.groups))
 
     @cached_property
     def modulus_certificate(self) -> ModulusCertificate:
-        """The modulus certificate as numbers."""
+        """The proof that the election key's modulus is well formed, decoded from bytes to numbers."""
         key = self.public_key
         return ModulusCertificate(
             tuple(key.read_number(root) for root in self.certificate.roots),
@@ -112,12 +112,15 @@ class KeyRecord(Document):
         return self.ceremony == "distributed"
 
     def commitments(self, group: int) -> tuple[mpz, ...]:
-        """Return a group's commitments as numbers; `group` from 1."""
+        """Return the commitments to a trustee group's secret sharing polynomial as numbers; `group` counts from 1."""
         return tuple(self.public_key.read_number(data) for data in self.groups[group - 1].commitments)
 
     @cached_property
     def positions(self) -> dict[tuple[int, int], Position]:
-        """All positions (group, member) with their verification keys v_gi, the product of A_gk^(i^k)."""
+        """Every key share's (group, member) position, with the public verification key of that share.
+
+        The verification key of member i in group g is the product of A_gk^(i^k) over the group's commitments A_gk.
+        """
         n = self.public_key.n
         found = {}
         for g, group in enumerate(self.groups, 1):
@@ -130,7 +133,7 @@ class KeyRecord(Document):
         return found
 
     def trustee(self, trustee_id: str) -> tuple[Position, TrusteeRecord]:
-        """Return a trustee and their position.
+        """Look up a trustee by id, and return their key share's position (group and member) and their public entry.
 
         Raises:
             ParameterError: Nobody has this id (KEY-8).
@@ -143,11 +146,11 @@ class KeyRecord(Document):
 
     @property
     def trustees(self) -> tuple[TrusteeRecord, ...]:
-        """All trustees, in order."""
+        """The public entries of all trustees who hold a share of the election key, in order."""
         return tuple(trustee for group in self.groups for trustee in group.trustees)
 
     def still_needed(self, trustee_ids: Iterable[str]) -> dict[str, int]:
-        """Return how many more trustees each group needs: group id -> number; empty for a lawful quorum.
+        """Return how many more trustees each group needs for a quorum, by group id; empty once there is a quorum.
 
         A delegate and their substitute hold one share and count once.
 
@@ -185,7 +188,10 @@ class Absence(Part):
 
     @staticmethod
     def statement(trustee: str) -> bytes:
-        """Return the message that an absent trustee signs; no participant signs it, so none can pass as absent."""
+        """Return the message that a trustee signs to declare their absence from distributed key generation.
+
+        No participant signs it, so none can pass as absent.
+        """
         return framed_digest("evote/v1/circle-absent", [trustee.encode()])
 
 
@@ -205,7 +211,9 @@ class CircleRecord(Document):
     absent: Annotated[tuple[Absence, ...], Field(max_length=600)]
 
     def statement(self) -> bytes:
-        """Return the digest of the attempt, key and participants, which every participant signs.
+        """Return the digest that every participant signs to attest distributed key generation.
+
+        It covers the attempt, the resulting key and the participants.
 
         Spec: DKG-P11
         """
@@ -216,7 +224,7 @@ class CircleRecord(Document):
 
 
 class ProvenShare(Part):
-    """A decryption share X_gi with its proof (t1, t2, z)."""
+    """A trustee's decryption share with its proof of correctness (commitments t1 and t2, response z), as bytes."""
 
     share: Bytes
     value_commitment: Bytes
@@ -224,7 +232,7 @@ class ProvenShare(Part):
     response: Bytes
 
     def numbers(self, keys: KeyRecord) -> tuple[mpz, DecryptionProof]:
-        """Return share and proof as numbers.
+        """Decode the decryption share and its proof from bytes to numbers.
 
         Raises:
             EncodingError: A number has the wrong width (PAR-3).
@@ -239,7 +247,10 @@ class ProvenShare(Part):
         return key.read_number(self.share), proof
 
     def item(self, keys: KeyRecord, position: Position, context: DecryptionContext) -> DecryptionItem:
-        """Return the statement and proof to verify; raises as `numbers`."""
+        """Return this decryption share's proof together with the statement against which it must be verified.
+
+        Raises `EncodingError` if a number has the wrong width.
+        """
         share, proof = self.numbers(keys)
         statement = DecryptionStatement(
             keys.public_key, keys.clearing, keys.share_bits, position, context, share
@@ -284,7 +295,7 @@ class DrillShares(Document):
 
 
 class Drill(Document):
-    """`drill.json`: the transcript that shows that the key opens with every required quorum."""
+    """`drill.json`: the transcript of the test decryption, which shows that every required quorum can decrypt."""
 
     max_bytes: ClassVar[int] = 64 << 20
 

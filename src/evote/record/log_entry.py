@@ -34,7 +34,7 @@ class Kind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One line of the log: a kind and the SHA-256 of a ballot or of a file of the record.
+    """One line of the election's public log: the entry's kind, and the SHA-256 of a ballot or of a published file.
 
     Spec: BRD-8
     """
@@ -48,21 +48,21 @@ class Entry:
 
     @classmethod
     def of(cls, kind: Kind, data: bytes) -> Self:
-        """Make the entry that commits to the bytes of a ballot or file."""
+        """Make the log entry that commits to the bytes of a ballot or of a published file."""
         return cls(kind, hashlib.sha256(data).digest())
 
     @property
     def ballot_digest(self) -> bytes:
-        """The digest of the ballot; b"" where the entry is not a ballot."""
+        """The SHA-256 of the ballot that this log entry records; b"" if the entry is not a ballot."""
         return self.digest if self.kind == Kind.BALLOT else b""
 
     def to_bytes(self) -> bytes:
-        """Serialize the entry as the log's line, ending in LF."""
+        """Serialize the log entry as one line of text, ending in a line feed."""
         return f"evote/{self.kind}/v1 {encode_base64url(self.digest)}\n".encode()
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Parse an untrusted line of the log.
+        """Parse a log entry from one untrusted line of the election's public log.
 
         Raises:
             EncodingError: Not the canonical line of a known kind (BRD-8).
@@ -84,7 +84,7 @@ _REST_BYTES: Final = 1 + 43 + 1  # space, digest, LF
 
 
 class LogPhase(StrEnum):
-    """The phase that a log has reached.
+    """The stage of the election that its public log has reached, which determines the entries that may follow.
 
     Spec: BRD-9
     """
@@ -114,7 +114,7 @@ _STEPS: Final = _ADVANCES | {
 
 
 def phase_after(phase: LogPhase, kind: Kind, *, failure: type[EvoteError]) -> LogPhase:
-    """Return the phase after an entry, or raise `failure` if the entry is out of order.
+    """Return the election log's phase after one more entry, or raise `failure` if the entry is out of order.
 
     That is the caller's mistake when writing, but an inconsistency when reading.
 

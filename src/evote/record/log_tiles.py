@@ -31,7 +31,7 @@ _PATH: Final = re.compile(
 
 
 def _numbered_path(folder: str, number: int, width: int) -> str:
-    """Return `folder/x001/x234/067` or, for a partial tile, `folder/x001/x234/067.p/<width>`."""
+    """Return the path of a numbered log file: `folder/x001/x234/067`, plus `.p/<width>` for a partial tile."""
     groups = [f"{number % 1000:03}"]
     while number := number // 1000:
         groups.insert(0, f"x{number % 1000:03}")
@@ -40,7 +40,7 @@ def _numbered_path(folder: str, number: int, width: int) -> str:
 
 
 def tile_path(level: int, number: int, width: int = TILE_WIDTH) -> str:
-    """Return the path of a hash tile.
+    """Return the path of a hash tile, a file that holds up to 256 hashes of the log's Merkle tree.
 
     Spec: BRD-10
     """
@@ -48,7 +48,7 @@ def tile_path(level: int, number: int, width: int = TILE_WIDTH) -> str:
 
 
 def entries_path(number: int, width: int = TILE_WIDTH) -> str:
-    """Return the path of an entry bundle.
+    """Return the path of an entry bundle, a file that holds up to 256 consecutive entries of the public log.
 
     Spec: BRD-11
     """
@@ -56,7 +56,7 @@ def entries_path(number: int, width: int = TILE_WIDTH) -> str:
 
 
 def ballots_path(number: int, width: int = TILE_WIDTH) -> str:
-    """Return the path of a ballot bundle.
+    """Return the path of a ballot bundle, the file that holds the ballots of up to 256 consecutive log entries.
 
     Spec: BRD-12
     """
@@ -64,7 +64,9 @@ def ballots_path(number: int, width: int = TILE_WIDTH) -> str:
 
 
 def tile_widths(count: int, start: int = 0) -> Iterator[tuple[int, int]]:
-    """Yield (number, width), from number `start` on, of the tiles that hold `count` hashes.
+    """Yield (number, width) of the log tiles, files of up to 256 hashes, that hold `count` hashes.
+
+    Tiles before number `start` are skipped.
 
     Only the last one may be partial.
     """
@@ -75,7 +77,7 @@ def tile_widths(count: int, start: int = 0) -> Iterator[tuple[int, int]]:
 
 
 def width_at(level: int, number: int, size: int) -> int:
-    """Return how many hashes a tile holds in a log of `size` entries, at most 256."""
+    """Return how many hashes, at most 256, a given tile (file of Merkle hashes) holds in a log of `size` entries."""
     return min(TILE_WIDTH, (size >> _TILE_HEIGHT * level) - number * TILE_WIDTH)
 
 
@@ -89,7 +91,7 @@ def log_paths(size: int) -> Iterator[str]:
 
 
 def partial_paths(size: int) -> Iterator[str]:
-    """Yield the path of every partial tile and bundle of a log of `size` entries.
+    """Yield the paths of the files (tiles and bundles) that are not yet full in a log of `size` entries.
 
     Spec: BRD-14
     """
@@ -97,7 +99,7 @@ def partial_paths(size: int) -> Iterator[str]:
 
 
 def _tile_paths(size: int, *, partial_only: bool) -> Iterator[str]:
-    """Yield the paths of a log's entry and ballot bundles, then of its hash tiles from the leaves upwards."""
+    """Yield the paths of a log's files: its bundles of entries and ballots, then its hash tiles from the leaves up."""
     for number, width in tile_widths(size, size // TILE_WIDTH if partial_only else 0):
         yield entries_path(number, width)
         yield ballots_path(number, width)
@@ -109,12 +111,15 @@ def _tile_paths(size: int, *, partial_only: bool) -> Iterator[str]:
 
 
 def is_tile_path(path: str) -> bool:
-    """Tell whether a path names a tile or bundle in a log of any size."""
+    """Tell whether a path names a log file (a hash tile, or a bundle of entries or ballots), for any log size."""
     return _PATH.fullmatch(path) is not None
 
 
 def parse_tile_path(path: str) -> tuple[int, int, int]:
-    """Return the level, number and width at the end of a tile or bundle path, or raise ParameterError (BRD-14)."""
+    """Parse the path of a log's tile or bundle file into tree level, number and width.
+
+    Raises ParameterError if the path does not end in them (BRD-14).
+    """
     match = re.search(rf"(?:^|/){_PATH.pattern}\Z", path, re.ASCII)
     if not match:
         raise ParameterError("{path} is not the path of a tile or bundle.", path=path, check="BRD-14")
@@ -123,7 +128,7 @@ def parse_tile_path(path: str) -> tuple[int, int, int]:
 
 
 def is_log_path(path: str, size: int) -> bool:
-    """Tell whether a path under `LOG_FOLDERS` belongs to a log of `size` entries.
+    """Tell whether a path in the log's folders (`LOG_FOLDERS`) names a file of a log of `size` entries.
 
     Spec: BRD-14
     """
@@ -137,7 +142,7 @@ def is_log_path(path: str, size: int) -> bool:
 
 
 def count_paths(size: int) -> int:
-    """Return how many paths under `LOG_FOLDERS` a log of `size` entries has."""
+    """Return how many tile and bundle files, those under `LOG_FOLDERS`, a log of `size` entries has."""
     count = 2 * -(-size // TILE_WIDTH)
     while size:
         count, size = count - -size // TILE_WIDTH, size >> _TILE_HEIGHT
@@ -146,7 +151,7 @@ def count_paths(size: int) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Tile:
-    """A hash tile: its level in the tree, its number in that level, and its hashes of 32 bytes each."""
+    """A hash tile, one file of the log's Merkle tree: its level, its number in that level, and its 32-byte hashes."""
 
     level: int
     number: int
@@ -154,17 +159,17 @@ class Tile:
 
     @property
     def path(self) -> str:
-        """The tile's path in the record."""
+        """The path of this file of Merkle hashes within the election's public record."""
         return tile_path(self.level, self.number, len(self.data) // HASH_BYTES)
 
 
 def split_hashes(data: bytes) -> list[bytes]:
-    """Split a tile's bytes into its 32-byte hashes."""
+    """Split the bytes of a Merkle tree tile into its 32-byte hashes."""
     return [data[i : i + HASH_BYTES] for i in range(0, len(data), HASH_BYTES)]
 
 
 def _read_hashes(read: Callable[[str], bytes], level: int, number: int, size: int) -> list[bytes]:
-    """Return the hashes of one tile in a log of `size` entries."""
+    """Read the hashes of one tile (file of Merkle hashes) of a log of `size` entries."""
     width = width_at(level, number, size)
     path = tile_path(level, number, width)
     data = read(path)
@@ -175,7 +180,7 @@ def _read_hashes(read: Callable[[str], bytes], level: int, number: int, size: in
 
 @dataclass(slots=True)
 class TileEdge:
-    """The hashes at the right edge of a growing log: less than one tile for each level.
+    """The right edge of a growing log's Merkle tree: at each level, the hashes that do not yet fill a tile of 256.
 
     Reader and writer share it: the writer writes the tiles that it yields, the reader compares them.
 
@@ -187,7 +192,9 @@ class TileEdge:
 
     @classmethod
     def load(cls, size: int, read: Callable[[str], bytes], within: int = 0) -> Self:
-        """Read the edge of a log of `size` entries; if the log has grown, the caller must check the edge's root.
+        """Read the right edge of the Merkle tree of a log of `size` entries from its tile files.
+
+        If the log has grown since, the caller must check the edge's root.
 
         Args:
             size: From a state that is trusted, or from a checkpoint.
@@ -204,11 +211,14 @@ class TileEdge:
         return edge
 
     def fork(self) -> TileEdge:
-        """Return an independent copy of these right-edge hashes."""
+        """Return an independent copy of these hashes at the right edge of the log's Merkle tree."""
         return TileEdge(self.size, [list(hashes) for hashes in self.levels])
 
     def add(self, leaf: bytes) -> Iterator[Tile]:
-        """Append a leaf hash and yield the tiles that it completes; must be exhausted."""
+        """Append a leaf hash to the log's Merkle tree, and yield the tiles (files of 256 hashes) that it fills.
+
+        The iterator must be exhausted.
+        """
         self.size += 1
         carried, count = leaf, self.size
         for level in range(len(self.levels) + 1):
@@ -223,13 +233,13 @@ class TileEdge:
             hashes.clear()
 
     def partial_tiles(self) -> Iterator[Tile]:
-        """Yield the partial tiles of the log as it is now."""
+        """Yield the log's tiles of Merkle hashes that are not yet full."""
         for level, hashes in enumerate(self.levels):
             if hashes:
                 yield Tile(level, self.size >> _TILE_HEIGHT * (level + 1), b"".join(hashes))
 
     def root(self) -> bytes:
-        """Return the root of the log as it is now.
+        """Return the current root hash of the log's Merkle tree.
 
         Spec: BRD-1
         """
@@ -245,7 +255,10 @@ class TileEdge:
 
 
 def tile_nodes(size: int, read: Callable[[str], bytes]) -> NodeSource:
-    """Return a node source over the tiles of a log of `size` entries; it refuses wrongly sized tiles (BRD-10)."""
+    """Return a function that looks up Merkle tree nodes in the tile files of a log of `size` entries.
+
+    The function refuses tiles of the wrong size (BRD-10).
+    """
 
     def node(height: int, index: int) -> bytes:
         level, rise = divmod(height, _TILE_HEIGHT)
@@ -256,7 +269,7 @@ def tile_nodes(size: int, read: Callable[[str], bytes]) -> NodeSource:
 
 
 def pack_entries(lines: Sequence[bytes]) -> bytes:
-    """Return an entry bundle: each entry after its length as 2 big-endian bytes.
+    """Encode log entries as one file (an entry bundle): each entry preceded by its length as 2 big-endian bytes.
 
     Spec: BRD-11
     """
@@ -264,7 +277,7 @@ def pack_entries(lines: Sequence[bytes]) -> bytes:
 
 
 def unpack_entries(data: bytes, width: int) -> list[bytes]:
-    """Parse an untrusted entry bundle; raise EncodingError unless it holds exactly `width` entries.
+    """Split an untrusted file of log entries (a bundle); raise EncodingError unless it has exactly `width` entries.
 
     Spec: BRD-11
     """
@@ -282,7 +295,9 @@ def unpack_entries(data: bytes, width: int) -> list[bytes]:
 
 
 def pack_ballot(ballot: bytes) -> bytes:
-    """Return a ballot after its length as 4 big-endian bytes; empty for an entry that is not a ballot.
+    """Encode a ballot for the log's ballot files: its length as 4 big-endian bytes, then the ballot.
+
+    The ballot is empty for a log entry of another kind.
 
     Spec: BRD-12
     """
@@ -290,7 +305,9 @@ def pack_ballot(ballot: bytes) -> bytes:
 
 
 def widen_path(path: str, size: int) -> str:
-    """Return the path that a partial tile or entry bundle has grown into at `size`; other paths are unchanged.
+    """Return the path of the file that replaces a partial tile or entry bundle once the log has `size` entries.
+
+    Other paths are returned unchanged.
 
     Spec: BRD-14
     """
@@ -304,7 +321,7 @@ def widen_path(path: str, size: int) -> str:
 
 
 def narrow_tile(data: bytes, wide: str, path: str) -> bytes:
-    """Extract the partial tile or entry bundle `path` from the bytes of a wider one."""
+    """Recover the log's earlier partial tile or entry bundle `path` from the bytes of its later, longer version."""
     width = parse_tile_path(path)[2]
     if path.startswith("tile/entries/"):
         return pack_entries(unpack_entries(data, parse_tile_path(wide)[2])[:width])

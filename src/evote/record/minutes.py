@@ -26,7 +26,7 @@ class Ratio(Part):
 
 
 class ListShare(Part):
-    """A list's share of the valid votes."""
+    """A candidate list's share of the valid votes, as the minutes report it."""
 
     list: Identifier
     name: Text
@@ -43,7 +43,9 @@ class KeyHolder(Part):
 
 
 class IncidentEntry(Part):
-    """An incident before the closing; `number` and `time` are 0 for a re-sealing.
+    """An amendment or re-sealing of the election before voting closed, as listed in the minutes.
+
+    `number` and `time` are 0 for a re-sealing.
 
     The details are in `amendments/<number>.json` or the seal.
     """
@@ -55,7 +57,7 @@ class IncidentEntry(Part):
 
 
 class _Minutes(Document):
-    """The fields that the minutes of all kinds of contest have in common."""
+    """The fields common to the official minutes (report of results) of list contests and question contests."""
 
     max_bytes: ClassVar[int] = 32 << 20
 
@@ -84,7 +86,10 @@ class _Minutes(Document):
 
 
 class Minutes(_Minutes):
-    """`minutes/<contest>.json`: derived from the record, with the whole of `seats/<contest>.json` as `outcome`."""
+    """`minutes/<contest>.json`: the official report of a list contest's results, derived from the public record.
+
+    `outcome` is the whole of `seats/<contest>.json`.
+    """
 
     version: Literal[1] = 1
     quotient: Ratio
@@ -93,7 +98,7 @@ class Minutes(_Minutes):
 
 
 class QuestionMinutes(_Minutes):
-    """`minutes/<contest>.json` for a contest of questions."""
+    """`minutes/<contest>.json`: the official report of the results of a contest that asks questions."""
 
     version: Literal[2] = 2
     outcome: QuestionsRecord
@@ -104,5 +109,5 @@ AnyMinutes = Minutes | QuestionMinutes
 
 
 def minutes_kind(contest: AnyContest) -> type[AnyMinutes]:
-    """Return the type of a contest's `minutes/<contest>.json`."""
+    """Return the document class of a contest's official minutes, `minutes/<contest>.json`."""
     return Minutes if isinstance(contest, Contest) else QuestionMinutes

@@ -47,7 +47,7 @@ def sum_path(unit: str) -> str:
 
 
 def share_path(unit: str, trustee: str) -> str:
-    """Return the path of a decryption share."""
+    """Return the path, in the public record, of a trustee's decryption share of one encrypted sum."""
     return f"shares/{unit}/{trustee}.json"
 
 
@@ -62,32 +62,32 @@ def seats_path(contest: str) -> str:
 
 
 def lots_path(contest: str) -> str:
-    """Return the path of the drawing of lots that a tie needed."""
+    """Return the path, in the public record, of the drawing of lots that broke a tie."""
     return f"lots/{contest}.json"
 
 
 def minutes_path(contest: str) -> str:
-    """Return the path of a contest's minutes."""
+    """Return the path, in the public record, of a contest's official minutes."""
     return f"minutes/{contest}.json"
 
 
 def destruction_path(trustee: str) -> str:
-    """Return the path of a trustee's statement that their share is destroyed."""
+    """Return the path, in the public record, of a trustee's statement that their key share is destroyed."""
     return f"{DESTROYED}/{trustee}.json"
 
 
 def event_path(number: int) -> str:
-    """Return the path of an event."""
+    """Return the path, in the public record, of a numbered event in the election's log of operations."""
     return f"{EVENTS}/{number}.json"
 
 
 def amendment_path(number: int) -> str:
-    """Return the path of an amendment."""
+    """Return the path, in the public record, of a numbered amendment to the sealed election."""
     return f"{AMENDMENTS}/{number}.json"
 
 
 def is_numbered_path(name: str) -> bool:
-    """Tell whether this is the path of an event or of an amendment."""
+    """Tell whether a path in the public record names a numbered file: a logged operation or an amendment."""
     found = _NUMBERED.fullmatch(name)
     return found is not None and int(found[2]) <= _MAX_NUMBER.get(found[1], 0)
 

@@ -27,12 +27,12 @@ _GROUPS: Final = {
 
 
 def role_name(role: str) -> Phrase | str:
-    """Return a role's display name."""
+    """Return the display name of a trustee's role, such as president or delegate."""
     return _ROLES.get(role, role)
 
 
 def group_name(group: KeyGroup) -> Phrase | str:
-    """Return a group's display name based on its roles, or else its id."""
+    """Return a trustee group's display name, based on its members' roles; its id if no name fits them."""
     roles = frozenset(trustee.role for trustee in group.trustees if trustee.role != "substitute")
     return Phrase("the bureau") if roles > {"president", "secretary"} else _GROUPS.get(roles, group.id)
 
@@ -59,7 +59,10 @@ def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[st
 def _missing_trustees(
     group: KeyGroup, given: Collection[str], absent: Collection[str], first: int = 0
 ) -> Joined | None:
-    """Name the trustees of a group whose share is still missing, starting with those of index `first`."""
+    """Name the trustees of a group who have not yet given their share or signature; None if there are none.
+
+    Those with the index `first` come first, and those in `absent` are left out.
+    """
     names: list[Phrase | str] = []
     trustees = sorted(group.trustees, key=lambda trustee: trustee.role == "substitute")
     for index in sorted(range(1, group.size + 1), key=lambda index: index != first):
@@ -79,7 +82,7 @@ def _missing_trustees(
 def describe_replacements(
     keys: KeyRecord, trustee: str, given: Collection[str], absent: Collection[str] = ()
 ) -> Phrase:
-    """Describe who can replace a trustee whose share is missing or faulty; see `describe_need`."""
+    """Describe who can replace a trustee whose share is missing or faulty, so that a quorum is still reached."""
     position, _ = keys.trustee(trustee)
     group = keys.groups[position.group - 1]
     names = _missing_trustees(group, given, {trustee, *absent}, position.member)
@@ -89,7 +92,7 @@ def describe_replacements(
 
 
 def advances_quorum(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -> bool:
-    """Tell whether a trustee's share or signature would bring those in `given` closer to a quorum."""
+    """Tell whether a trustee's decryption share or signature would bring the trustees in `given` nearer a quorum."""
     return keys.still_needed(given) != keys.still_needed([*given, trustee.id])
 
 

@@ -46,7 +46,7 @@ class Roll:
 
     @classmethod
     def of(cls, election: Election, voters: Iterable[str] | Mapping[str, int]) -> Self:
-        """Register voter ids, or id -> weight, in the first section of every contest.
+        """Build a voter roll from voter ids, or id -> weight, registering each in the first section of every contest.
 
         Raises:
             ParameterError: An id is repeated or no text of 1 to 100 characters, or a weight is below 1 (BOX-1).
@@ -77,12 +77,12 @@ class Roll:
 
     @property
     def voters(self) -> int:
-        """Number of voters."""
+        """The number of voters on the electoral roll."""
         return len(self.entries)
 
     @property
     def entitlements(self) -> int:
-        """Number of ballots that may be cast."""
+        """The number of ballots that may be cast: one for each voter in each contest that they are registered for."""
         return sum(len(voter.slots) for voter in self.entries)
 
     def lines(
@@ -109,7 +109,7 @@ class Roll:
                 )
 
     def commitments(self, election: Election, salt: bytes) -> tuple[RollCommitment, ...]:
-        """Commit to the voters of each counting unit, in the plan's order.
+        """Return the Merkle commitment to each counting unit's registered voters, in the counting plan's order.
 
         Args:
             election: The draft or manifest that the roll was read for.

@@ -18,14 +18,16 @@ from evote.record.quorum_text import describe_need
 
 
 class TrusteeSignature(Part):
-    """A trustee's signature of an act."""
+    """A trustee's signature on an official election document (a signed act), such as the seal or an amendment."""
 
     trustee: Identifier
     signature: SignatureBytes
 
 
 class SignedAct(Document):
-    """A document that a quorum of trustees signs; only proposals and test acts may be unsigned.
+    """An official election document, such as the seal or an amendment, that a quorum of trustees signs.
+
+    Only proposals and the acts of test elections may be unsigned.
 
     Spec: ACT-8
     """
@@ -34,24 +36,24 @@ class SignedAct(Document):
 
     @property
     def signers(self) -> tuple[str, ...]:
-        """The ids of the trustees whose signatures the act carries, unverified."""
+        """The ids of the trustees whose signatures this official document carries; the signatures are not verified."""
         return tuple(signed.trustee for signed in self.signatures)
 
     def signed_bytes(self) -> bytes:
-        """Return the message that trustees sign: a 32-byte digest of this act without its signatures.
+        """Return the message that trustees sign: a 32-byte digest of this official document without its signatures.
 
         Spec: ACT-8
         """
         return framed_digest("evote/v1/act", (self.replace(signatures=()).to_bytes(),))
 
     def with_signatures(self, *signatures: TrusteeSignature) -> Self:
-        """Return this act with more signatures, one per trustee, sorted by id."""
+        """Return a copy of this official document with more trustees' signatures, one per trustee, sorted by id."""
         known = {signed.trustee: signed for signed in (*signatures, *self.signatures)}
         return self.replace(signatures=tuple(known[name] for name in sorted(known)))
 
 
 class ActSignature(Document):
-    """A trustee's signature of an act, as a separate file sent from the trustee's machine.
+    """A trustee's signature on an official election document, as a separate file sent from the trustee's machine.
 
     Spec: ACT-8
     """
@@ -63,7 +65,7 @@ class ActSignature(Document):
     signature: SignatureBytes
 
     def verify(self, keys: KeyRecord, act: SignedAct) -> TrusteeSignature:
-        """Check the signature and return it in the form used in the act.
+        """Verify a trustee's separately sent signature, and return it in the form that the signed document holds.
 
         Raises:
             VerificationError: Another act, or an unknown trustee (ACT-8).
@@ -83,7 +85,7 @@ class ActSignature(Document):
 
 
 def verify_trustee_signature(keys: KeyRecord, message: bytes, signed: TrusteeSignature) -> None:
-    """Check that an untrusted signature of an act's `signed_bytes` is valid and comes from a trustee.
+    """Check that an untrusted signature on an official document's `signed_bytes` is valid and from a trustee.
 
     Spec: ACT-8
     """
@@ -98,7 +100,9 @@ def verify_trustee_signature(keys: KeyRecord, message: bytes, signed: TrusteeSig
 
 
 def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
-    """Check all signatures of an untrusted act and require a lawful quorum; in mode TEST it may be unsigned.
+    """Check that a quorum of trustees validly signed an untrusted official document, such as the election's seal.
+
+    Every signature is checked. In mode TEST the document may be unsigned.
 
     Raises:
         VerificationError: Unknown, repeated or unsorted signers, or no lawful quorum (ACT-8).

@@ -42,14 +42,17 @@ class TurnoutCell(Part):
 
 
 class ContestTurnout(Part):
-    """A contest's turnout in consecutive periods; none is below the sealed minimum unless the total is."""
+    """A contest's turnout over time, in consecutive periods.
+
+    No period has fewer voters than the sealed minimum, unless the whole contest has.
+    """
 
     contest: Identifier
     cells: Annotated[tuple[TurnoutCell, ...], Field(min_length=1, max_length=MAX_CELLS)]
 
 
 def turnout_span(opened: int, closed: int, grace_ends: int) -> tuple[int, int]:
-    """Return the start and end, on the hour, of the period that turnout covers; requires `opened <= closed`.
+    """Return the start and end, rounded to hours, of the time that turnout figures cover; needs `opened <= closed`.
 
     Spec: ACT-9
     """
@@ -90,7 +93,9 @@ def merge_hours(marks: Mapping[int, int], span: tuple[int, int], minimum: int) -
 
 
 class Seal(SignedAct):
-    """`seal.json`: the election id is the SHA-256 of its bytes, including signatures.
+    """`seal.json`: the signed document that fixes an election's manifest and keys before voting opens.
+
+    The election id is the SHA-256 of its bytes, including signatures.
 
     Version 3 has `circle`, the digest of `circle.json`.
     """
@@ -110,12 +115,15 @@ class Seal(SignedAct):
     circle: Digest | None = None
 
     def fits_version(self) -> bool:
-        """Tell whether the seal has a `circle` digest if, and only if, its version is 3."""
+        """Tell whether the seal names `circle.json` if, and only if, its format version is 3.
+
+        That file is the attestation of distributed key generation; the seal names it by its digest.
+        """
         return (self.version == 3) == (self.circle is not None)
 
 
 class RegisterAct(SignedAct):
-    """An opening or closing act: signed first by the voter register's key, then by trustees."""
+    """A signed act that opens or closes the vote: signed first by the voter register's key, then by trustees."""
 
     election: Digest
     time: Time
@@ -123,13 +131,19 @@ class RegisterAct(SignedAct):
     register_signature: Annotated[Bytes, Field(max_length=64)]
 
     def register_bytes(self) -> bytes:
-        """Return the message that the register's key signs: a digest of this act without any signature."""
+        """Return the digest that the voter register's key signs to open or close the vote.
+
+        It covers this act without any signature.
+        """
         bare = self.replace(register_signature=b"", signatures=())
         return framed_digest("evote/v1/register-act", (bare.to_bytes(),))
 
 
 class Opening(RegisterAct):
-    """`open.json`: the signed statement that the box is empty. `early`: before the sealed time (mode TEST)."""
+    """`open.json`: the signed act that opens the vote, stating that the ballot box is empty.
+
+    `early` says that it opened before the sealed time (mode TEST).
+    """
 
     type: Literal["evote/open"] = "evote/open"
     version: Literal[1] = 1
@@ -142,14 +156,17 @@ class UnitMarks(UnitCommitment):
 
 
 class BallotsHead(Part):
-    """The size and root of the log up to and including its last ballot."""
+    """The size and Merkle root of the public log, up to and including its last ballot."""
 
     size: Count
     root: Digest
 
 
 class Closing(RegisterAct):
-    """`close.json`: which ballots were cast, attendance marks by unit, commitments to the attendance list, turnout."""
+    """`close.json`: the signed act that closes the vote, and fixes the ballots cast and who has voted.
+
+    It holds the log's state at the last ballot, each counting unit's attendance totals and commitment, and the turnout.
+    """
 
     max_bytes: ClassVar[int] = 32 << 20
     later: ClassVar[bool] = True
@@ -162,14 +179,14 @@ class Closing(RegisterAct):
 
 
 class ContestMinutes(Part):
-    """The minutes of one contest, by the SHA-256 of their file."""
+    """A reference to one contest's official minutes, by the SHA-256 of their file."""
 
     contest: Identifier
     digest: Digest
 
 
 class MinutesAct(SignedAct):
-    """`minutes.json`: the bureau's adoption of the minutes of all contests, with its remarks.
+    """`minutes.json`: the signed act by which the electoral board adopts all contests' minutes, with its remarks.
 
     Spec: MIN-2
     """
@@ -183,14 +200,17 @@ class MinutesAct(SignedAct):
 
 
 class FileDigest(Part):
-    """A file of the record and its SHA-256."""
+    """The path and SHA-256 of one file of the election's public record."""
 
     path: Annotated[str, Field(pattern=r"^[a-zA-Z0-9][a-zA-Z0-9._/-]{0,199}$")]
     digest: Digest
 
 
 class End(Document):
-    """`end.json`: the digest of every file of the finished record, except the log's own tiles and checkpoint."""
+    """`end.json`: the last document of an election's public record, with the digest of each of its files.
+
+    The log's own tiles and checkpoint are not listed.
+    """
 
     max_bytes: ClassVar[int] = 64 << 20
 

@@ -24,18 +24,24 @@ Units = Annotated[tuple[Identifier, ...], Field(min_length=1, max_length=1000)]
 
 
 class _SumDocument(Document):
-    """Base of sums, decryption shares and results. In version 2, a unit's further sums are `<unit>.2` and so on."""
+    """Base class of the tally's documents: encrypted sums of ballots, decryption shares and decrypted results.
+
+    In version 2, a unit's further sums are `<unit>.2` and so on.
+    """
 
     if TYPE_CHECKING:
         unit: str
 
     def fits_version(self) -> bool:
-        """Tell whether the sum's name is allowed in this format version: version 1 has no dotted names."""
+        """Tell whether the encrypted sum's name is allowed in this format version: version 1 has no dotted names."""
         return self.version > 1 or "." not in self.unit
 
 
 class Sum(_SumDocument):
-    """`sums/<unit>.json`: the product of a group of units' ciphertexts at the closing checkpoint."""
+    """`sums/<unit>.json`: the encrypted sum of the ballots of a group of counting units, at the close of voting.
+
+    It is the product of their ciphertexts at the log's closing checkpoint.
+    """
 
     type: Literal["evote/sum"] = "evote/sum"
     version: Literal[1, 2] = 1
@@ -51,7 +57,7 @@ class Sum(_SumDocument):
 
 
 class DecryptionShare(_SumDocument):
-    """`shares/<unit>/<trustee>.json`: one trustee's share of one sum, proved and signed.
+    """`shares/<unit>/<trustee>.json`: a trustee's partial decryption of one sum of ballots, proved and signed.
 
     `machine` says where it was made.
     """
@@ -68,12 +74,15 @@ class DecryptionShare(_SumDocument):
     signature: Annotated[Bytes, Field(max_length=64)]
 
     def signed_bytes(self) -> bytes:
-        """Return the message that the trustee signs: a digest of this share without its signature."""
+        """Return the message that the trustee signs: a digest of this decryption share without its signature."""
         return framed_digest("evote/v1/share", (self.replace(signature=b"").to_bytes(),))
 
 
 class Result(_SumDocument):
-    """`results/<unit>.json`: an opening (m, R) and the counts it proves, in the order of the plan."""
+    """`results/<unit>.json`: a decrypted sum of ballots: its plaintext, the nonce that proves it, and the counts.
+
+    The counts are in the order of the ballot layout.
+    """
 
     type: Literal["evote/result"] = "evote/result"
     version: Literal[1, 2] = 1
@@ -85,12 +94,12 @@ class Result(_SumDocument):
     counts: Annotated[tuple[Count, ...], Field(min_length=1, max_length=2046)]
 
     def fits_version(self) -> bool:
-        """Tell whether the sum's name and the number of counts are allowed in this format version."""
+        """Tell whether this decrypted result's name and number of vote counts are allowed in its format version."""
         return super().fits_version() and (self.version > 1 or 2 <= len(self.counts) <= MAX_OPTIONS)
 
 
 class Claim(Part):
-    """A list's average or remainder for one seat: numerator / denominator, exactly, not reduced."""
+    """The average or remainder with which a candidate list competes for one seat, as an exact, unreduced fraction."""
 
     list: Identifier
     numerator: Count
@@ -98,7 +107,10 @@ class Claim(Part):
 
 
 class SeatStep(Part):
-    """The award of one seat beyond the quotient: each list's average or remainder, and the deciding rule."""
+    """How one seat left over after the electoral quotient was awarded: each list's claim, and the deciding rule.
+
+    A claim is the list's average or remainder.
+    """
 
     seat: Count
     claims: tuple[Claim, ...]
@@ -108,7 +120,10 @@ class SeatStep(Part):
 
 
 class ListOutcome(Part):
-    """Votes, seats by quotient, seats won, seats filled and the candidates elected, in list order."""
+    """A candidate list's result: its votes, seats by quotient, seats won, seats filled and candidates elected.
+
+    The elected candidates are in list order.
+    """
 
     list: Identifier
     votes: Count
@@ -119,7 +134,7 @@ class ListOutcome(Part):
 
 
 class UnionVotes(Part):
-    """Votes of a union over all lists: numerator / denominator, exactly, in lowest terms."""
+    """A trade union's votes over all candidate lists, as an exact fraction in lowest terms."""
 
     union: Text
     numerator: Count
@@ -127,7 +142,7 @@ class UnionVotes(Part):
 
 
 class QuestionOutcome(Part):
-    """The votes of a question, and what follows from them under its rule.
+    """A ballot question's vote counts, and the seats or winners that follow from them under its result rule.
 
     `lists`, `steps` and `unions` belong to the rule `seats`; `winners` to `most-votes` and `answer`.
     `votes_cast` are the valid votes: neither blank nor a declared abstention.
@@ -151,13 +166,13 @@ class QuestionOutcome(Part):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Default to no winner of any kind."""
+        """Return the defaults for the omitted fields of a question's outcome: no seats allocated and no winners."""
         empty = ("struck", "lists", "steps", "unions", "winners", "tied", "median")
         return {"quorum": True, "vacant": 0, **dict.fromkeys(empty, ())}
 
 
 class QuestionsRecord(Document):
-    """`seats/<contest>.json` for a contest of questions."""
+    """`seats/<contest>.json` for a contest that asks questions: the votes and outcome of each question."""
 
     max_bytes: ClassVar[int] = 16 << 20
 
@@ -199,7 +214,7 @@ class SeatsRecord(Document):
 
     @property
     def questions(self) -> tuple[QuestionOutcome, ...]:
-        """The record as the outcome of the contest's only question."""
+        """A list contest's seat allocation as a single `QuestionOutcome`, to treat both kinds of contest alike."""
         shared = {name: getattr(self, name) for name in SHARED_FIELDS}
         votes = [outcome.votes for outcome in self.lists]
         return (QuestionOutcome.make(question=self.contest, votes=votes, quorum=not self.withheld, **shared),)
@@ -209,5 +224,5 @@ AnyOutcome = SeatsRecord | QuestionsRecord
 
 
 def outcome_kind(contest: AnyContest) -> type[AnyOutcome]:
-    """Return the type of a contest's `seats/<contest>.json`."""
+    """Return the document class of a contest's outcome (its seats or winners), `seats/<contest>.json`."""
     return SeatsRecord if isinstance(contest, Contest) else QuestionsRecord

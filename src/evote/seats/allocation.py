@@ -22,9 +22,9 @@ INCOMPLETE_RULES: Final = ("vacant", "second")
 
 @dataclass(frozen=True, slots=True)
 class ListTally:
-    """One list's input to the allocation; `ranks` holds each candidate's age rank in list order.
+    """One candidate list's input to the seat allocation; `ranks` holds each candidate's age rank, in list order.
 
-    1 is the oldest of the contest; `ranks` may be empty when the tie rule does not look at ages. `votes` are
+    Rank 1 is the contest's oldest; `ranks` may be empty when the tie rule does not look at ages. `votes` are
     ballots, and `struck` is the number of strike-outs on all of them.
     """
 
@@ -36,7 +36,7 @@ class ListTally:
 
     @property
     def mean(self) -> Fraction:
-        """The average votes per candidate after strike-outs, by which seats are allocated (SEA-13)."""
+        """The list's average votes per candidate after names were struck out, by which seats are allocated (SEA-13)."""
         return self.votes - Fraction(self.struck, self.candidates or 1)
 
 
@@ -51,7 +51,7 @@ class Claim:
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One seat allocated after the quotient, with the competing lists' `claims` in list order.
+    """The award of one seat left over after the electoral quotient, with the competing lists' `claims` in order.
 
     `how` is "average", "remainder", the deciding tie rule or "no-effect"; `tied` names the lists tied for the lead.
     """
@@ -65,7 +65,7 @@ class Step:
 
 @dataclass(frozen=True, slots=True)
 class Allocation:
-    """Seats of one contest; numbers per list are in the order of the lists given.
+    """The allocation of one contest's seats among candidate lists; per-list numbers follow the lists' given order.
 
     Attributes:
         quotient: (E, S), votes for all lists over seats, never divided.
@@ -93,7 +93,7 @@ def allocate_seats(
     incomplete: str = "vacant",
     lots: Sequence[str] = (),
 ) -> Allocation:
-    """Allocate the seats of one contest.
+    """Allocate one contest's seats among candidate lists, by electoral quotient and then by average or remainder.
 
     Args:
         seats: How many seats the contest has, at least 1.
@@ -150,19 +150,25 @@ def allocate_seats(
 
 
 def _by_quotient(entry: ListTally, seats: int, total: int, second: bool) -> int:
-    """Return the seats that a list wins by whole quotients; with `second`, at most its number of candidates."""
+    """Return the seats that a candidate list wins by whole electoral quotients.
+
+    If `second` is true, the result is capped at the list's number of candidates.
+    """
     whole = entry.mean * seats // total if total else 0
     return min(whole, entry.candidates) if second else whole
 
 
 def _average(entry: ListTally, won: int) -> Claim:
-    """Return a list's claim under the highest-average method: its votes divided by one more than its seats."""
+    """Return a list's claim to the next seat under the highest-average method: votes / (seats won + 1)."""
     mean = entry.mean
     return Claim(entry.id, mean.numerator, mean.denominator * (won + 1))
 
 
 def _remainders(rivals: Sequence[ListTally], served: set[str], seats: int, total: int) -> tuple[Claim, ...]:
-    """Return the remainders of the lists that have not yet won a remainder seat in this round (SEA-10)."""
+    """Return the lists' leftover votes for the largest-remainder method (SEA-10).
+
+    Lists that have already won a remainder seat in this round are left out.
+    """
     if served >= {entry.id for entry in rivals}:
         served.clear()
     waiting = (entry for entry in rivals if entry.id not in served)
@@ -170,7 +176,7 @@ def _remainders(rivals: Sequence[ListTally], served: set[str], seats: int, total
 
 
 def _leaders(rivals: Sequence[ListTally], claims: Sequence[Claim]) -> list[ListTally]:
-    """Return the lists that share the greatest claim."""
+    """Return the candidate lists that have the greatest claim (average or remainder) to the next seat."""
     values = {claim.id: Fraction(claim.numerator, claim.denominator) for claim in claims}
     greatest = max(values.values())
     return [entry for entry in rivals if values.get(entry.id) == greatest]
@@ -183,7 +189,7 @@ def _break_tie(
     tie_rule: Sequence[str],
     lots: Sequence[str],
 ) -> tuple[str, str]:
-    """Return the winner of a tie and the rule that decided it (SEA-4 to SEA-6)."""
+    """Break a tie between candidate lists for a seat; return the winner and the deciding rule (SEA-4 to SEA-6)."""
     for rule in tie_rule:
         if rule == "lot":
             break
@@ -214,7 +220,7 @@ def lots_required(tied: str) -> StateError:
 
 
 def _precedence(rule: str, entry: ListTally, won: int) -> tuple[int | Fraction, ...]:
-    """Return a list's sort key under one tie rule; the greatest wins (SEA-5)."""
+    """Return a candidate list's sort key under one tie-breaking rule; the greatest key wins the seat (SEA-5)."""
     if rule == "most-votes":
         return (entry.mean,)
     if rule == "most-candidates":
@@ -224,7 +230,7 @@ def _precedence(rule: str, entry: ListTally, won: int) -> tuple[int | Fraction, 
 
 
 def _check_lists(seats: int, lists: Sequence[ListTally], tie_rule: Sequence[str]) -> None:
-    """Refuse numbers, identifiers and ranks out of range (SEA-1)."""
+    """Validate the input of a seat allocation: refuse numbers, list ids and age ranks that are out of range (SEA-1)."""
     if not _are_counts(seats) or seats == 0 or len({entry.id for entry in lists}) < len(lists):
         raise ParameterError("Give at least one seat, and every list its own identifier.", check="SEA-1")
     seen: set[int] = set()
@@ -249,7 +255,10 @@ def _check_lists(seats: int, lists: Sequence[ListTally], tie_rule: Sequence[str]
 def _check_rules(
     lists: Sequence[ListTally], tie_rule: Sequence[str], method: str, incomplete: str, lots: Sequence[str]
 ) -> None:
-    """Refuse unknown or repeated rule names, and lots that name unknown lists (SEA-5 to SEA-7)."""
+    """Validate a seat allocation's rules: refuse unknown or repeated rule names, and lots drawn for unknown lists.
+
+    The specification's rules are SEA-5 to SEA-7.
+    """
     if not _are_distinct(tie_rule, TIE_RULES) or "lot" in tie_rule[:-1]:
         raise ParameterError(
             "A tie rule may list {names} at most once each, with the lot last.",

@@ -16,7 +16,10 @@ from evote.record.tally import AnyOutcome, QuestionOutcome
 
 
 class DoubleMandate(NamedTuple):
-    """A person who is elected in two contests of one college; the full members' contest comes first if known."""
+    """A person who is elected in two contests of one electoral college, such as full member and substitute.
+
+    The full members' contest comes first, if it is known.
+    """
 
     name: str
     contests: tuple[str, str]
@@ -33,12 +36,12 @@ def elected_places(question: Question, outcome: QuestionOutcome, index: int) -> 
 
 
 def passed_over_places(question: Question, outcome: QuestionOutcome, index: int) -> tuple[int, ...]:
-    """Return the list positions of candidates skipped for a substitute's seat because they are full members."""
+    """Return the list positions of candidates skipped for a substitute's seat as they were elected full members."""
     return tuple(place for place, elected in _seat_offers(question, outcome, index) if not elected)
 
 
 def _seat_offers(question: Question, outcome: QuestionOutcome, index: int) -> Iterator[tuple[int, bool]]:
-    """Yield the position of each candidate who is in line for a seat of the list, and whether they took it."""
+    """Yield the position of each candidate who is in line for one of their list's seats, and whether they took it."""
     if not isinstance(question.result, SeatsRule):
         return
     people, won, filled = question.options[index].candidates, outcome.lists[index], 0
@@ -52,7 +55,9 @@ def _seat_offers(question: Question, outcome: QuestionOutcome, index: int) -> It
 
 
 def double_mandates(election: Election, outcomes: Mapping[str, AnyOutcome]) -> list[DoubleMandate]:
-    """Return the people who are elected twice in one college, which only unpaired contests allow (SEA-22).
+    """Return the people who are elected in two contests of one electoral college (SEA-22).
+
+    This can happen only if the contests are not paired as those of full members and substitutes.
 
     Args:
         outcomes: By contest id.
@@ -76,12 +81,12 @@ def double_mandates(election: Election, outcomes: Mapping[str, AnyOutcome]) -> l
 
 
 def is_demoted(struck: int, ballots: int) -> bool:
-    """Tell whether a name was struck out on at least a tenth of its list's ballots."""
+    """Tell whether voters struck out a candidate's name on at least a tenth of the ballots for their list."""
     return struck > 0 and 10 * struck >= ballots
 
 
 def order_names(struck: Sequence[int], ballots: int, rule: str) -> tuple[int, ...]:
-    """Return the places of a list's names, from 0, in the order in which they take seats.
+    """Return a list's candidates, as positions from 0, in the order in which they take seats after strike-outs.
 
     Args:
         struck: How often each name was struck out.

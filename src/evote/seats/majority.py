@@ -20,14 +20,14 @@ from evote.seats.allocation import lots_required
 
 
 class Majority(NamedTuple):
-    """A required majority: the votes that it is a fraction of (`base`), and the fewest that reach it (`needed`)."""
+    """A required majority: `needed` is the fewest votes that reach it, out of `base` votes."""
 
     base: int
     needed: int
 
 
 def majority_under(rule: AnswerRule | MostVotesRule, valid: int, voters: int, registered: int) -> Majority:
-    """Return the majority that a rule requires; all numbers are weights.
+    """Return how many votes a result rule requires for a majority, and out of how many; all votes are weighted.
 
     Spec: SEA-16
     """
@@ -38,7 +38,7 @@ def majority_under(rule: AnswerRule | MostVotesRule, valid: int, voters: int, re
 
 
 def majority_of(question: Question, outcome: QuestionOutcome, registered: int) -> Majority:
-    """Return the majority that applied to a counted question; `needed` is 0 if its rule requires none.
+    """Return how many votes a counted question needed for a majority, and out of how many; 0 needed if none applies.
 
     Args:
         registered: The total weight of the contest's roll.
@@ -52,12 +52,15 @@ def majority_of(question: Question, outcome: QuestionOutcome, registered: int) -
 
 
 def abstention_votes(question: Question, votes: Sequence[int]) -> int:
-    """Total the votes for declared abstentions, which are neither blank nor valid; `votes` is by option."""
+    """Add up the votes for a question's abstention options, which count as neither blank nor valid.
+
+    `votes` holds the votes by option.
+    """
     return sum(votes[question.ids.index(option_id)] for option_id in question.abstentions)
 
 
 def winning_answer(votes: Mapping[str, int], needed: int) -> tuple[str, ...]:
-    """Return the id of the sole leading answer, in a tuple, if it has `needed` votes; otherwise ().
+    """Return the winning answer's id in a tuple, if it leads alone and has at least `needed` votes; otherwise ().
 
     Spec: SEA-16
     """
@@ -69,7 +72,7 @@ def winning_answer(votes: Mapping[str, int], needed: int) -> tuple[str, ...]:
 def most_votes(
     seats: int, votes: Mapping[str, int], needed: int, precedence: Sequence[str]
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Return the winners by rank, and the options that were tied for the last seats.
+    """Elect the options with the most votes; return the winners by rank, and any options tied for the last seats.
 
     Args:
         votes: By option, in the order of the ballot.
@@ -92,7 +95,9 @@ def most_votes(
 
 
 def median_grade(votes: Mapping[str, int]) -> tuple[str, ...]:
-    """Return the best grade that more than half of the votes reach, or nothing; `votes` has the best first.
+    """Return the median grade, the best that more than half of the votes reach, in a tuple; () without votes.
+
+    `votes` has the best grade first.
 
     Spec: SEA-18
     """
@@ -102,7 +107,7 @@ def median_grade(votes: Mapping[str, int]) -> tuple[str, ...]:
 
 @dataclass(frozen=True, slots=True)
 class MotionResult:
-    """The result of a motion; it is true only if the motion is adopted.
+    """The result of a vote on a motion; in a boolean context it is true only if the motion is adopted.
 
     Attributes:
         quorum: Whether enough people voted. Without the quorum nothing is decided: the motion is neither adopted nor
@@ -124,7 +129,7 @@ class MotionResult:
 
     @property
     def rejected(self) -> bool:
-        """Whether the quorum was reached and the majority was not."""
+        """Whether the motion was rejected: enough people voted, but it did not get the required majority."""
         return self.quorum and not self.adopted
 
 

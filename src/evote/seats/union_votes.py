@@ -17,7 +17,7 @@ from evote.record.tally import AnyOutcome
 
 
 def union_parts(question: Question, *, add_up: bool = False) -> list[dict[str, int]]:
-    """Return for each list the unions that its votes count for, with their parts.
+    """Return, for each candidate list, the trade unions that its votes count for, with each union's proportion.
 
     Args:
         add_up: Count separate lists of one affiliation together, as versions 1 and 2 do, and not each under its name.
@@ -33,7 +33,7 @@ def union_parts(question: Question, *, add_up: bool = False) -> list[dict[str, i
 
 
 def votes_of_unions(lists: Sequence[tuple[int, Mapping[str, int]]]) -> dict[str, Fraction]:
-    """Divide each list's votes among its unions, and total them by union.
+    """Divide each candidate list's votes among its trade unions, and total them by union.
 
     Args:
         lists: Each list's votes and its unions' parts (at least 1 each), even if it has only one union.
@@ -68,17 +68,17 @@ class UnionAudience:
 
     @property
     def reaches_10(self) -> bool:
-        """Whether its share is at least 10 %, one of the conditions for being representative."""
+        """Whether the trade union has at least 10 % of the valid votes, one condition for being representative."""
         return self.share >= Fraction(1, 10)
 
     @property
     def exceeds_30(self) -> bool:
-        """Whether its weight is above 30 %."""
+        """Whether the trade union has more than 30 % of the votes cast for the unions that reach 10 %."""
         return self.weight > Fraction(3, 10)
 
     @property
     def exceeds_50(self) -> bool:
-        """Whether its weight is above 50 %."""
+        """Whether the trade union has more than 50 % of the votes cast for the unions that reach 10 %."""
         return self.weight > Fraction(1, 2)
 
 
@@ -100,7 +100,10 @@ class Audience:
 
 
 def audience_contests(election: Election) -> list[AnyContest]:
-    """Return the full members' contests of a works council's first round; none in any other election."""
+    """Return the contests that measure trade unions' vote shares: a works council's first round for full members.
+
+    There are none in any other election.
+    """
     pairs = election.pairs
     with_substitutes = set(pairs.values())
 
@@ -114,7 +117,9 @@ def audience_contests(election: Election) -> list[AnyContest]:
 
 
 def union_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Audience | None:
-    """Return the unions' audience, with or without the quorum; None unless this is a works council's first round.
+    """Return the trade unions' shares of the vote in a works council's first round; None for any other election.
+
+    They are computed whether or not the turnout quorum was met.
 
     Args:
         outcomes: Of all contests, by id.

@@ -23,7 +23,7 @@ from evote.record.tally import DecryptionShare, Result, Sum
 def open_sums(
     sums: VerifiedSums | VerifiedClosing, shares: Iterable[Iterable[DecryptionShare]]
 ) -> TallyResult:
-    """Verify the trustees' decryption shares, and combine them into the counts.
+    """Verify the trustees' decryption shares, and combine them to decrypt the sums of ballots into vote counts.
 
     Args:
         sums: From `add_ballots` or `verify_closing`.
@@ -45,7 +45,10 @@ def open_sums(
 def open_with_verified_shares(
     sums: VerifiedSums | VerifiedClosing, shares: Sequence[DecryptionShare]
 ) -> TallyResult:
-    """Combine decryption shares that the caller has already verified into the counts; raises as `open_sums`."""
+    """Combine decryption shares that the caller has already verified into the vote counts.
+
+    Too few trustees raise `StateError`, and a faulty key raises `ProtocolError`, as in `open_sums`.
+    """
     openings = {
         name: open_sum(sums.election, total, [share for share in shares if share.unit == name])
         for name, total in sums.sums.items()
@@ -54,7 +57,7 @@ def open_with_verified_shares(
 
 
 def _select_quorum(keys: KeyRecord, shares: Iterable[DecryptionShare]) -> Quorum:
-    """Return the shares of a lawful quorum: the lowest indices of each group."""
+    """Select just enough trustees' decryption shares to decrypt: those with the lowest indices in each group."""
     found: dict[int, dict[int, mpz]] = {g: {} for g in range(1, len(keys.groups) + 1)}
     for share in shares:
         position, _ = keys.trustee(share.trustee)
@@ -66,7 +69,9 @@ def _select_quorum(keys: KeyRecord, shares: Iterable[DecryptionShare]) -> Quorum
 
 
 def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionShare]) -> Result:
-    """Open a sum from verified shares; the opening (m, R) proves its own counts.
+    """Decrypt one sum of ballots from verified decryption shares.
+
+    The resulting plaintext and nonce (m, R) prove the vote counts by themselves.
 
     Raises:
         StateError: The shares do not form a lawful quorum (RES-3).
@@ -98,7 +103,7 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
 
 
 def _make_result(election: PublicElection, total: Sum, value: mpz, root: mpz) -> Result:
-    """Build the published result of a sum from its plaintext and nonce."""
+    """Build the published result, with its vote counts, from a decrypted sum's plaintext and nonce."""
     statement = opening_statement(election, total)
     return Result.make(
         version=total.version,

@@ -22,10 +22,15 @@ from evote.record.tally import DecryptionShare, Machine
 
 
 class ShareUsageLog(Protocol):
-    """Remembers what a key share has decrypted. For a real election, it must outlast the process."""
+    """Remembers which ballots a trustee's key share has decrypted, so that it never decrypts another set.
+
+    For a real election, it must outlast the process.
+    """
 
     def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
-        """Record that the key with this digest is used for this election id and root, before anything is computed.
+        """Record, before decrypting, that an election key is used for this election id and this set of ballots.
+
+        The key is identified by its digest, and the ballots by their Merkle root.
 
         Raises:
             StateError: The key was used for another election or root (SHR-5).
@@ -33,13 +38,13 @@ class ShareUsageLog(Protocol):
 
 
 class MemoryUsageLog:
-    """A `ShareUsageLog` that lasts as long as this object, for tests and notebooks."""
+    """An in-memory record of what a trustee's key share has decrypted, for tests and notebooks."""
 
     def __init__(self) -> None:
         self._used: dict[bytes, tuple[bytes, bytes]] = {}
 
     def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
-        """Record the first use of a key; raise `StateError` for any other use (SHR-5)."""
+        """Record the election and ballots that a key first decrypts; raise `StateError` for any others (SHR-5)."""
         if self._used.setdefault(keys, (election, closing_root)) != (election, closing_root):
             raise StateError(
                 "This key share has decrypted the sums of other ballots; it opens one box only.",
@@ -54,7 +59,9 @@ def decrypt_sums(
     now: float | None = None,
     machine: Machine = "own",
 ) -> tuple[DecryptionShare, ...]:
-    """Return a trustee's signed and proved decryption share of every sum that holds a ballot. They are public.
+    """Return a trustee's signed and proved decryption share of every encrypted sum that holds at least one ballot.
+
+    The decryption shares are public.
 
     Args:
         sums: From `add_ballots` or `verify_closing`, on the trustee's own machine.
@@ -97,7 +104,7 @@ def decrypt_sums(
 
 
 def _verify_closed(closes: int, now: float | None) -> None:
-    """Refuse to decrypt unless the current time is given and is not before the closing time (SHR-5)."""
+    """Refuse to decrypt unless the current time is given and is not before the close of voting (SHR-5)."""
     if now is None:
         raise ParameterError("To decrypt a real election, pass the current time as now.", check="SHR-5")
     if now < closes:

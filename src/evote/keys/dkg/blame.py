@@ -54,7 +54,7 @@ class OpenedAttempt(Document):
     openings: Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
 
     def transcript(self) -> Transcript:
-        """Verify the invitation and the signatures of round 1, and return a transcript of that round.
+        """Verify an aborted key generation's invitation and first-round signatures; return that round's transcript.
 
         Anybody can fabricate a round 1. It is tied to people only if its fingerprint is the one that they compared.
         """
@@ -72,7 +72,10 @@ class OpenedAttempt(Document):
         return transcript
 
     def merged_with(self, other: OpenedAttempt) -> OpenedAttempt:
-        """Fill in missing or damaged openings from another machine's copy, since the transport is not trusted.
+        """Complete this evidence of an aborted key generation from another machine's copy of it.
+
+        Missing or damaged messages that reveal a participant's secret are filled in, since the transport is not
+        trusted.
 
         Raises:
             StateError: The other copy is of another attempt (DKG-1).
@@ -104,7 +107,7 @@ class BlameVerdict:
 
 @dataclass(frozen=True)
 class Opening:
-    """What one participant reveals after an abort.
+    """What one participant reveals after distributed key generation aborts, so that the cheater can be identified.
 
     Attributes:
         secret: The 32 bytes behind all their randomness; empty if they had already signed for the key.
@@ -116,7 +119,10 @@ class Opening:
 
 
 def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening | None:
-    """Parse the message that reveals a participant's secret; None unless they signed it for this attempt."""
+    """Parse the message in which a participant reveals their secret after key generation has aborted.
+
+    Returns None unless the participant signed it for this attempt.
+    """
     if not transcript.is_opening(sender, message):
         return None
     _, items = decode_body(message[SIGNATURE_BYTES:], max_rounds(transcript.invitation) + 1) or (b"", [])
@@ -131,7 +137,9 @@ def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening
 
 
 def assign_blame(opened: OpenedAttempt) -> BlameVerdict:
-    """Identify who broke the protocol in an aborted attempt. Only signed messages count as evidence of cheating.
+    """Identify who broke the protocol in an aborted attempt at distributed key generation.
+
+    Only signed messages count as evidence of cheating.
 
     This can take as long as the work of all participants together.
 
@@ -163,7 +171,11 @@ def assign_blame(opened: OpenedAttempt) -> BlameVerdict:
 def _merge_views(
     transcript: Transcript, views: Sequence[Sequence[Sequence[SignedDigest]]]
 ) -> tuple[list[list[bytes]], tuple[int, ...]]:
-    """Return the body digests of the rounds with one signed body per sender, and who signed two in the next round."""
+    """Compare the participants' reports of an aborted key generation, to find who signed conflicting messages.
+
+    Returns the body digests of the initial rounds in which every sender signed exactly one body, and the senders who
+    signed several in the round after them.
+    """
     rounds: list[list[bytes]] = []
     chain = transcript.chains[0]
     for number in count(1):
@@ -187,7 +199,7 @@ def _merge_views(
 def _replay(
     transcript: Transcript, openings: Mapping[int, Opening], rounds: Sequence[Sequence[bytes]]
 ) -> BlameVerdict:
-    """Rerun all participants from their revealed secrets, and blame the senders of the first messages that differ.
+    """Rerun an aborted key generation from the revealed secrets, and blame whoever first sent a different message.
 
     Later rounds prove nothing: honest answers to a false message differ from the rerun too.
     """

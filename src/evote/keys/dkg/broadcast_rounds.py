@@ -35,22 +35,22 @@ def encode_numbers(values: Iterable[mpz], modulus: mpz) -> Items:
 
 
 def item_to_number(item: bytes) -> mpz:
-    """Decode a message item as a big-endian number."""
+    """Decode one item of a key generation message as a big-endian number."""
     return mpz.from_bytes(item, "big")
 
 
 def numbers_at(received: RoundItems, position: int) -> list[mpz]:
-    """Decode the item at one position of every participant's message as a number."""
+    """Decode the item at one position of every participant's key generation message as a number."""
     return [item_to_number(items[position]) for items in received]
 
 
 def sum_at(received: RoundItems, position: int, modulus: mpz) -> mpz:
-    """Reconstruct a value by adding up the summands at one position of every participant's message."""
+    """Reconstruct a shared value by adding up the number at one position of each participant's message."""
     return sum(numbers_at(received, position), mpz(0)) % modulus
 
 
 def broadcast(name: str, items: Items, bounds: Callable[[int], Sequence[ItemBound]]) -> Steps[RoundItems]:
-    """Broadcast items in one round, and return all participants' items after checking their form.
+    """Broadcast items in one round of key generation, and return all participants' items after checking their form.
 
     Args:
         name: The round's name.

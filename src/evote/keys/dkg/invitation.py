@@ -62,13 +62,13 @@ class AbsentTrusteeKeys(Document):
 
     @classmethod
     def of(cls, trustee: str, box_key: EncryptionKey, key: SigningKey) -> Self:
-        """Sign a trustee's statement of absence, and return it with the public halves of their two secret keys."""
+        """Sign a trustee's statement that they will miss key generation, and return it with their two public keys."""
         signature = key.sign(Absence.statement(trustee))
         return cls.make(trustee=trustee, box_key=box_key.public, signing_key=key.public, signature=signature)
 
     @property
     def is_usable(self) -> bool:
-        """Whether the signature holds, and both keys are canonical and not of small order."""
+        """Whether an absent trustee's signature is valid, and both public keys are canonical and not of small order."""
         with suppress(InvalidSignature):
             verify_signature(self.signing_key, Absence.statement(self.trustee), self.signature, check="DKG-1")
             return is_encryption_key(self.box_key) and is_public_key(self.signing_key)
@@ -115,7 +115,7 @@ class Invitation(Document):
         by_usb_drive: bool = False,
         accepts_unreviewed: bool = False,
     ) -> Self:
-        """Create a fresh invitation for all trustees who are not absent, followed by the observers.
+        """Create a fresh invitation to distributed key generation for the trustees present, followed by observers.
 
         Args:
             draft: The election whose key is generated.
@@ -160,7 +160,9 @@ class Invitation(Document):
         return invitation
 
     def verify(self) -> None:
-        """Validate the invitation: each trustee is a participant or absent, once, and keys and sizes are allowed.
+        """Validate the invitation to distributed key generation.
+
+        Each trustee must be listed exactly once, as a participant or as absent, and the keys and sizes must be allowed.
 
         Raises:
             ParameterError: It is invalid (DKG-1), or a real election lacks the bureau's consent (DKG-9).
@@ -198,7 +200,7 @@ class Invitation(Document):
 
     @property
     def sizes(self) -> ParameterSet:
-        """The parameter set that `parameters` names."""
+        """The cryptographic parameter set (key and proof sizes) with which the election key is to be generated."""
         return parameter_set(self.parameters)
 
     @property
@@ -212,11 +214,14 @@ class Invitation(Document):
         return AccessStructure(len(self.participants))
 
     def name(self, index: int) -> str:
-        """Return the name of the participant with this index, from 1."""
+        """Return the name of the key generation participant with this index, counted from 1."""
         return self.participants[index - 1].name
 
     def index_of(self, who: str) -> int:
-        """Return the index, from 1, of the participant with this trustee id or name; else raise `ParameterError`."""
+        """Return the index, from 1, of the key generation participant with this trustee id or name.
+
+        Raises `ParameterError` if there is none.
+        """
         for index, participant in enumerate(self.participants, 1):
             if who.casefold() in (participant.trustee or None, participant.name.casefold()):
                 return index
@@ -246,7 +251,10 @@ class Invitation(Document):
         ]
 
     def _is_quorum(self, trustees: set[str]) -> bool:
-        """Tell whether these trustees reach every group's threshold; a substitute and their principal count once."""
+        """Tell whether these trustees could decrypt together, by reaching the threshold of every trustee group.
+
+        A substitute and the trustee whom they replace count once.
+        """
         return all(
             len({member.index for member in group.members if member.id in trustees}) >= group.threshold
             for group in self.policy.groups

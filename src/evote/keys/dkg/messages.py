@@ -30,19 +30,25 @@ MAX_SEARCH_FACTOR: Final = 6
 
 
 class SignedDigest(NamedTuple):
-    """Evidence of what a participant sent: the SHA-256 of a message's body, and the 64-byte signature."""
+    """Evidence of what a participant sent in key generation: the SHA-256 of a message's body, and its signature.
+
+    The signature has 64 bytes.
+    """
 
     digest: bytes
     signature: bytes
 
 
 def encode_body(name: str, items: Sequence[bytes]) -> bytes:
-    """Encode the body of a message: the round's name and then the items, each prefixed with its length."""
+    """Encode the body of a key generation message: the round's name, then the items, each prefixed with its length."""
     return b"".join(u32(len(item)) + item for item in (name.encode(), *items))
 
 
 def decode_body(body: bytes, limit: int) -> tuple[bytes, Items] | None:
-    """Split an untrusted message body into round name and items; None if malformed or over `limit` items."""
+    """Split the untrusted body of a key generation message into the round's name and the items.
+
+    Returns None if it is malformed or has more than `limit` items.
+    """
     fields: Items = []
     offset = 0
     while offset + 4 <= len(body) and len(fields) <= limit:
@@ -53,22 +59,25 @@ def decode_body(body: bytes, limit: int) -> tuple[bytes, Items] | None:
 
 
 def _signed_statement(chain: bytes, round_number: int, sender: int, digest: bytes) -> bytes:
-    """Return the 32 bytes that a sender signs. They bind the body to attempt, round and sender, against replays."""
+    """Return the 32-byte digest that the sender of a key generation message signs.
+
+    They bind the body to attempt, round and sender, against replays.
+    """
     return framed_digest("evote/v1/circle-message", (chain, u32(round_number), u32(sender), digest))
 
 
 def sign_message(key: SigningKey, chain: bytes, round_number: int, sender: int, body: bytes) -> bytes:
-    """Return a message for the wire: a 64-byte Ed25519 signature, followed by the body."""
+    """Sign a key generation message, and return it as sent: a 64-byte Ed25519 signature, followed by the body."""
     return key.sign(_signed_statement(chain, round_number, sender, hashlib.sha256(body).digest())) + body
 
 
 def signed_digest_of(message: bytes) -> SignedDigest:
-    """Reduce a message to the digest of its body and its signature, without verifying anything."""
+    """Reduce a key generation message to the digest of its body and its signature, without verifying anything."""
     return SignedDigest(hashlib.sha256(message[SIGNATURE_BYTES:]).digest(), message[:SIGNATURE_BYTES])
 
 
 def is_signed(key: bytes, chain: bytes, round_number: int, sender: int, evidence: SignedDigest) -> bool:
-    """Tell whether a body's digest is signed with this public key for this chain hash, round and sender."""
+    """Tell whether a key generation message's digest is validly signed for this chain hash, round and sender."""
     statement = _signed_statement(chain, round_number, sender, evidence.digest)
     with suppress(InvalidSignature):
         verify_signature(key, statement, evidence.signature, check="DKG-1")
@@ -77,27 +86,27 @@ def is_signed(key: bytes, chain: bytes, round_number: int, sender: int, evidence
 
 
 def next_chain(chain: bytes, digests: Sequence[bytes]) -> bytes:
-    """Extend the transcript's chain hash with the body digests of one round."""
+    """Extend the running hash of a key generation transcript with the digests of one round's messages."""
     return framed_digest("evote/v1/circle-round", (chain, *digests))
 
 
 def max_items(invitation: Invitation) -> int:
-    """Return an upper bound on the number of items in an honest message."""
+    """Return an upper bound on the number of items in an honest participant's key generation message."""
     return invitation.batch + 1000
 
 
 def max_message_bytes(invitation: Invitation) -> int:
-    """Return an upper bound on the length of an honest message."""
+    """Return an upper bound on the length in bytes of an honest participant's key generation message."""
     return invitation.batch * (invitation.sizes.number_bytes + 4) + (4 << 20)
 
 
 def max_rounds(invitation: Invitation) -> int:
-    """Return the round limit of an attempt: nine fixed rounds, and two for each batch of candidates."""
+    """Return the most rounds that distributed key generation may take: nine, plus two per batch of candidate moduli."""
     return 9 + 2 * -(-MAX_SEARCH_FACTOR * invitation.expected_candidates // invitation.batch)
 
 
 def round_limit_error() -> ProtocolError:
-    """Return the error for a search that has tested all the candidates allowed (DKG-8)."""
+    """Return the error that key generation has reached its round limit without finding a modulus (DKG-8)."""
     return ProtocolError(
         "Key generation reached its round limit without finding a modulus. Start a new attempt.",
         check="DKG-8",
@@ -125,37 +134,47 @@ class Transcript:
 
     @property
     def next_round(self) -> int:
-        """The number of the next round, from 1."""
+        """The number of the next round of distributed key generation, counted from 1."""
         return len(self.chains)
 
     @property
     def attempt(self) -> bytes:
-        """The attempt's fingerprint: the chain hash after round 1, which binds the invitation and all public keys.
+        """The fingerprint of this attempt at key generation: a hash that binds the invitation and all public keys.
+
+        It is the chain hash after round 1.
 
         Round 1 is only self-signed, so comparing this value aloud is what authenticates the participants.
         """
         return self.chains[1]
 
     def _announced_signing_key(self, message: bytes) -> bytes:
-        """Return the last item of a message of round 1, which is the sender's Ed25519 key; empty if malformed."""
+        """Return the Ed25519 key that a participant announces in round 1 of key generation; empty if malformed.
+
+        The key is the message's last item.
+        """
         _, items = decode_body(message[SIGNATURE_BYTES:], max_items(self.invitation)) or (b"", [])
         return items[-1] if items else b""
 
     def is_from(self, sender: int, message: bytes) -> bool:
-        """Tell whether a participant signed a message for the next round; in round 1, with the key it announces."""
+        """Tell whether a participant signed this message for the next round of key generation.
+
+        In round 1, the signature is checked with the key that the message announces.
+        """
         key = self.signing_keys[sender - 1] if self.first_round else self._announced_signing_key(message)
         return is_public_key(key) and is_signed(
             key, self.chains[-1], self.next_round, sender, signed_digest_of(message)
         )
 
     def is_opening(self, sender: int, message: bytes) -> bool:
-        """Tell whether a participant signed a message as the one that reveals their secret for this attempt."""
+        """Tell whether a participant signed this message to reveal their secret after this key generation aborted."""
         return bool(self.first_round) and is_signed(
             self.signing_keys[sender - 1], self.attempt, OPENING_ROUND, sender, signed_digest_of(message)
         )
 
     def add(self, messages: Sequence[bytes]) -> tuple[str, RoundItems]:
-        """Verify and append the next round, one untrusted message per participant; return its name and items.
+        """Verify one untrusted message per participant, and append them as the next round of key generation.
+
+        Returns the round's name and the messages' items.
 
         Raises:
             ProtocolError: A signature is invalid, a body is malformed, or the round names differ (DKG-1).

@@ -42,7 +42,7 @@ _TRIAL_BOUNDS: Final = {512: 1 << 20, 2048: 1 << 21, 3072: 1 << 24, 4096: 1 << 2
 
 @dataclass(frozen=True)
 class Candidate:
-    """A candidate modulus, with one participant's shares of its two factors.
+    """A candidate Paillier modulus in distributed key generation, with one participant's shares of its two factors.
 
     Attributes:
         index: Its number c in the search, from 0.
@@ -58,12 +58,17 @@ class Candidate:
 
     @property
     def mu(self) -> mpz:
-        """The modulus 2^(|n| + 256), large enough that D and the product check's difference do not wrap around."""
+        """The working modulus 2^(bits of n + 256) for the joint computation of the private exponent D.
+
+        It is large enough that neither D nor the difference in the check n = pq wraps around.
+        """
         return mpz(1) << (self.key.parameters.modulus_bits + _MU_EXTRA_BITS)
 
 
 def find_modulus(invitation: Invitation, shares: ReplicatedShares) -> Steps[Candidate]:
-    """Multiply and test batches of shared prime candidates, two rounds a batch, until a product passes as a biprime.
+    """Jointly search for a Paillier modulus: multiply secret-shared prime candidates until a product is a biprime.
+
+    Candidates are multiplied and tested in batches, each of which takes two rounds.
 
     A wrong message here only spoils a candidate. The result is not trusted until `certify_and_invert` has checked it.
 
@@ -100,7 +105,9 @@ def find_modulus(invitation: Invitation, shares: ReplicatedShares) -> Steps[Cand
 
 @dataclass(frozen=True)
 class _JointSquareRoots:
-    """Jointly computes y^((phi + 4)/8) modulo n, a square root of y or -y if n is a product of two primes.
+    """Jointly computes square roots modulo a candidate modulus n, to test that it is a product of two primes.
+
+    For a challenge y it computes y^((phi + 4)/8) modulo n, which is then a square root of y or -y.
 
     The exponent is (n + 5 - p_0 - q_0)/8 minus the sum of all (p_A + q_A)/8. The leaders raise y to their secret
     terms. A non-leader, who has no other work, raises it to the public one.
@@ -114,12 +121,15 @@ class _JointSquareRoots:
     challenges: Sequence[tuple[Candidate, mpz]]
 
     def _public_power_sender(self, position: int) -> int:
-        """Return the non-leader who computes the power with the public exponent for this challenge."""
+        """Return the participant who raises this challenge to the public part of a joint square root's exponent.
+
+        It is a non-leader, who has no secret part to compute.
+        """
         non_leaders = self.shares.structure.non_leaders
         return non_leaders[position % len(non_leaders)]
 
     def own_powers(self) -> Items:
-        """Return this participant's power of each challenge, or an empty item where they compute none."""
+        """Return this participant's part of the joint square root of each challenge; empty where they have none."""
         shares, items = self.shares, []
         for position, (candidate, y) in enumerate(self.challenges):
             n, p, q = candidate.key.n, candidate.p, candidate.q
@@ -133,7 +143,10 @@ class _JointSquareRoots:
         return items
 
     def bounds(self, sender: int) -> list[ItemBound]:
-        """Return the required form of a sender's powers: a number below n, or an empty item."""
+        """Return the required form of each contribution that a participant sends to the joint square roots.
+
+        Each is a number below the candidate modulus n, or an empty item.
+        """
         is_leader = sender not in self.shares.structure.non_leaders
         return [
             candidate.key.n if is_leader or sender == self._public_power_sender(position) else 0
@@ -141,7 +154,7 @@ class _JointSquareRoots:
         ]
 
     def combine(self, received: RoundItems, position: int) -> mpz | None:
-        """Combine all powers of one challenge y into a square root of y or -y; None if they give none."""
+        """Combine the participants' powers of a challenge y into a square root of y or -y mod n; None on failure."""
         (candidate, y), non_leaders = self.challenges[position], self.shares.structure.non_leaders
         n = candidate.key.n
         powers = (
@@ -158,7 +171,9 @@ class _JointSquareRoots:
 def certify_and_invert(
     shares: ReplicatedShares, modulus: Candidate, attempt: bytes, delta: int, w: AdditiveShares
 ) -> Steps[tuple[list[mpz], mpz]]:
-    """In three rounds, certify that n is a biprime and equals pq, and share the private exponent D = 1/n mod phi(n).
+    """Jointly certify that the modulus n is the product of the two shared primes, and share its private exponent.
+
+    This takes three rounds. The private exponent is D = 1/n mod phi(n).
 
     Args:
         shares: This participant's secret state.
@@ -216,7 +231,9 @@ def certify_and_invert(
 
 
 def verify_product(difference: mpz) -> None:
-    """Check that n = pq, given (bq + r) - (tn + m) modulo mu; raise `ProtocolError` unless that is zero.
+    """Raise `ProtocolError` unless the jointly generated modulus n is the product of the shared factors p and q.
+
+    The argument is the masked difference (bq + r) - (tn + m) modulo mu, which must be zero.
 
     Without this check, the last sender in DKG-P4 could substitute a modulus whose factors they know, and pass all the
     other checks. If n is not pq, at most one of the 2^256 challenges t makes the difference zero.
@@ -230,7 +247,7 @@ def verify_product(difference: mpz) -> None:
 def _open_shares(
     name: str, shares: ReplicatedShares, masked: AdditiveShares, mu: mpz, summand: mpz, summand_modulus: mpz
 ) -> Steps[tuple[mpz, mpz]]:
-    """Open a masked shared number verifiably and, in the same round, a product; return the two sums.
+    """Jointly reveal a masked secret-shared number, verifiably, and a product in the same round; return both.
 
     Each leader broadcasts their sets' shares, and every other holder compares them with their own. Each set has an
     honest holder, who aborts on a false share (DKG-4). The product's summands cannot be checked in this way.

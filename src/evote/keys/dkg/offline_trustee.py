@@ -34,7 +34,7 @@ from evote.record.keys import CircleRecord, KeyRecord
 
 
 class AbsentTrusteeFile(Document):
-    """The `.expected` file of a trustee who is absent from key generation.
+    """The `.expected` file, which holds the key pairs with which a trustee absent from key generation gets a share.
 
     Attributes:
         public: Their public keys, which go into the invitation.
@@ -50,7 +50,10 @@ class AbsentTrusteeFile(Document):
 
 
 def generate_absent_keys(trustee: str, code: str, cost: PasswordCost) -> AbsentTrusteeFile:
-    """Generate an absent trustee's two key pairs, and encrypt the private keys under their secret activation code."""
+    """Generate the two key pairs of a trustee who will miss key generation, protected by their activation code.
+
+    The private keys are encrypted under that secret code.
+    """
     secret = secrets.token_bytes(64)
     public = AbsentTrusteeKeys.of(trustee, EncryptionKey(secret[:32]), SigningKey.from_seed(secret[32:]))
     sealed = SealedSecret.of(encrypt_with_password(secret, code, public.to_bytes(), cost=cost))
@@ -60,7 +63,9 @@ def generate_absent_keys(trustee: str, code: str, cost: PasswordCost) -> AbsentT
 def fetch_share(
     keys: KeyRecord, circle: CircleRecord, sent: DealMessages, file: AbsentTrusteeFile, code: str
 ) -> KeyShareSecret:
-    """Decrypt an absent trustee's private keys with their code, and return their secret key share and signing seed.
+    """Recover the secret key share and signing seed of a trustee who was absent from key generation.
+
+    The trustee's activation code decrypts the private keys that this needs.
 
     Raises `StateError` for a wrong code (KEY-9), and the errors of `combine_subshares`.
     """
@@ -76,7 +81,9 @@ def combine_subshares(
     public: AbsentTrusteeKeys,
     own_key: EncryptionKey,
 ) -> bytes:
-    """Decrypt and verify an absent trustee's subshares, and return their sum: the secret key share, in B/8 bytes.
+    """Decrypt, verify and add up the subshares sent to a trustee absent from key generation, giving their key share.
+
+    The key share is secret, and is returned in B/8 bytes.
 
     Args:
         keys: The key record, already verified.
@@ -124,7 +131,11 @@ def combine_subshares(
 
 
 def _verify_deal_messages(circle: CircleRecord, sent: DealMessages) -> tuple[Transcript, RoundItems]:
-    """Check that the participants in `circle` signed the deal; return the transcript of round 1 and the dealt items."""
+    """Check the signatures on the key generation messages that carry the trustees' encrypted subshares.
+
+    The signers must be the participants in `circle`. Returns the transcript of round 1 and the items of the round
+    `deal`.
+    """
     invitation, transcript = sent.invitation, Transcript(sent.invitation)
     if not len(sent.first) == len(sent.deal) == len(invitation.participants):
         raise _wrong_deal_error()

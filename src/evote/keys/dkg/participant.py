@@ -27,7 +27,7 @@ Messages = Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
 
 
 class DealMessages(Document):
-    """`ceremony/sent.json`: the public messages from which absent trustees recover their key shares.
+    """`ceremony/sent.json`: the public key generation messages from which absent trustees recover their key shares.
 
     Attributes:
         invitation: The session parameters.
@@ -86,7 +86,7 @@ class TranscriptVerifier:
         self._saved_rounds: dict[str, tuple[int, Sequence[bytes], RoundItems]] = {}
 
     def receive(self, messages: Sequence[bytes]) -> None:
-        """Process the next round.
+        """Verify and process the messages of the next round of distributed key generation.
 
         Args:
             messages: One message from each participant, in the invitation's order; untrusted.
@@ -104,10 +104,10 @@ class TranscriptVerifier:
             self._process_round(received)
 
     def _process_round(self, received: RoundItems) -> None:
-        """Process a round's messages. Does nothing unless a participant overrides it."""
+        """Process the messages of a key generation round. Does nothing unless a participant overrides it."""
 
     def _circle_record(self, keys: KeyRecord, signatures: Sequence[bytes]) -> CircleRecord:
-        """Build `circle.json` for a key, with these unverified signatures of the participants."""
+        """Build `circle.json`, the attestation that a key was generated jointly, from unverified signatures."""
         invitation = self.invitation
         signers = zip(invitation.participants, self.transcript.signing_keys, signatures, strict=True)
         return CircleRecord.make(
@@ -123,7 +123,7 @@ class TranscriptVerifier:
         )
 
     def _verify_result(self, received: RoundItems) -> DkgResult:
-        """Check that all participants accepted one valid key (DKG-7) and signed for it in the last round (DKG-9)."""
+        """Check that all key generation participants accepted one valid key (DKG-7) and signed for it (DKG-9)."""
         accepted, *others = self._saved_rounds[ACCEPT][2]
         if len(accepted) != 2 or any(items != accepted for items in others):
             raise ProtocolError("The participants have not arrived at the same key.", check="DKG-7")
@@ -186,12 +186,12 @@ class DkgParticipant(TranscriptVerifier):
         self.message: bytes | None = self._sign_message(*next(self._steps))
 
     def _sign_message(self, name: str, items: Sequence[bytes]) -> bytes:
-        """Encode and sign this participant's message for the next round."""
+        """Encode and sign this participant's message for the next round of key generation."""
         chain, round_number = self.transcript.chains[-1], self.transcript.next_round
         return sign_message(self._key, chain, round_number, self.index, encode_body(name, items))
 
     def receive(self, messages: Sequence[bytes]) -> None:
-        """Process the next round as `TranscriptVerifier.receive` does, and compute the next `message`.
+        """Verify and process the next round of key generation, and compute this participant's next `message`.
 
         Raises:
             ProtocolError: This participant's own message is not among `messages`, or another check failed.
@@ -223,7 +223,9 @@ class DkgParticipant(TranscriptVerifier):
         )
 
     def sign_result(self) -> None:
-        """Discard the secret and the output, and set `message` to a signature on the key. Store `output()` first.
+        """Finish key generation: discard this participant's secrets, and set `message` to their signature on the key.
+
+        The output is discarded too. Store `output()` first.
 
         Spec: DKG-P11
         """
@@ -234,7 +236,7 @@ class DkgParticipant(TranscriptVerifier):
         self.message = self._sign_message(JOINED, [self._key.sign(statement)])
 
     def opening(self) -> bytes:
-        """Abandon the attempt, and return the signed message that reveals this participant's secret for blame.
+        """Abandon key generation, and return a signed message that reveals this participant's secret to find the cheat.
 
         The message also holds the signed digests of all rounds seen. After `sign_result`, its secret is empty.
         """

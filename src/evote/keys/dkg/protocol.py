@@ -45,7 +45,7 @@ Polynomials = Mapping[ToleratedSet, Sequence[Sequence[mpz]]]
 
 @dataclass(frozen=True)
 class DkgOutput:
-    """What key generation gives one participant.
+    """What distributed key generation gives one participant: the public key record and their secret key share.
 
     Attributes:
         record: The public key, with its commitments and certificate; the same for all participants.
@@ -113,7 +113,10 @@ def delta_of(invitation: Invitation) -> int:
 
 
 def _derive_polynomials(invitation: Invitation, shares: ReplicatedShares) -> Polynomials:
-    """Derive from each set key one secret sharing polynomial per trustee group, of degree threshold - 1."""
+    """Derive a secret Shamir polynomial per trustee group from each symmetric key of the replicated sharing.
+
+    A polynomial's degree is its group's threshold minus 1.
+    """
     bits, factor = invitation.sizes.modulus_bits, delta_of(invitation)
 
     def coefficients(key: bytes, group: int, threshold: int) -> list[mpz]:
@@ -134,7 +137,7 @@ def _evaluate(polynomial: Sequence[mpz], point: int) -> mpz:
 
 
 def subshare_context(attempt: bytes, trustee: str, sender: int) -> tuple[bytes, ...]:
-    """Return the context that binds an encrypted subshare to its attempt, recipient and sender."""
+    """Return the bytes that bind an encrypted piece of a key share to its key generation, recipient and sender."""
     return attempt, b"share", trustee.encode(), u32(sender)
 
 
@@ -146,7 +149,7 @@ def decrypt_subshares(
     sender_keys: Sequence[bytes],
     received: RoundItems,
 ) -> Iterator[mpz | None]:
-    """Yield the secret subshare that each participant sent to a trustee; None where decryption fails.
+    """Decrypt and yield the piece of a trustee's key share that each participant sent; None where decryption fails.
 
     Args:
         invitation: The session parameters.
@@ -165,7 +168,7 @@ def decrypt_subshares(
 
 @dataclass(frozen=True)
 class _Session:
-    """A participant's state after round 1, and the steps that need encrypted channels.
+    """A participant's state after round 1 of key generation, with the protocol steps that need encrypted channels.
 
     Attributes:
         invitation: The session parameters.
@@ -182,7 +185,9 @@ class _Session:
     public_keys: Mapping[int, Sequence[bytes]]
 
     def agree_on_set_keys(self, secret: bytes) -> Steps[ReplicatedShares]:
-        """Agree on a secret key K_A with the other holders of each set A, and confirm it, in two rounds.
+        """Agree on a secret symmetric key for each replicated share with its other holders, and confirm it.
+
+        This takes two rounds, and gives the key K_A of each tolerated set A that this participant holds.
 
         Spec: DKG-P2, DKG-P3, DKG-2
         """
@@ -213,7 +218,9 @@ class _Session:
         return ReplicatedShares(structure, self.index, set_keys)
 
     def _exchange_contributions(self, secret: bytes) -> Steps[dict[ToleratedSet, dict[int, bytes]]]:
-        """Send and receive encrypted contributions to the set keys; return set -> holder -> 32 secret bytes.
+        """Exchange encrypted random contributions to the symmetric keys from which replicated shares are derived.
+
+        Returns tolerated set -> holder -> 32 secret bytes.
 
         Spec: DKG-P2
         """
@@ -260,7 +267,9 @@ class _Session:
         square_roots: Sequence[mpz],
         offset: mpz,
     ) -> Steps[DkgOutput]:
-        """Convert the replicated sharing of D into verifiable threshold shares for the trustees, in one round.
+        """Convert the replicated sharing of the private exponent D into the trustees' verifiable threshold shares.
+
+        This takes one round.
 
         No message carries a proof. The results are verified instead: the key record as any auditor does (DKG-5), and
         this trustee's share against the record's commitments (DKG-6).
@@ -303,7 +312,10 @@ class _Session:
     def _own_share(
         self, record: KeyRecord, polynomials: Polynomials, received: RoundItems, offset: mpz
     ) -> mpz | None:
-        """Add up this trustee's secret key share and verify it against the commitments; None for an observer."""
+        """Add up the subshares that this trustee received into their key share, and verify it; None for an observer.
+
+        The share is secret, and is checked against the key's commitments.
+        """
         invitation, key = self.invitation, record.public_key
         if not (trustee := invitation.participants[self.index - 1].trustee):
             return None
@@ -325,7 +337,10 @@ class _Session:
         return share
 
     def _trustee_keys(self, trustee: str) -> tuple[int, bytes, bytes]:
-        """Return a trustee's participant index (0 if absent), X25519 public key and Ed25519 public key."""
+        """Return a trustee's index among the key generation's participants (0 if absent), X25519 key and Ed25519 key.
+
+        Both keys are public.
+        """
         for absent in self.invitation.absent:
             if absent.trustee == trustee:
                 return 0, absent.box_key, absent.signing_key
@@ -335,7 +350,7 @@ class _Session:
     def _build_record(
         self, key: PublicKey, products: list[mpz], square_roots: Sequence[mpz], offset: mpz
     ) -> KeyRecord:
-        """Assemble the key record from the products of the dealt powers, and verify it (DKG-5)."""
+        """Assemble and verify the public key record from the participants' combined commitments (DKG-5)."""
         invitation, n = self.invitation, key.n
         # The exponents so far add up to w. Adding the public offset makes them add up to D.
         products[0] = products[0] * power(verification_base(key, delta_of(invitation)), offset, n) % n
