@@ -22,7 +22,7 @@ SOURCES = Path(__file__).parents[2] / "src" / "evote"
 EXISTENCE_CHECKS = {"exists", "lexists", "is_file", "isfile", "is_dir", "isdir", "is_symlink", "islink", "glob", "rglob", "iterdir", "listdir", "scandir"}  # fmt: skip
 BROAD_EXCEPTION = re.compile(r"\b(OSError|StorageError|EvoteError|Exception|BaseException|MemoryError)\b")
 PASSES_ON = re.compile(
-    r"raise (CouldNotCheck|storage_error|unreadable|Unavailable|(self\.)?_(failed|of_system|cannot_write|write_error|trouble))\b|raise$"
+    r"raise (CouldNotCheck|storage_error|unreadable|Unavailable|(self\.)?_(failed|system_error|write_error))\b|raise$"
 )
 
 

@@ -18,14 +18,7 @@ from typing import BinaryIO, Final, NamedTuple, Self, TypeVar
 
 from evote.box.context import BoxContext
 from evote.box.election_phase import Phase
-from evote.crypto.merkle import (
-    HASH_BYTES,
-    fold_level,
-    leaf_hash,
-    tree_inclusion,
-    tree_root,
-    verify_inclusion,
-)
+from evote.crypto.merkle import HASH_BYTES, fold_level, leaf_hash, tree_inclusion, tree_root, verify_inclusion
 from evote.encoding import encode_base64url
 from evote.errors import (
     BoardInconsistency,

@@ -12,10 +12,7 @@ from cryptography.exceptions import InvalidSignature as _OpenSSLInvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from evote.errors import (
-    InvalidSignature,
-    ParameterError,
-)
+from evote.errors import InvalidSignature, ParameterError
 from evote.phrases import Phrase
 
 KEY_BYTES: Final = 32

@@ -15,12 +15,7 @@ from evote.crypto.shamir import combine_shares
 from evote.crypto.thread_pool import parallel_map
 from evote.errors import InvalidProof, VerificationError
 from evote.params import DRILL_VALUES
-from evote.proofs.decryption import (
-    DecryptionContext,
-    DecryptionItem,
-    drill_context,
-    find_invalid_decryptions,
-)
+from evote.proofs.decryption import DecryptionContext, DecryptionItem, drill_context, find_invalid_decryptions
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
 
 SelectedMembers = Mapping[int, Sequence[int]]

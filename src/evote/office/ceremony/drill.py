@@ -19,13 +19,7 @@ from evote.board.ceremony_folder import DRILL_FILE, ceremony_folder
 from evote.board.operations_journal import SERVICE
 from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, inbox_folder, post
 from evote.clock import Clock, system_clock
-from evote.errors import (
-    REFUSALS,
-    EncodingError,
-    StateError,
-    VerificationError,
-    WrongFile,
-)
+from evote.errors import REFUSALS, EncodingError, StateError, VerificationError, WrongFile
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.office.ceremony.dealing import read_circle, record_key_operation
 from evote.protocol.drill_verification import (
@@ -38,12 +32,7 @@ from evote.protocol.drill_verification import (
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
 from evote.record.quorum_text import names_at
-from evote.storage.files import (
-    is_file,
-    read_document,
-    remove_file,
-    write_durably,
-)
+from evote.storage.files import is_file, read_document, remove_file, write_durably
 from evote.storage.location import Location
 
 PositionIndex = tuple[int, int]
