@@ -10,7 +10,6 @@ import hashlib
 from contextlib import suppress
 from typing import Final
 
-from evote.ballot import sign_receipt
 from evote.box import locks
 from evote.box.alerts import AlertKind, make_alert
 from evote.box.context import BoxContext
@@ -34,7 +33,7 @@ from evote.errors import (
 )
 from evote.protocol.ballot_verification import invalid_ballot
 from evote.record.ballot import Ballot, Slot
-from evote.record.ballot_reference import Receipt
+from evote.record.ballot_reference import Receipt, make_receipt
 from evote.record.incidents import suspensions
 
 _ATTEMPTS: Final = 3
@@ -72,7 +71,7 @@ def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
     for _ in range(_ATTEMPTS):
         with suppress(_Unsettled):
             slot = _store_mark_and_ballot(context, voter, ballot.contest, data, square)
-            return sign_receipt(context.election, context.signer(REFERENCE_KEY), ballot, slot)
+            return make_receipt(context.election, context.signer(REFERENCE_KEY), ballot, slot)
         if _settle(context, voter, ballot.contest).state == Attendance.VOTED:
             return _existing_receipt(context, data)
     raise CouldNotCheck("The box is busy; cast the same ballot again.", check="BOX-6")
@@ -253,4 +252,4 @@ def find_receipt(context: BoxContext, data: bytes) -> Receipt:
         raise StateError("This ballot is not in the box.", check="BOX-6")
     if stored.slot == 0:
         raise StateError("The vote is closed; look the ballot up in the published record.", check="BOX-6")
-    return sign_receipt(context.election, context.signer(REFERENCE_KEY), Ballot.from_bytes(data), stored.slot)
+    return make_receipt(context.election, context.signer(REFERENCE_KEY), Ballot.from_bytes(data), stored.slot)

@@ -13,7 +13,7 @@ from functools import partial
 from evote.crypto.integers import mpz
 from evote.crypto.shamir import combine_shares, root_from_combination
 from evote.crypto.thread_pool import parallel_map
-from evote.errors import FaultyTrustee, InvalidProof, ProtocolError
+from evote.errors import FaultyTrustee, InvalidProof, ParameterError, ProtocolError
 from evote.protocol.drill_verification import (
     drill_contexts,
     drill_seed,
@@ -78,6 +78,8 @@ def finish_drill(
 
     Spec: DRL-1 to DRL-5
     """
+    if [(shares.group, shares.member) for shares in posted] != sorted(keys.positions):
+        raise ParameterError("The drill needs the shares of every position, in order.", check="DRL-3")
     seed = drill_seed(keys, contributions)
     contexts = drill_contexts(keys, seed)
     try:

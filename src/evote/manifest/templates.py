@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Final, NamedTuple, get_args
 
 from evote.encoding.text_decoding import plain_words
+from evote.errors import verify_type
 from evote.manifest.candidate_lists import Candidate, CandidateList, Option, Partner
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
 from evote.manifest.key_policy import Group, KeyPolicy, Member, ShapeRule
@@ -265,6 +266,8 @@ def toy_draft(*contests: AnyContest) -> Draft:
 
     Any two of the trustees `chair`, `clerk` and `observer` can decrypt. A count is opened however few its ballots.
     """
+    for contest in contests:
+        verify_type("contests", contest, Contest, QuestionContest)
     return Draft.make(
         title="Toy election",
         origin="vote.example.org/toy",

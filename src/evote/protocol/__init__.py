@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from evote.protocol.drill_verification import verify_drill
     from evote.protocol.key_verification import verify_key_record
     from evote.protocol.merkle_log import MerkleLog, verify_consistency, verify_inclusion
-    from evote.protocol.outcome_derivation import derive_outcomes
+    from evote.protocol.outcome_derivation import derive_outcomes, find_ties
     from evote.protocol.sealing import ServiceKeys
     from evote.protocol.sum_verification import ContestCount
     from evote.protocol.tally import verify_tally
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Checkpoint", "ContestCount", "Entry", "Kind", "MerkleLog", "NoteKey", "NoteSigner", "QuestionCount",
-    "ServiceKeys", "derive_outcomes", "verify_ballot", "verify_consistency", "verify_drill", "verify_inclusion",
-    "verify_key_record", "verify_tally",
+    "ServiceKeys", "derive_outcomes", "find_ties", "verify_ballot", "verify_consistency", "verify_drill",
+    "verify_inclusion", "verify_key_record", "verify_tally",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

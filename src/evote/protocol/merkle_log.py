@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from evote.crypto import merkle
-from evote.errors import BoardInconsistency, ParameterError
+from evote.errors import BoardInconsistency, ParameterError, verify_type
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import Entry
 
@@ -31,6 +31,7 @@ class MerkleLog:
 
     def append(self, entry: Entry) -> int:
         """Append an entry to the log, such as `Entry.of(Kind.BALLOT, data)`, and return its index."""
+        verify_type("entry", entry, Entry)
         self._levels[0].append(merkle.leaf_hash(entry.to_bytes()))
         for height, level in enumerate(self._levels):
             if len(level) % 2:

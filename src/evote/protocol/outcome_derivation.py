@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from evote.errors import ParameterError, StateError, TallyMismatch
+from evote.errors import ParameterError, StateError, TallyMismatch, verify_type
 from evote.manifest import (
     AnswerRule,
     Contest,
@@ -82,12 +82,22 @@ def counting_order(
 
 
 def derive_outcomes(
-    election: PublicElection, counts: Iterable[ContestCount], drawings: Mapping[str, Drawing] | None = None
+    election: PublicElection, counts: Sequence[ContestCount], drawings: Mapping[str, Drawing] | None = None
 ) -> dict[str, AnyOutcome]:
     """Return the seats or winners of every contest, by contest id.
 
-    `drawings` holds the drawings of lots that break ties; it and the errors raised are as in `derive_outcome`.
+    Args:
+        counts: `TallyResult.counts`, for all contests of this election.
+        drawings: Question name -> the drawing of lots that breaks its tie; `find_ties` gives the subjects to draw.
+
+    Raises:
+        StateError: A tie needs a drawing of lots (SEA-6).
+        VerificationError: A drawing is invalid (LOT), or there is no tie for it (SEA-8).
     """
+    verify_type("election", election, PublicElection)
+    verify_type("counts", counts, tuple, list)
+    if tuple(counted.contest for counted in counts) != election.manifest.contests:
+        raise ParameterError("Give the counts of all contests of this election.")
     outcomes: dict[str, AnyOutcome] = {}
     for counted in counting_order(counts, outcomes):
         outcomes[counted.contest.id] = derive_outcome(election, counted, drawings or {}, outcomes)
@@ -99,7 +109,7 @@ def find_ties(
 ) -> dict[str, DrawingSubject]:
     """Return the ties in a contest that must be broken by drawing lots, as drawing subjects by question name.
 
-    `earlier` is as in `derive_outcome`.
+    For a contest of substitutes, `earlier` must hold the outcome of its full members, by contest id.
 
     Spec: SEA-6, SEA-12
     """

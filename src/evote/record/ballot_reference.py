@@ -274,15 +274,25 @@ def sign_receipt(
         publication_time: One of `election.publication_times`; by default the last.
 
     Raises:
-        ParameterError: The ballot is of another election, so the promise could never be kept (BAL-2).
+        ParameterError: The voter's device would refuse the receipt: the ballot is of another election (BAL-2), or the
+            key or time is not this election's (REF-6).
 
     Spec: REF-1
     """
     verify_type("ballot", ballot, Ballot)
     if ballot.election != election.id:
         raise ParameterError("The ballot belongs to another election.", check="BAL-2")
-    leaf = leaf_hash(Entry.of(Kind.BALLOT, ballot.to_bytes()).to_bytes())
     due = election.timetable.grace_ends if publication_time is None else publication_time
+    if signer.note_key != current_reference_key(election) or due not in election.publication_times:
+        raise ParameterError(
+            "Give this election's reference key and one of its publication times.", check="REF-6"
+        )
+    return make_receipt(election, signer, ballot, due)
+
+
+def make_receipt(election: PublicElection, signer: NoteSigner, ballot: Ballot, due: int) -> Receipt:
+    """Sign a ballot's receipt without checking the arguments: a ballot box must not fail once it has stored one."""
+    leaf = leaf_hash(Entry.of(Kind.BALLOT, ballot.to_bytes()).to_bytes())
     publish_by = due + election.manifest.publication.delay
     return Receipt(
         sign_reference(election, signer, ballot.contest, leaf, publish_by), short_code(election.id, leaf)

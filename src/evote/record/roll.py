@@ -56,7 +56,7 @@ class Roll:
             isinstance(voter, str)
             and 0 < len(voter) <= MAX_VOTER_ID_LENGTH
             and type(weight) is int
-            and weight > 0
+            and 0 < weight < 1 << 53
             for voter, weight in pairs
         )
         if not is_valid or len(dict(pairs)) < len(pairs):

@@ -18,7 +18,7 @@ import pytest
 
 from evote import Choice, Draft, KeyPolicy, ballot, errors, keys, protocol, tally, verify
 from evote.crypto.merkle import leaf_hash, root_of
-from evote.manifest import Contest, Question, QuestionContest, toy_draft
+from evote.manifest import Contest, Question, QuestionContest, drawn_by_hand, toy_draft
 from evote.protocol import Checkpoint, Entry, Kind, MerkleLog, NoteSigner
 from support.no_io import without_io
 
@@ -116,6 +116,14 @@ def test_sealed_draft_has_valid_key_and_drill() -> None:
     assert "x" not in repr(sealed())
 
 
+def test_finish_drill_without_every_position_raises_parameter_error() -> None:
+    drill = sealed().drill
+    error = raised(
+        errors.ParameterError, keys.finish_drill, dealt().record, drill.contributions, drill.shares[:2]
+    )
+    assert error.check == "DRL-3"
+
+
 def test_seal_draft_refuses_real_mode_and_key_of_other_policy() -> None:
     assert (
         raised(errors.ParameterError, keys.seal_draft, DRAFT.replace(mode="REAL"), dealt(), "x").check
@@ -126,7 +134,7 @@ def test_seal_draft_refuses_real_mode_and_key_of_other_policy() -> None:
 
 
 @pytest.mark.parametrize(
-    "voters", ["xyz", ["x", "x"], [1, 2], [""], ["x" * 101], {"x": 0}, {"x": "a"}, {"x": True}]
+    "voters", ["xyz", ["x", "x"], [1, 2], [""], ["x" * 101], {"x": 0}, {"x": 2**64}, {"x": "a"}, {"x": True}]
 )
 def test_malformed_roll_raises_parameter_error(voters) -> None:
     assert raised(errors.ParameterError, keys.seal_draft, DRAFT, dealt(), voters).check == "BOX-1"
@@ -173,7 +181,9 @@ def test_receipt_names_its_ballot_and_needs_the_reference_key() -> None:
     reference = ballot.sign_receipt(election, signers.reference, accepted).reference
     assert ballot.verify_reference(election, reference).contest == "meeting"
     assert reference.leaf_hash == leaf_hash(Entry.of(Kind.BALLOT, ballots()[3]).to_bytes())
-    other = ballot.sign_receipt(election, signers.log, accepted).reference
+    for wrong in ((signers.log, accepted), (signers.reference, accepted, 5)):
+        assert raised(errors.ParameterError, ballot.sign_receipt, election, *wrong).check == "REF-6"
+    other = replace(reference, key_id=signers.log.note_key.id)
     assert raised(errors.VerificationError, ballot.verify_reference, election, other).check == "REF-2"
 
 
@@ -285,6 +295,33 @@ def test_verify_tally_rejects_every_altered_part() -> None:
 def test_tally_result_with_list_for_tuple_raises_parameter_error(field) -> None:
     with pytest.raises(errors.ParameterError):
         replace(counted()[1], **{field: list(getattr(counted()[1], field))})
+
+
+def test_tie_needs_drawing_of_lots_whose_subject_find_ties_gives() -> None:
+    tied = keys.seal_draft(DRAFT, dealt(), ["x", "y"])
+    election, cast = tied.election, [encrypt("x", "council", "a", tied), encrypt("y", "council", "b", tied)]
+    sums = tally.add_ballots(election, cast)
+    counts = tally.open_sums(sums, decrypt(sums, "chair", "clerk")).counts
+    assert raised(errors.StateError, protocol.derive_outcomes, election, counts).check == "SEA-6"
+    ((name, subject),) = protocol.find_ties(election, counts[0]).items()
+    drawings = {name: drawn_by_hand(subject, ["b", "a"], ["Witness"], "")}
+    assert [won.seats for won in protocol.derive_outcomes(election, counts, drawings)["council"].lists] == [
+        0,
+        1,
+    ]
+
+
+def test_wrong_arguments_for_outcomes_draft_and_log_raise_parameter_error() -> None:
+    election, result = sealed().election, counted()[1]
+    for arguments in (
+        (election, []),
+        (election, result.counts[:1]),
+        (election, result),
+        (sealed(), result.counts),
+    ):
+        raised(errors.ParameterError, protocol.derive_outcomes, *arguments)
+    raised(errors.ParameterError, toy_draft, [LISTS])
+    raised(errors.ParameterError, MerkleLog("example.org/log").append, b"bytes")
 
 
 def filled_log(size: int) -> tuple[MerkleLog, list[Entry], list[Checkpoint]]:
