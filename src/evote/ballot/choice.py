@@ -13,9 +13,7 @@ from typing import Final, Self
 
 from evote.encoding.text_decoding import plain_words
 from evote.errors import ParameterError, verify_type
-from evote.manifest import Contest
-from evote.manifest.contests import AnyContest
-from evote.manifest.questions import Answer
+from evote.manifest import Answer, AnyContest, Contest
 from evote.phrases import Phrase
 
 _ANSWER_SYNTAX: Final = re.compile(r"(?:([^=:]+)=)?([^=:]+)(?::([0-9]{1,4}(?:,[0-9]{1,4})*))?")

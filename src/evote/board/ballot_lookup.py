@@ -23,7 +23,7 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
 from evote.phrases import Phrase
-from evote.record import paths
+from evote.record import log_tiles, paths
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import (
     Reference,
@@ -38,20 +38,6 @@ from evote.record.ballot_reference import (
 from evote.record.election import PublicElection
 from evote.record.events import Event
 from evote.record.log_entry import Entry, Kind
-from evote.record.log_tiles import (
-    BALLOT_LENGTH_BYTES,
-    MAX_BALLOT_BUNDLE_BYTES,
-    MAX_ENTRY_BUNDLE_BYTES,
-    TILE_BYTES,
-    TILE_WIDTH,
-    ballots_path,
-    entries_path,
-    split_hashes,
-    tile_path,
-    tile_widths,
-    unpack_entries,
-    width_at,
-)
 from evote.storage.files import read_bounded
 
 Presence = Literal["found", "pending", "missing", "unknown"]
@@ -316,7 +302,9 @@ def _entries_with_code(
     if known:
         with suppress(*_DAMAGED):
             return known.find_code(log, code, code_of)
-    leaves = (pair for first, tile in _leaf_tiles(log) for pair in enumerate(split_hashes(tile), first))
+    leaves = (
+        pair for first, tile in _leaf_tiles(log) for pair in enumerate(log_tiles.split_hashes(tile), first)
+    )
     return [(index, leaf) for index, leaf in leaves if code_of(leaf) == code]
 
 
@@ -330,17 +318,20 @@ def _index_of(log: LogReader, leaf: bytes, known: LogCache | None) -> int:
 
 def _leaf_tiles(log: LogReader) -> Iterator[tuple[int, bytes]]:
     """Yield the first log index and the leaf hashes of each Merkle tile; unverified, for searching only."""
-    for number, width in tile_widths(log.checkpoint.size):
-        yield number * TILE_WIDTH, read_bounded(log.folder / tile_path(0, number, width), TILE_BYTES)
+    for number, width in log_tiles.tile_widths(log.checkpoint.size):
+        yield (
+            number * log_tiles.TILE_WIDTH,
+            read_bounded(log.folder / log_tiles.tile_path(0, number, width), log_tiles.TILE_BYTES),
+        )
 
 
 def _entry_at(log: LogReader, index: int, leaf: bytes) -> Entry:
     """Return the log entry at an index, after verifying its inclusion under the checkpoint."""
     log.inclusion_proof(index)
-    number, offset = divmod(index, TILE_WIDTH)
-    width = width_at(0, number, log.checkpoint.size)
-    path = entries_path(number, width)
-    lines = unpack_entries(read_bounded(log.folder / path, MAX_ENTRY_BUNDLE_BYTES), width)
+    number, offset = divmod(index, log_tiles.TILE_WIDTH)
+    width = log_tiles.width_at(0, number, log.checkpoint.size)
+    path = log_tiles.entries_path(number, width)
+    lines = log_tiles.unpack_entries(read_bounded(log.folder / path, log_tiles.MAX_ENTRY_BUNDLE_BYTES), width)
     if leaf_hash(lines[offset]) != leaf:
         raise BoardInconsistency(
             "{path} does not belong to its tile.", path=path, check="BRD-10", subject=path
@@ -351,10 +342,10 @@ def _entry_at(log: LogReader, index: int, leaf: bytes) -> Entry:
 def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes) -> FoundBallot:
     """Describe the published ballot at a log index, after checking its bytes against its entry."""
     entry = _entry_at(log, index, leaf)
-    number, offset = divmod(index, TILE_WIDTH)
-    path = ballots_path(number, width_at(0, number, log.checkpoint.size))
+    number, offset = divmod(index, log_tiles.TILE_WIDTH)
+    path = log_tiles.ballots_path(number, log_tiles.width_at(0, number, log.checkpoint.size))
     try:
-        bundle = read_bounded(log.folder / path, MAX_BALLOT_BUNDLE_BYTES)
+        bundle = read_bounded(log.folder / path, log_tiles.MAX_BALLOT_BUNDLE_BYTES)
     except WrongFile:  # ballots are withdrawn when the archive period ends; the entry stays
         return FoundBallot(index, "", "", "", "")
     data = _nth_ballot(bundle, offset)
@@ -375,6 +366,6 @@ def _nth_ballot(bundle: bytes, offset: int) -> bytes:
     """Return the n-th ballot in a file of published ballots, unverified; the caller compares its digest."""
     position = 0
     for _ in range(offset + 1):
-        start = position + BALLOT_LENGTH_BYTES
+        start = position + log_tiles.BALLOT_LENGTH_BYTES
         position = start + int.from_bytes(bundle[position:start], "big")
     return bundle[start:position]

@@ -19,10 +19,9 @@ from evote.crypto.merkle import tree_consistency, tree_root, verify_consistency
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, InvalidSignature
 from evote.phrases import Phrase, printable
-from evote.record import paths
+from evote.record import Seal, paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT, TILE_BYTES, tile_nodes
-from evote.record.signed_acts import Seal
 from evote.storage.files import exists, holds, paths_in, read_bounded, remove_file, write_durably
 
 _TIMEOUT_SECONDS = 10.0

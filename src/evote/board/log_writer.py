@@ -23,26 +23,9 @@ from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import BoardInconsistency, ParameterError, StateError, WrongFile
 from evote.phrases import Phrase
+from evote.record import log_tiles
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import BALLOT_LINE, Entry, Kind, LogPhase, phase_after
-from evote.record.log_tiles import (
-    CHECKPOINT,
-    LOG_FOLDERS,
-    MAX_BALLOT_BYTES,
-    MAX_ENTRY_BUNDLE_BYTES,
-    TILE_BYTES,
-    TILE_WIDTH,
-    TileEdge,
-    ballots_path,
-    entries_path,
-    is_log_path,
-    pack_ballot,
-    pack_entries,
-    partial_paths,
-    tile_nodes,
-    unpack_entries,
-    width_at,
-)
 from evote.storage.files import (
     checkpoint_lock,
     exists,
@@ -125,7 +108,7 @@ class LogWriter:
             if exists(path):
                 if read_document(path, LogState) != state:
                     raise StateError("There is a log here already.", check="BRD-18")
-            elif exists(folder / CHECKPOINT):
+            elif exists(folder / log_tiles.CHECKPOINT):
                 raise StateError("There is a published log here, but its state is missing.", check="BRD-18")
             else:
                 write_durably(path, state.to_bytes(), mode=0o600)
@@ -209,9 +192,9 @@ class LogWriter:
             EncodingError: A bundle is damaged (BRD-8, BRD-11).
             StorageError: A bundle cannot be read.
         """
-        for number in range(start // TILE_WIDTH, -(-end // TILE_WIDTH)):
-            first = number * TILE_WIDTH
-            lines = unpack_entries(*self._bundle(number))[max(start - first, 0) : end - first]
+        for number in range(start // log_tiles.TILE_WIDTH, -(-end // log_tiles.TILE_WIDTH)):
+            first = number * log_tiles.TILE_WIDTH
+            lines = log_tiles.unpack_entries(*self._bundle(number))[max(start - first, 0) : end - first]
             yield from map(Entry.from_bytes, lines)
 
     def acts(self) -> Iterator[Entry]:
@@ -221,16 +204,18 @@ class LogWriter:
             EncodingError: A bundle is damaged (BRD-8, BRD-11).
             StorageError: A bundle cannot be read.
         """
-        for number in range(-(-self.size // TILE_WIDTH)):
+        for number in range(-(-self.size // log_tiles.TILE_WIDTH)):
             data, width = self._bundle(number)
             if data.count(BALLOT_LINE) < width:
-                lines = unpack_entries(data, width)
+                lines = log_tiles.unpack_entries(data, width)
                 yield from (Entry.from_bytes(line) for line in lines if not line.startswith(BALLOT_LINE))
 
     def _bundle(self, number: int) -> tuple[bytes, int]:
         """Return the bytes of one file of log entries and the number of entries that it must hold."""
-        width = width_at(0, number, self.size)
-        return read_bounded(self.folder / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
+        width = log_tiles.width_at(0, number, self.size)
+        return read_bounded(
+            self.folder / log_tiles.entries_path(number, width), log_tiles.MAX_ENTRY_BUNDLE_BYTES
+        ), width
 
     def _not_yet_logged(self, lines: Sequence[LogLine], at: int) -> Sequence[LogLine]:
         """Return those of the given entries that are not in the log yet; the first one belongs at index `at`."""
@@ -241,19 +226,19 @@ class LogWriter:
             raise StateError("The log holds different entries at {at}.", at=at, check="BRD-16")
         return lines[len(there) :]
 
-    def _write_bundles(self, lines: Sequence[LogLine]) -> TileEdge:
+    def _write_bundles(self, lines: Sequence[LogLine]) -> log_tiles.TileEdge:
         """Write the files of entries, ballots and Merkle hashes for new log entries; return the tree's right edge."""
         edge = self._edge.fork()
-        number, width = divmod(edge.size, TILE_WIDTH)
+        number, width = divmod(edge.size, log_tiles.TILE_WIDTH)
         entries, ballots = read_intact_bundles(self.folder, number, edge.levels[0]) if width else (b"", b"")
         while lines:
-            chunk, lines = lines[: TILE_WIDTH - width], lines[TILE_WIDTH - width :]
+            chunk, lines = lines[: log_tiles.TILE_WIDTH - width], lines[log_tiles.TILE_WIDTH - width :]
             written = [entry.to_bytes() for entry, _ in chunk]
-            entries += pack_entries(written)
-            ballots += b"".join(pack_ballot(ballot) for _, ballot in chunk)
+            entries += log_tiles.pack_entries(written)
+            ballots += b"".join(log_tiles.pack_ballot(ballot) for _, ballot in chunk)
             width += len(chunk)
-            self._write(entries_path(number, width), entries)
-            self._write(ballots_path(number, width), ballots)
+            self._write(log_tiles.entries_path(number, width), entries)
+            self._write(log_tiles.ballots_path(number, width), ballots)
             for line in written:
                 for tile in edge.add(leaf_hash(line)):
                     self._write(tile.path, tile.data)
@@ -262,7 +247,7 @@ class LogWriter:
             self._write(tile.path, tile.data)
         return edge
 
-    def _set_state(self, edge: TileEdge, phase: LogPhase) -> None:
+    def _set_state(self, edge: log_tiles.TileEdge, phase: LogPhase) -> None:
         """Save the log's new size, root and phase, provided the state file still holds this writer's last state."""
         if self._read_state() != self._state:
             raise StateError("The state of the log was changed by somebody else.", check="BRD-17")
@@ -274,7 +259,7 @@ class LogWriter:
         """Sign and publish the log's checkpoint, then remove the partial log files that it supersedes."""
         if self._published != self.checkpoint:
             with checkpoint_lock(self._state_path.parent):  # somebody may be adding cosignatures
-                self._write(CHECKPOINT, self.signed_checkpoint())
+                self._write(log_tiles.CHECKPOINT, self.signed_checkpoint())
             self._published = self.checkpoint
         for path in self._obsolete_files():
             remove_file(path)
@@ -285,10 +270,12 @@ class LogWriter:
     def _obsolete_files(self) -> list[Location]:
         """Return the log's files that its current size does not need: older partial files, and those of a crash."""
         if self._clean_at is not None:
-            replaced = {*partial_paths(self._clean_at)} - {*partial_paths(self.size)}
+            replaced = {*log_tiles.partial_paths(self._clean_at)} - {*log_tiles.partial_paths(self.size)}
             return [self.folder / name for name in replaced]
-        stored = (entry.path for name in LOG_FOLDERS for entry in walk_files(self.folder / name))
-        return [path for path in stored if not is_log_path(name_below(self.folder, path), self.size)]
+        stored = (entry.path for name in log_tiles.LOG_FOLDERS for entry in walk_files(self.folder / name))
+        return [
+            path for path in stored if not log_tiles.is_log_path(name_below(self.folder, path), self.size)
+        ]
 
     def _verify_published(self, witnessed_size: int) -> Checkpoint | None:
         """Return the log's published checkpoint, or None if there is none yet.
@@ -301,9 +288,9 @@ class LogWriter:
                 known=witnessed_size,
                 size=self.size,
             )
-        if not exists(self.folder / CHECKPOINT):
+        if not exists(self.folder / log_tiles.CHECKPOINT):
             return None
-        published = read_checkpoint(self.folder / CHECKPOINT, self.signer.note_key)
+        published = read_checkpoint(self.folder / log_tiles.CHECKPOINT, self.signer.note_key)
         if published.size > self.size:
             raise _rollback_error(
                 "{published} entries are published, but the state has {size}",
@@ -311,17 +298,17 @@ class LogWriter:
                 size=self.size,
             )
         try:
-            root = tree_root(published.size, tile_nodes(self.size, self._read_tile))
+            root = tree_root(published.size, log_tiles.tile_nodes(self.size, self._read_tile))
         except (BoardInconsistency, WrongFile):
             raise _rollback_error("tiles of the published log are missing") from None
         if published.root != root:
             raise _rollback_error("the published checkpoint has a different history")
         return published
 
-    def _load_edge(self) -> TileEdge:
+    def _load_edge(self) -> log_tiles.TileEdge:
         """Load the right edge of the log's Merkle tree from its files, and check it against the saved root."""
         try:
-            edge = TileEdge.load(self.size, self._read_tile)
+            edge = log_tiles.TileEdge.load(self.size, self._read_tile)
         except (BoardInconsistency, WrongFile):
             raise _rollback_error("tiles at the end of the log are missing") from None
         if edge.root() != self._state.root:
@@ -338,7 +325,7 @@ class LogWriter:
         return state
 
     def _read_tile(self, path: str) -> bytes:
-        return read_bounded(self.folder / path, TILE_BYTES)
+        return read_bounded(self.folder / path, log_tiles.TILE_BYTES)
 
     def _write(self, path: str, data: bytes) -> None:
         write_durably(self.folder / path, data)
@@ -350,7 +337,7 @@ def _verify_line(line: LogLine) -> None:
     if entry.kind != Kind.BALLOT:
         if ballot:
             raise ParameterError("An entry of kind {kind} has no ballot.", kind=entry.kind, check="BRD-12")
-    elif not 0 < len(ballot) <= MAX_BALLOT_BYTES or hashlib.sha256(ballot).digest() != entry.digest:
+    elif not 0 < len(ballot) <= log_tiles.MAX_BALLOT_BYTES or hashlib.sha256(ballot).digest() != entry.digest:
         raise ParameterError("A ballot is not the one that its entry names.", check="BRD-12")
 
 

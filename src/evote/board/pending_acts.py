@@ -21,14 +21,12 @@ from evote.encoding import Document
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
-from evote.record import paths
-from evote.record.amendments import Amendment
+from evote.record import Amendment, Closing, MinutesAct, Opening, Seal, paths
 from evote.record.election import PublicElection
 from evote.record.events import withdrawal
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.quorum_text import describe_need
 from evote.record.signatures import ActSignature, SignedAct, verify_trustee_signature
-from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.storage.files import is_file, is_folder, paths_in, read_document, remove_file, write_durably
 from evote.storage.location import Location
 

@@ -30,13 +30,11 @@ from evote.errors import (
 from evote.manifest import Manifest
 from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase, printable
-from evote.record import paths
-from evote.record.amendments import Amendment
+from evote.record import Amendment, Seal, paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import CHECKPOINT, entries_path, is_log_path, is_tile_path, tile_path, tile_widths
-from evote.record.signed_acts import Seal
 from evote.storage.files import (
     AnyDocument,
     exists,

@@ -15,12 +15,11 @@ from functools import partial
 from pathlib import Path
 from typing import Self, cast
 
-from evote.board import LogWriter
+from evote.board import ElectionFolder, LogWriter
 from evote.board.file_repair import repair_acts
 from evote.board.log_state import LOG_KEY
 from evote.board.operations_journal import SERVICE, Journal, publish_events
 from evote.board.pending_acts import ActsFolder
-from evote.board.record_folder import ElectionFolder
 from evote.board.witness.client import CosignResult, cosign_published, verify_no_rollback
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import locks

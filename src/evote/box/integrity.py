@@ -26,13 +26,11 @@ from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.phrases import Phrase, utc
-from evote.record import paths
-from evote.record.signed_acts import Closing, Opening
+from evote.record import Closing, Opening, paths
 from evote.software import software
 from evote.storage.files import paths_in
 from evote.storage.permissions import is_exposed, protect
-from evote.verify import audit_record
-from evote.verify.report import Stage
+from evote.verify import Stage, audit_record
 
 _KINDS: Final = {"BOX-15": AlertKind.CASTS_UNSETTLED, "BOX-4": AlertKind.BALLOT_ALTERED}
 _COUNT_ATTEMPTS: Final = 3

@@ -10,7 +10,7 @@ import hashlib
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
-from evote.board import Entry, Kind, LogWriter
+from evote.board import Checkpoint, Entry, Kind, LogReader, LogWriter, read_checkpoint
 from evote.board.file_repair import (
     damaged_file_error,
     read_intact_ballots,
@@ -18,7 +18,6 @@ from evote.board.file_repair import (
     repair_acts,
     restore_signed_file,
 )
-from evote.board.log_reader import LogReader, read_checkpoint
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import ElectionFolder, RecordFolder
@@ -26,34 +25,16 @@ from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
+from evote.record import log_tiles, paths
 from evote.record.log_entry import LogPhase
-from evote.record.log_tiles import (
-    CHECKPOINT,
-    MAX_ENTRY_BUNDLE_BYTES,
-    TILE_BYTES,
-    TILE_WIDTH,
-    Tile,
-    TileEdge,
-    ballots_path,
-    entries_path,
-    pack_ballot,
-    pack_entries,
-    split_hashes,
-    tile_nodes,
-    tile_path,
-    tile_widths,
-    unpack_entries,
-)
 from evote.storage.files import checkpoint_lock, exists, read_bounded, read_document, remove_file
 from evote.storage.location import Location
 
 
 def repair_last_bundles(log: LogWriter, ballots: SealedBallots) -> None:
     """Repair the log's last, partly filled files of entries and ballots; raise `StateError` if impossible (ANS-4)."""
-    if log.size % TILE_WIDTH:
-        _repair_bundles(log, ballots, log.size // TILE_WIDTH)
+    if log.size % log_tiles.TILE_WIDTH:
+        _repair_bundles(log, ballots, log.size // log_tiles.TILE_WIDTH)
 
 
 def repair_log(log: LogWriter, ballots: SealedBallots) -> None:
@@ -62,7 +43,7 @@ def repair_log(log: LogWriter, ballots: SealedBallots) -> None:
     Raises `StateError` if a file of entries or ballots cannot be recovered (ANS-4).
     """
     repair_tiles(log.folder, log.signer)
-    for number, _ in tile_widths(log.size):
+    for number, _ in log_tiles.tile_widths(log.size):
         _repair_bundles(log, ballots, number)
     repair_acts(log.folder.parent)
     logged = {entry.digest for entry in log.acts()}
@@ -85,66 +66,70 @@ def repair_tiles(record: Location, signer: NoteSigner) -> None:
             return
         with checkpoint_lock(private):
             try:
-                head = read_checkpoint(record / CHECKPOINT, signer.note_key)
+                head = read_checkpoint(record / log_tiles.CHECKPOINT, signer.note_key)
             except (EncodingError, WrongFile):
                 head = Checkpoint(signer.name, 0, EMPTY_ROOT)
-            nodes = tile_nodes(state.size, files.__getitem__)
+            nodes = log_tiles.tile_nodes(state.size, files.__getitem__)
             if head.size > state.size or tree_root(head.size, nodes) != head.root:
                 return  # the state file is out of date
             for name, data in files.items():
                 restore_signed_file(record, name, data)
             if head.size < state.size:
-                remove_file(record / CHECKPOINT)
+                remove_file(record / log_tiles.CHECKPOINT)
                 note = Checkpoint(signer.name, state.size, state.root).sign(signer)
-                restore_signed_file(record, CHECKPOINT, note)
+                restore_signed_file(record, log_tiles.CHECKPOINT, note)
 
 
 def _rebuild_tiles(record: Location, size: int) -> tuple[bytes, dict[str, bytes]]:
     """Hash the log's entries again; return the Merkle root, and the contents of each hash file (tile) by its path."""
-    edge, tiles = TileEdge.load(0, lambda _: b""), list[Tile]()
-    for number, width in tile_widths(size):
-        bundle = read_bounded(record / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES)
-        for line in unpack_entries(bundle, width):
+    edge, tiles = log_tiles.TileEdge.load(0, lambda _: b""), list[log_tiles.Tile]()
+    for number, width in log_tiles.tile_widths(size):
+        bundle = read_bounded(
+            record / log_tiles.entries_path(number, width), log_tiles.MAX_ENTRY_BUNDLE_BYTES
+        )
+        for line in log_tiles.unpack_entries(bundle, width):
             tiles += edge.add(leaf_hash(line))
     return edge.root(), {tile.path: tile.data for tile in (*tiles, *edge.partial_tiles())}
 
 
 def _repair_bundles(log: LogWriter, ballots: SealedBallots, number: int) -> None:
     """Rewrite one file of log entries and its file of ballots, if they do not match the log's leaf hashes."""
-    width = min(TILE_WIDTH, log.size - number * TILE_WIDTH)
-    tile = log.folder / tile_path(0, number, width)
-    leaves = split_hashes(read_bounded(tile, TILE_BYTES))
+    width = min(log_tiles.TILE_WIDTH, log.size - number * log_tiles.TILE_WIDTH)
+    tile = log.folder / log_tiles.tile_path(0, number, width)
+    leaves = log_tiles.split_hashes(read_bounded(tile, log_tiles.TILE_BYTES))
     if len(leaves) != width:
         raise damaged_file_error(tile)
     entries = read_intact_entries(log.folder, number, leaves)
     if entries is None:
         try:  # the tile may be what is damaged
-            LogReader(log.folder, log.signer.note_key).inclusion_proof(number * TILE_WIDTH)
+            LogReader(log.folder, log.signer.note_key).inclusion_proof(number * log_tiles.TILE_WIDTH)
         except VerificationError:
             raise damaged_file_error(tile) from None
         entries = _rebuild_entries(log, ballots, number, leaves)
     if read_intact_ballots(log.folder, number, entries) is None:
-        path = log.folder / ballots_path(number, width)
+        path = log.folder / log_tiles.ballots_path(number, width)
         if log.phase == LogPhase.ENDED and not exists(path):
             return  # ballots are withdrawn after the archive period
         bodies = [
             _stored_ballot(ballots, entry.digest, path) if entry.kind == Kind.BALLOT else b""
             for entry in entries
         ]
-        restore_signed_file(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, bodies)))
+        restore_signed_file(
+            log.folder, log_tiles.ballots_path(number, width), b"".join(map(log_tiles.pack_ballot, bodies))
+        )
 
 
 def _rebuild_entries(
     log: LogWriter, ballots: SealedBallots, number: int, leaves: Sequence[bytes]
 ) -> list[Entry]:
     """Rewrite a damaged file of log entries by finding the entry behind each leaf hash, and return the entries."""
-    name, wanted = entries_path(number, len(leaves)), set(leaves)
+    name, wanted = log_tiles.entries_path(number, len(leaves)), set(leaves)
     possible = _possible_entries(RecordFolder(log.folder), ballots)
     found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
     if len(found) < len(wanted):
         raise damaged_file_error(log.folder / name)
     entries = [found[leaf] for leaf in leaves]
-    restore_signed_file(log.folder, name, pack_entries([entry.to_bytes() for entry in entries]))
+    restore_signed_file(log.folder, name, log_tiles.pack_entries([entry.to_bytes() for entry in entries]))
     return entries
 
 

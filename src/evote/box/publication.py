@@ -11,7 +11,7 @@ from collections.abc import Set as AbstractSet
 from datetime import UTC, datetime
 from itertools import islice
 
-from evote.board import Entry, Kind
+from evote.board import Checkpoint, Entry, Kind
 from evote.box import locks
 from evote.box.context import BoxContext
 from evote.box.election_phase import Phase
@@ -19,7 +19,6 @@ from evote.box.store_consistency import logged_ballots
 from evote.box.stores.encrypted_ballot_store import short_gil_interval
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
-from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.log_tiles import TILE_WIDTH
 

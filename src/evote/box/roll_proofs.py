@@ -29,12 +29,11 @@ from evote.errors import (
     WrongFile,
 )
 from evote.manifest import RollCommitment
-from evote.record import paths
+from evote.record import Closing, paths
 from evote.record.attendance import UnitTrees, roll_entry, unit_trees
 from evote.record.ballot import Slot
 from evote.record.log_tiles import split_hashes
 from evote.record.roll import voter_salt
-from evote.record.signed_acts import Closing
 from evote.storage.files import (
     entries_of,
     hold_lock,

@@ -24,8 +24,7 @@ from evote.box.rollback_detection import rollback_error, verify_not_fewer
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.interfaces import CopiedStore, SnapshotStore
 from evote.errors import StateError
-from evote.manifest import Draft, Manifest
-from evote.manifest.implied_rules import complete_draft
+from evote.manifest import Draft, Manifest, complete_draft
 from evote.manifest.small_unit_merging import keeps_plan
 from evote.phrases import printable
 from evote.plurals import ballots_in_words, marks_in_words

@@ -11,19 +11,9 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
+from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
 from evote.cli.terminal.i18n import format_error, translated
-from evote.cli.terminal.options import (
-    FILE_PATH,
-    FOLDER_PATH,
-    DefaultCommandGroup,
-    actor_option,
-    code_file_option,
-    folder_argument,
-    json_option,
-    verify_exist,
-    workers_option,
-)
 from evote.cli.terminal.prompts import ask_new_code, confirm
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.errors import ParameterError
@@ -51,7 +41,7 @@ _MAX_LISTED = 10
 bundle_argument = click.argument("bundle", metavar="BUNDLE", type=click.Path(path_type=Path))
 
 
-class ArchiveGroup(DefaultCommandGroup):
+class ArchiveGroup(options.DefaultCommandGroup):
     """The click group of `evote archive`; given a folder instead of a subcommand, it runs the subcommand `make`."""
 
     DEFAULT = "make"
@@ -66,15 +56,15 @@ def archive() -> None:
 
 
 @archive.command(hidden=True)
-@folder_argument
+@options.folder_argument
 @click.option("--out", required=True, type=click.Path(path_type=Path), help="Folder or .tar file to create.")
-@click.option("--codes", type=FILE_PATH,
+@click.option("--codes", type=options.FILE_PATH,
               help="At least two people, each able to open the roll: lines of name, TAB, code.")  # fmt: skip
 @click.option(
     "--reason", default="", help="Why the roll and attendance are exported, for the log of operations."
 )
-@actor_option
-@workers_option
+@options.actor_option
+@options.workers_option
 def make(
     directory: Path, out: Path, codes: Path | None, reason: str, actor: str, workers: int | None
 ) -> None:
@@ -125,7 +115,7 @@ def verify(bundle: Path) -> None:
 
     Example: evote archive verify /media/archive/cspm-2024.tar
     """
-    verify_exist(bundle)
+    options.verify_exist(bundle)
     with open_bundle(bundle) as opened:
         found, wrong = audit_bundle(opened)
     for error in wrong:
@@ -149,8 +139,8 @@ def verify(bundle: Path) -> None:
 
 @archive.command(name="open-roll")
 @bundle_argument
-@click.option("--out", required=True, type=FILE_PATH, help="File to create.")
-@code_file_option
+@click.option("--out", required=True, type=options.FILE_PATH, help="File to create.")
+@options.code_file_option
 def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     """Open the sealed roll with the attendance marks, for a dispute or a voter's request; then destroy the file.
 
@@ -174,12 +164,12 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     "places",
     multiple=True,
     metavar="FOLDER",
-    type=FOLDER_PATH,
+    type=options.FOLDER_PATH,
     help="Also search here for this election's ballots: web folders, archive media, backups. Can be repeated.",
 )
 @click.option("--yes", is_flag=True, help="Delete without asking.")
-@actor_option
-@json_option
+@options.actor_option
+@options.json_option
 def purge(
     folder: Path,
     item: str | None,

@@ -24,8 +24,7 @@ from evote.cli.terminal.options import (
     verify_exist,
 )
 from evote.errors import REFUSALS, TooEarly
-from evote.manifest import verify_manifest
-from evote.manifest.model import Manifest
+from evote.manifest import Manifest, verify_manifest
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.phrases import Phrase, printable
 from evote.plurals import voters_in_words

@@ -43,8 +43,7 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.key_share import KeyShareFile
+from evote.record import KeyShareFile, paths
 from evote.record.quorum_text import names_at
 from evote.storage.files import make_folder, read_document
 from evote.wizard import dkg, dkg_steps

@@ -24,18 +24,16 @@ from evote.cli.terminal.console import console, format_digest, format_time, prog
 from evote.cli.terminal.i18n import Unchecked, language_in_use, translated
 from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.report_format import print_steps
-from evote.demo import scripted_bureau
+from evote.demo import VotingPlan, cast_all, plan_2024, scripted_bureau
 from evote.demo.scripted_bureau import plan_answers, plan_voters
-from evote.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
 from evote.documents.outcome_text import describe_verdict
 from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
 from evote.documents.record_reader import read_record
 from evote.documents.render import render_minutes
 from evote.documents.works_council import describe_double_mandates, describe_passed_over
 from evote.errors import StateError, TallyMismatch
-from evote.manifest import Draft, Manifest, Question
+from evote.manifest import AnyContest, Draft, Manifest, Question
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.contests import AnyContest
 from evote.manifest.june_2024_figures import COLLEGES, College
 from evote.manifest.templates import (
     QUESTION_TEMPLATES,
@@ -50,8 +48,7 @@ from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
 from evote.record.tally import QuestionOutcome
 from evote.storage.files import exists, write_durably
-from evote.verify import Engine, Report, VerifyOptions, audit_record
-from evote.verify.local_workers import local_engine
+from evote.verify import Engine, Report, VerifyOptions, audit_record, local_engine
 from evote.wizard.results_summary import show_contest_result, show_results
 
 REPLAYS = ("cspm-2024",)

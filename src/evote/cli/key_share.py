@@ -11,18 +11,8 @@ import click
 
 from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.record_folder import ElectionFolder
+from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
-from evote.cli.terminal.options import (
-    FILE_PATH,
-    OrderedGroup,
-    code_file_option,
-    folder_argument,
-    json_option,
-    out_option,
-    share_arguments,
-    verify_is_election,
-    workers_option,
-)
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo
 from evote.crypto.password_encryption import TOY_COST
@@ -43,10 +33,10 @@ from evote.record.quorum_text import describe_need, role_name
 from evote.storage.files import is_file
 from evote.wizard.share_operations import destroy_share
 
-file_argument = click.argument("file", type=FILE_PATH)
+file_argument = click.argument("file", type=options.FILE_PATH)
 
 
-@click.group(cls=OrderedGroup)
+@click.group(cls=options.OrderedGroup)
 def share() -> None:
     """A trustee's key share: show, check, recode, destroy; and the state of all shares."""
 
@@ -78,10 +68,10 @@ def show(file: Path) -> None:
 
 @share.command()
 @file_argument
-@code_file_option
+@options.code_file_option
 @click.option(
     "--new-code-file",
-    type=FILE_PATH,
+    type=options.FILE_PATH,
     help="Read the new code from a file instead of asking.",
 )
 def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> None:
@@ -103,8 +93,8 @@ def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> No
 
 
 @share.command()
-@share_arguments
-@out_option
+@options.share_arguments
+@options.out_option
 def check(directory: Path, share_file: Path, code_file: Path | None, out: Path | None) -> None:
     """Open a share at any time after sealing, compare it with the sealed key, and state that it opens.
 
@@ -116,10 +106,10 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
 
 
 @share.command()
-@share_arguments
-@out_option
+@options.share_arguments
+@options.out_option
 @click.option("--by-hand", is_flag=True, help="The medium cannot be overwritten and is destroyed by hand.")
-@workers_option
+@options.workers_option
 def destroy(
     directory: Path,
     share_file: Path,
@@ -148,8 +138,8 @@ def destroy(
 
 
 @share.command()
-@folder_argument
-@json_option
+@options.folder_argument
+@options.json_option
 def status(directory: Path, *, as_json: bool) -> None:
     """Show when each share was last confirmed to open, and whether the tally is still possible.
 
@@ -157,7 +147,7 @@ def status(directory: Path, *, as_json: bool) -> None:
 
     Example: evote share status election
     """
-    verify_is_election(directory, sealed=True)
+    options.verify_is_election(directory, sealed=True)
     election, found = read_share_availability(directory)
     keys = election.keys
     if as_json:

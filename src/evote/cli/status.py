@@ -30,8 +30,7 @@ from evote.office.setup.folder import count_roll
 from evote.office.status_and_next_step import Agenda, lacks_log_state
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.signed_acts import Closing
+from evote.record import Closing, paths
 from evote.storage.files import is_file
 from evote.verify.claims.share_availability import Availability
 from evote.wizard.dealing import remind_of_handover

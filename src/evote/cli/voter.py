@@ -20,10 +20,8 @@ from evote.cli.terminal.options import FILE_PATH, folder_argument
 from evote.cli.terminal.secret_input import ask_without_echo
 from evote.documents.question_text import how_to_vote, option_label
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
-from evote.manifest import Contest, QuestionContest
+from evote.manifest import Answer, AnyContest, Contest, QuestionContest
 from evote.manifest.anonymity_sets import FEW
-from evote.manifest.contests import AnyContest
-from evote.manifest.questions import Answer
 from evote.phrases import Phrase
 from evote.protocol.roll_inclusion_check import verify_slot
 from evote.record.ballot import Ballot, Slot

@@ -8,8 +8,7 @@ from typing import Final, Protocol
 
 from evote.board.ceremony_folder import read_keys
 from evote.demo.synthetic_voters import FIRST_VOTER, VotingPlan
-from evote.manifest import Contest, Draft, Question
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, Contest, Draft, Question
 from evote.office.ceremony.dealing import RandomCodes
 from evote.office.count.pipeline import Outcome
 from evote.office.office import Office

@@ -10,17 +10,13 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
 
-from evote.ballot import Choice, encrypt_ballot
+from evote.ballot import Choice, base_table, encrypt_ballot
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
-from evote.crypto.fixed_base import base_table
-from evote.manifest import Draft
+from evote.manifest import Answer, AnyContest, Draft, Question
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.contests import AnyContest
 from evote.manifest.june_2024_figures import VOTERS, Turnout, turnout_2024
-from evote.manifest.questions import Answer, Question
-from evote.verify import Engine
-from evote.verify.log_audit import Progress
+from evote.verify import Engine, Progress
 
 FIRST_VOTER = 1_000_000_000
 _VOTERS_PER_TASK = 2  # voters per worker task; few, so that the workers finish together and stop promptly

@@ -37,9 +37,7 @@ from evote.documents.question_text import (
     join_sentences,
     option_label,
 )
-from evote.manifest import Contest, Option, Question
-from evote.manifest.contests import AnyContest
-from evote.manifest.substitute_pairs import is_proportional
+from evote.manifest import AnyContest, Contest, Option, Question, is_proportional
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 

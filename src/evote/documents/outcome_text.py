@@ -14,8 +14,7 @@ from math import ceil
 
 from evote.documents.labels import DECISIONS, display_name
 from evote.documents.question_text import describe_seats, elects_pairs, seats_in_words
-from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule
-from evote.manifest.motion_answer_recognition import abstention_options
+from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule, abstention_options
 from evote.phrases import Joined, Phrase
 from evote.record.tally import QuestionOutcome
 from evote.seats.majority import MotionResult, abstention_votes, majority_of, motion_result

@@ -12,8 +12,7 @@ from typing import Final
 
 from evote.documents.formatting import rounded_percent
 from evote.documents.labels import STRIKE_OUT_RULES
-from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule
-from evote.manifest.candidate_checks import is_second_round
+from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule, is_second_round
 from evote.manifest.questions import HALF
 from evote.phrases import Joined, Phrase
 

@@ -13,23 +13,18 @@ from evote.board.operations_journal import read_chain
 from evote.board.record_folder import RecordFolder, fallback_count_folder
 from evote.documents.outcome_text import votes_to_win
 from evote.errors import StateError
-from evote.manifest import Drawing, Option, Question, SeatsRule
-from evote.manifest.contests import AnyContest
-from evote.record import paths
+from evote.manifest import AnyContest, Drawing, Option, Question, SeatsRule
+from evote.record import AnyOutcome, Closing, ListOutcome, MinutesAct, Opening, QuestionOutcome, paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.events import Event
 from evote.record.key_share import ShareDestruction
 from evote.record.minutes import AnyMinutes, minutes_kind
-from evote.record.signed_acts import Closing, MinutesAct, Opening
-from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats.elected_candidates import elected_places, order_names
 from evote.storage.location import Location
-from evote.verify import VerifyOptions, audit_record
+from evote.verify import Progress, Report, VerifyOptions, audit_record
 from evote.verify.audit import audit_count, run_audit
 from evote.verify.file_inventory import verify_entries
-from evote.verify.log_audit import Progress
-from evote.verify.report import Report
 from evote.verify.tally_checks import read_ties
 
 

@@ -18,10 +18,8 @@ from evote.documents.question_text import (
 from evote.documents.record_reader import ContestResult, read_contest_result
 from evote.documents.works_council import describe_mandates
 from evote.languages import hour_in_words
-from evote.manifest import CandidateList, Contest, Manifest, QuestionContest
+from evote.manifest import AnyContest, CandidateList, Contest, Manifest, QuestionContest, namesake_warnings
 from evote.manifest.anonymity_sets import describe_exposed_voters
-from evote.manifest.candidate_checks import namesake_warnings
-from evote.manifest.contests import AnyContest
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
 from evote.plurals import ballots_in_words

@@ -10,26 +10,7 @@ from collections.abc import Iterable, Sequence
 from itertools import cycle
 from typing import Any, Final
 
-from evote.documents.building_blocks import (
-    BarChart,
-    BlankLines,
-    Block,
-    Cell,
-    Chapter,
-    Column,
-    Fingerprint,
-    Items,
-    Paragraph,
-    Printout,
-    SeatChart,
-    Section,
-    Signatures,
-    Strong,
-    Table,
-    TimeRange,
-    TurnoutByDay,
-    number_columns,
-)
+from evote.documents import building_blocks
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.seat_chart import MAX_CHART_SEATS, MAX_WEDGES, WIDTH, lay_out_seats, lay_out_wedges
 from evote.phrases import Joined, Phrase
@@ -42,7 +23,7 @@ _VACANT: Final = ("#ecebe5", _INK)
 LayoutData = dict[str, Any]
 
 
-def compose(paper: Printout, wording: LocaleFormatter) -> LayoutData:
+def compose(paper: building_blocks.Printout, wording: LocaleFormatter) -> LayoutData:
     """Translate and format a printable document into the strings, lists and integers that HTML and PDF layouts take.
 
     Spec: DOC-1
@@ -60,7 +41,7 @@ class _Composer:
         self.write = wording.write
         self._wording = wording
 
-    def paper(self, paper: Printout) -> LayoutData:
+    def paper(self, paper: building_blocks.Printout) -> LayoutData:
         place = self.write(Phrase("page {page} of {pages}", page="\n", pages="\n"))
         return {
             "language": self._wording.language,
@@ -73,12 +54,12 @@ class _Composer:
             "cautionTitle": self.write(Phrase("Not valid")),
             "page": place.split("\n"),
             "electionLabel": self.write(Phrase("Election")),
-            "fingerprint": self.write(Fingerprint(paper.fingerprint)),
+            "fingerprint": self.write(building_blocks.Fingerprint(paper.fingerprint)),
             "lead": self.blocks(paper.lead),
             "chapters": [self.chapter(chapter) for chapter in paper.chapters],
         }
 
-    def chapter(self, chapter: Chapter) -> LayoutData:
+    def chapter(self, chapter: building_blocks.Chapter) -> LayoutData:
         title = self.write(chapter.title)
         return {
             "kind": self.write(chapter.kind),
@@ -89,41 +70,41 @@ class _Composer:
             "sections": [self.section(number, section) for number, section in enumerate(chapter.sections, 1)],
         }
 
-    def section(self, number: int, section: Section) -> LayoutData:
+    def section(self, number: int, section: building_blocks.Section) -> LayoutData:
         title, blocks = self.write(section.title), self.blocks(section.blocks)
         for block in blocks:
             if block.get("caption") == title:  # only screen readers need it again
                 block["captioned"] = False
         return {"number": number, "title": title, "blocks": blocks}
 
-    def blocks(self, blocks: Sequence[Block]) -> list[LayoutData]:
+    def blocks(self, blocks: Sequence[building_blocks.Block]) -> list[LayoutData]:
         return [self.block(block) for block in blocks]
 
-    def block(self, block: Block) -> LayoutData:
+    def block(self, block: building_blocks.Block) -> LayoutData:
         match block:
-            case Table():
+            case building_blocks.Table():
                 return self.table(block)
-            case TurnoutByDay():
+            case building_blocks.TurnoutByDay():
                 return {"type": "panels", "tables": self.days(block)}
-            case Paragraph():
+            case building_blocks.Paragraph():
                 return {"type": block.kind, "text": self.write(block.text)}
-            case Items():
+            case building_blocks.Items():
                 items = [{"text": self.write(item.text), "command": item.command} for item in block.items]
                 return {"type": "items", "items": items}
-            case BarChart():
+            case building_blocks.BarChart():
                 return self.bars(block)
-            case SeatChart():
+            case building_blocks.SeatChart():
                 return self.seats(block)
-            case BlankLines():
+            case building_blocks.BlankLines():
                 return {"type": "space", "lines": block.lines}
-            case Signatures():
+            case building_blocks.Signatures():
                 places = [
                     {"name": name, "role": self.write(role), "state": self.write(state)}
                     for name, role, state in block.places
                 ]
                 return {"type": "signatures", "places": places}
 
-    def table(self, table: Table) -> LayoutData:
+    def table(self, table: building_blocks.Table) -> LayoutData:
         return {
             "type": "table",
             "caption": self.write(table.caption),
@@ -136,25 +117,31 @@ class _Composer:
             "total": table.total,
         }
 
-    def days(self, turnout: TurnoutByDay) -> list[LayoutData]:
-        columns = (Column(Phrase("Hours"), width=1), *number_columns(Phrase("Voters"), Phrase("So far")))
-        days: dict[str, list[tuple[Cell, ...]]] = {}
+    def days(self, turnout: building_blocks.TurnoutByDay) -> list[LayoutData]:
+        columns = (
+            building_blocks.Column(Phrase("Hours"), width=1),
+            *building_blocks.number_columns(Phrase("Voters"), Phrase("So far")),
+        )
+        days: dict[str, list[tuple[building_blocks.Cell, ...]]] = {}
         so_far = 0
         for cell in turnout.cells:
             so_far += cell.voters
             rows = days.setdefault(self._wording.day(cell.start), [])
-            rows.append((TimeRange(cell.start, cell.end), cell.voters, so_far))
-        return [self.table(Table(Phrase("{day}", day=day), columns, rows)) for day, rows in days.items()]
+            rows.append((building_blocks.TimeRange(cell.start, cell.end), cell.voters, so_far))
+        return [
+            self.table(building_blocks.Table(Phrase("{day}", day=day), columns, rows))
+            for day, rows in days.items()
+        ]
 
-    def cell(self, cell: Cell) -> LayoutData:
-        value = cell.value if isinstance(cell, Strong) else cell
+    def cell(self, cell: building_blocks.Cell) -> LayoutData:
+        value = cell.value if isinstance(cell, building_blocks.Strong) else cell
         return {
             "text": self.write(value),
-            "strong": isinstance(cell, Strong),
-            "code": isinstance(value, Fingerprint),
+            "strong": isinstance(cell, building_blocks.Strong),
+            "code": isinstance(value, building_blocks.Fingerprint),
         }
 
-    def bars(self, chart: BarChart) -> LayoutData:
+    def bars(self, chart: building_blocks.BarChart) -> LayoutData:
         shades = _shades(bar.number for bar in chart.bars if bar.seats)
         return {
             "type": "bars",
@@ -173,7 +160,7 @@ class _Composer:
             ],
         }
 
-    def seats(self, chart: SeatChart) -> LayoutData:
+    def seats(self, chart: building_blocks.SeatChart) -> LayoutData:
         number, shades = len(chart.seats), _shades(filter(None, chart.seats))
         draw = lay_out_wedges if number <= MAX_WEDGES else lay_out_seats
         drawn = draw(number) if 0 < number <= MAX_CHART_SEATS else None

@@ -12,8 +12,7 @@ from collections.abc import Iterator, Mapping
 
 from evote.documents.outcome_text import describe_list_ties
 from evote.documents.question_text import contest_name, join_sentences, percent_in_words
-from evote.manifest import Election
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, Election
 from evote.phrases import Phrase
 from evote.record.tally import AnyOutcome
 from evote.seats.elected_candidates import double_mandates, passed_over_places

@@ -12,9 +12,8 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
-from evote.encoding import Count, Field, Identifier, Part, Text
+from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
 from evote.encoding.document import discriminated_by, tagged
-from evote.encoding.text_decoding import plain_words
 from evote.errors import ParameterError, verify_type
 from evote.manifest.candidate_lists import Option, Profession
 from evote.manifest.lots import Drawing, DrawingSubject

@@ -12,14 +12,12 @@ from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.errors import StateError, VerificationError
 from evote.phrases import utc
-from evote.record import paths
-from evote.record.amendments import Amendment
+from evote.record import Amendment, Closing, MinutesAct, Opening, paths
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import KeyRecord
 from evote.record.log_entry import Kind
 from evote.record.signatures import ActSignature, SignedAct
-from evote.record.signed_acts import Closing, MinutesAct, Opening
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,

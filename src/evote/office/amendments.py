@@ -13,12 +13,11 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Final
 
-from evote.board import Entry, Kind
+from evote.board import ElectionFolder, Entry, Kind
 from evote.board.file_repair import repair_acts
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.pending_acts import CLOSE, ActsFolder, amendment_name
-from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.service_keys import REFERENCE_KEY

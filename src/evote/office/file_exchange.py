@@ -30,10 +30,8 @@ from evote.office.lots.files import FOLDER as DRAWS
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import printable
 from evote.protocol.key_verification import verify_key_record
-from evote.record import paths
+from evote.record import DecryptionShare, Seal, paths
 from evote.record.keys import DrillContribution, KeyRecord
-from evote.record.signed_acts import Seal
-from evote.record.tally import DecryptionShare
 from evote.storage.files import (
     FolderEntry,
     entries_of,

@@ -24,9 +24,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.languages import Language
-from evote.manifest import Draft, Profession, Question
-from evote.manifest.lots import Drawing
-from evote.manifest.validation import verify_election
+from evote.manifest import Draft, Drawing, Profession, Question, verify_election
 from evote.office import amendments
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.ceremony.dealing import dealing_lock, generate_share_files, read_verified_keys, save_deal
@@ -60,7 +58,7 @@ from evote.office.status_and_next_step import Agenda, read_agenda
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import paths
+from evote.record import Archive, Closing, Opening, Seal, paths
 from evote.record.amendments import (
     Amendment,
     Cause,
@@ -70,10 +68,8 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.archive import Archive
 from evote.record.election import PublicElection
 from evote.record.roll import RegisteredVoter, Roll
-from evote.record.signed_acts import Closing, Opening, Seal
 from evote.software import software
 from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file

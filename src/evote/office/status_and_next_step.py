@@ -36,12 +36,11 @@ from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.setup.folder import count_roll, roll_commitments
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import needs_opening
-from evote.record import paths
+from evote.record import DecryptionShare, Sum, paths
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.quorum_text import describe_need, names_at
-from evote.record.tally import DecryptionShare, Sum
 from evote.storage.files import is_file, is_folder, paths_in, read_document
 from evote.storage.location import Location
 

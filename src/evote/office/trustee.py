@@ -33,11 +33,10 @@ from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.office.status_and_next_step import has_posted_shares, published_sums
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing, needs_opening
-from evote.record import paths
+from evote.record import SignedAct, paths
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, KeyShareFile
 from evote.record.keys import KeyRecord, TrusteeRecord
-from evote.record.signatures import SignedAct
 from evote.storage.files import is_folder
 from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import verify_closing

@@ -26,12 +26,11 @@ from evote.errors import REFUSALS, StateError, VerificationError
 from evote.office.ceremony.drill import position_of
 from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill_shares
 from evote.protocol.sum_verification import find_invalid_shares
-from evote.record import paths
+from evote.record import DecryptionShare, Sum, paths
 from evote.record.election import PublicElection
 from evote.record.key_share import ShareCheck, ShareDestruction, verify_statement
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
 from evote.record.signatures import ActSignature
-from evote.record.tally import DecryptionShare, Sum
 from evote.storage.files import is_file, read_bounded, read_document
 from evote.storage.location import Location
 from evote.verify.claims.share_availability import Availability, share_availability

@@ -12,9 +12,8 @@ from dataclasses import dataclass
 
 from evote.crypto.signing import verify_signature
 from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError, concerning
-from evote.manifest import Manifest, Unit, merge_small_units
+from evote.manifest import AnyContest, Manifest, Unit, merge_small_units
 from evote.manifest.ballot_encoding_plan import BallotPlan, Label, QuestionCount
-from evote.manifest.contests import AnyContest
 from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
 from evote.proofs.sum_opening import OpeningStatement, verify_opening
 from evote.protocol.unit_tally import UnitTally

@@ -252,7 +252,3 @@ def _selected_contests(
             "Contests must be listed once each, in the order of the manifest.", check="AMD-3"
         )
     return frozenset(named or possible)
-
-
-InForce = EffectiveTerms
-"""The former name of `EffectiveTerms`."""

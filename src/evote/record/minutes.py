@@ -9,8 +9,7 @@ from __future__ import annotations
 from typing import Annotated, ClassVar, Literal
 
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
-from evote.manifest import Contest, Mode, Software
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, Contest, Mode, Software
 from evote.manifest.key_policy import Role
 from evote.params import MAX_AMENDMENTS
 from evote.record.amendments import What

@@ -12,8 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal
 from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Text
 from evote.encoding.fields import DottedName
-from evote.manifest import Contest, Method
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, Contest, Method
 from evote.params import MAX_OPTIONS
 from evote.record.keys import ProvenShare
 

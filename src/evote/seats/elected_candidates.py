@@ -10,8 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from evote.manifest import Election, Question, SeatsRule
-from evote.manifest.substitute_pairs import is_proportional
+from evote.manifest import Election, Question, SeatsRule, is_proportional
 from evote.record.tally import AnyOutcome, QuestionOutcome
 
 

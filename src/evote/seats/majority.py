@@ -13,8 +13,7 @@ from itertools import accumulate
 from math import ceil
 from typing import NamedTuple
 
-from evote.manifest import AnswerRule, MostVotesRule, Question
-from evote.manifest.motion_answer_recognition import motion_answers
+from evote.manifest import AnswerRule, MostVotesRule, Question, motion_answers
 from evote.record.tally import QuestionOutcome
 from evote.seats.allocation import lots_required
 

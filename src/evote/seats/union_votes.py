@@ -10,9 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 
-from evote.manifest import Election, Question, SeatsRule
-from evote.manifest.contests import AnyContest
-from evote.manifest.substitute_pairs import is_proportional, is_titled_substitutes
+from evote.manifest import AnyContest, Election, Question, SeatsRule, is_proportional, is_titled_substitutes
 from evote.record.tally import AnyOutcome
 
 

@@ -22,13 +22,10 @@ from evote.protocol.key_verification import verify_key_record
 from evote.protocol.minutes_derivation import MinutesContext
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums
 from evote.protocol.unit_tally import empty_tallies, verify_ballots_fit_roll
-from evote.record import paths
+from evote.record import Closing, Drill, MinutesAct, Opening, Sum, paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection, election_id
-from evote.record.keys import Drill
 from evote.record.log_entry import Kind
-from evote.record.signed_acts import Closing, MinutesAct, Opening
-from evote.record.tally import Sum
 from evote.storage.location import RecordSource, StoragePath
 from evote.verify.dkg import audit_circle
 from evote.verify.event_chain import audit_events, verify_not_withdrawn

@@ -20,9 +20,8 @@ from evote.proofs.ballot_validity import SelectionProof, SelectionStatement, sel
 from evote.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
 from evote.proofs.sum_opening import decode_counts
 from evote.protocol.sum_verification import expected_sums, needs_opening, opening_statement, share_item
-from evote.record import paths
+from evote.record import DecryptionShare, Result, Sum, paths
 from evote.record.ballot import Ballot
-from evote.record.tally import DecryptionShare, Result, Sum
 from evote.verify.file_inventory import file_digest
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report

@@ -12,11 +12,9 @@ from collections.abc import Container, Iterator
 from evote.board.operations_journal import read_chain
 from evote.board.pending_acts import CLOSE, OPEN, amendment_name
 from evote.errors import BoardInconsistency, VerificationError
-from evote.record import paths
-from evote.record.amendments import Amendment
+from evote.record import Amendment, SignedAct, paths
 from evote.record.events import withdrawal
 from evote.record.log_entry import Kind
-from evote.record.signatures import SignedAct
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
 

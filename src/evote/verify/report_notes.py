@@ -10,14 +10,12 @@ from collections.abc import Iterator, Mapping
 from itertools import pairwise
 from typing import Final
 
-from evote.manifest import Manifest
+from evote.manifest import Manifest, abstention_options
 from evote.manifest.anonymity_sets import FEW, describe_exposed_voters
-from evote.manifest.motion_answer_recognition import abstention_options
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable, utc
-from evote.record import paths
+from evote.record import AnyOutcome, Result, paths
 from evote.record.incidents import Incident, incidents
-from evote.record.tally import AnyOutcome, Result
 from evote.seats.elected_candidates import double_mandates
 from evote.verify.lot_drawing_summary import describe_drawings
 from evote.verify.options_and_state import AuditState

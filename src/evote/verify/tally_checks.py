@@ -10,8 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from evote.board.record_folder import RecordFolder
 from evote.errors import TallyMismatch, VerificationError
-from evote.manifest import Drawing
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, Drawing
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome_derivation import counting_order, derive_outcome
 from evote.protocol.sum_verification import (
@@ -23,13 +22,12 @@ from evote.protocol.sum_verification import (
     verify_quorum,
     verify_result,
 )
-from evote.record import paths
+from evote.record import AnyOutcome, DecryptionShare, Result, Sum, paths
 from evote.record.election import PublicElection
 from evote.record.key_share import ShareDestruction, verify_statement
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.minutes import KeyHolder, minutes_kind
 from evote.record.signed_acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
-from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum
 from evote.verify.file_inventory import file_digest
 from evote.verify.report import Step
 from evote.verify.signed_acts import verify_bureau_signatures

@@ -28,26 +28,9 @@ from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrow_tile, widen_path
 from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
+from evote.web import schemas
 from evote.web.errors import NotFound
 from evote.web.route_dependencies import Body, CurrentService, Voter
-from evote.web.schemas import (
-    CodeAnswer,
-    ContestTurnout,
-    ElectionAnswer,
-    FoundAnswer,
-    HourAnswer,
-    ReceiptAnswer,
-    ReferenceAnswer,
-    ReferenceQuestion,
-    SlotAnswer,
-    SlotQuestion,
-    TurnoutAnswer,
-    VoterAnswer,
-    ballot_body,
-    error_responses,
-    json_body,
-    text_response,
-)
 
 voter_router = APIRouter(tags=["voters"])
 ContestId = Annotated[str, Path(pattern=r"^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$", examples=["cspm-2"])]
@@ -60,7 +43,7 @@ _SEALED_FILES: Final = frozenset({paths.SEAL, *paths.SET_UP_FILES, paths.CIRCLE,
 _CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
 _REVALIDATE: Final = "public, no-cache"
 _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
-    **error_responses(),
+    **schemas.error_responses(),
     200: {
         "description": "The canonical bytes, as in the record; the ETag is their SHA-256.",
         "content": {
@@ -74,32 +57,36 @@ _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
 }
 
 
-@voter_router.get("/voter", responses=error_responses(400, 401, 403, 412))
-async def status(service: CurrentService, voter: Voter) -> VoterAnswer:
+@voter_router.get("/voter", responses=schemas.error_responses(400, 401, 403, 412))
+async def status(service: CurrentService, voter: Voter) -> schemas.VoterAnswer:
     """Return the voter's state in each of their contests: not voted, in progress, voted."""
-    return VoterAnswer.make(contests=await service.call(service.box.status, voter))
+    return schemas.VoterAnswer.make(contests=await service.call(service.box.status, voter))
 
 
 @voter_router.post(
     "/slot",
-    responses=error_responses(400, 401, 403, 412, 415),
-    openapi_extra=json_body(SlotQuestion),
+    responses=schemas.error_responses(400, 401, 403, 412, 415),
+    openapi_extra=schemas.json_body(schemas.SlotQuestion),
     response_model_exclude_none=True,
 )
-async def slot(service: CurrentService, voter: Voter, body: Body) -> SlotAnswer:
+async def slot(service: CurrentService, voter: Voter, body: Body) -> schemas.SlotAnswer:
     """Return the unit and weight of the voter's ballot, with their proof.
 
     While the vote is open, this marks the voter as «in progress».
     """
-    contest = SlotQuestion.from_edited_text(body).contest
+    contest = schemas.SlotQuestion.from_edited_text(body).contest
     found = await service.call(service.box.slot, voter, contest)
-    return SlotAnswer.make(**{name: value for name, value in asdict(found).items() if found.voter or value})
+    return schemas.SlotAnswer.make(
+        **{name: value for name, value in asdict(found).items() if found.voter or value}
+    )
 
 
 @voter_router.post(
-    "/ballot", responses=error_responses(400, 401, 403, 409, 412, 415, 422), openapi_extra=ballot_body()
+    "/ballot",
+    responses=schemas.error_responses(400, 401, 403, 409, 412, 415, 422),
+    openapi_extra=schemas.ballot_body(),
 )
-async def cast(service: CurrentService, voter: Voter, body: Body) -> ReceiptAnswer:
+async def cast(service: CurrentService, voter: Voter, body: Body) -> schemas.ReceiptAnswer:
     """Cast the voter's ballot, given as canonical bytes. The cast is atomic and final.
 
     The same bytes sent again give the same receipt.
@@ -110,8 +97,8 @@ async def cast(service: CurrentService, voter: Voter, body: Body) -> ReceiptAnsw
 @voter_router.get(
     "/voter/attendance/{contest}",
     responses={
-        **error_responses(400, 401, 403, 404, 412),
-        200: text_response(
+        **schemas.error_responses(400, 401, 403, 404, 412),
+        200: schemas.text_response(
             "A signed note.",
             "evote/attendance/v1\nvote.example.org\n…\ncspm-2\n1001\n1718180400\n\n— vote.example.org/register …\n",
             "text/plain",
@@ -125,9 +112,9 @@ async def attendance(service: CurrentService, voter: Voter, contest: ContestId) 
     return PlainTextResponse(note)
 
 
-def receipt_answer(receipt: Receipt, host: str) -> ReceiptAnswer:
+def receipt_answer(receipt: Receipt, host: str) -> schemas.ReceiptAnswer:
     """Convert a ballot's receipt to the web API's response model."""
-    return ReceiptAnswer.make(
+    return schemas.ReceiptAnswer.make(
         reference=str(receipt.reference),
         code=receipt.code,
         publish_by=receipt.reference.publish_by,
@@ -135,12 +122,12 @@ def receipt_answer(receipt: Receipt, host: str) -> ReceiptAnswer:
     )
 
 
-@public_router.get("/election", responses=error_responses())
-async def election(service: CurrentService) -> ElectionAnswer:
+@public_router.get("/election", responses=schemas.error_responses())
+async def election(service: CurrentService) -> schemas.ElectionAnswer:
     """Return the election's phase, current timetable and suspended contests."""
     public = await service.election()
     manifest, hours = public.manifest, public.timetable
-    return ElectionAnswer.make(
+    return schemas.ElectionAnswer.make(
         id=encode_base64url(public.id),
         event=manifest.event,
         title=manifest.title,
@@ -155,57 +142,61 @@ async def election(service: CurrentService) -> ElectionAnswer:
     )
 
 
-@public_router.post("/receipt", responses=error_responses(404, 415), openapi_extra=ballot_body())
-async def receipt(service: CurrentService, body: Body) -> ReceiptAnswer:
+@public_router.post(
+    "/receipt", responses=schemas.error_responses(404, 415), openapi_extra=schemas.ballot_body()
+)
+async def receipt(service: CurrentService, body: Body) -> schemas.ReceiptAnswer:
     """Return the receipt of a ballot in the box to whoever holds its bytes, signed in or not, until closing."""
     found = await service.call(service.box.receipt, body, absent="BOX-6")
     return receipt_answer(found, service.host)
 
 
 @public_router.post(
-    "/reference", responses=error_responses(400, 415), openapi_extra=json_body(ReferenceQuestion)
+    "/reference",
+    responses=schemas.error_responses(400, 415),
+    openapi_extra=schemas.json_body(schemas.ReferenceQuestion),
 )
-async def check_reference(service: CurrentService, body: Body) -> ReferenceAnswer:
+async def check_reference(service: CurrentService, body: Body) -> schemas.ReferenceAnswer:
     """Check a reference's signature and its ballot's presence. It is sent in the body to stay out of access logs."""
-    text = ReferenceQuestion.from_edited_text(body).reference
+    text = schemas.ReferenceQuestion.from_edited_text(body).reference
     verdict = await service.read_log(service.box.check_reference, text)
     if not await service.is_public(record=True):
         verdict = replace(verdict, index=-1)
-    return ReferenceAnswer.make(
+    return schemas.ReferenceAnswer.make(
         **asdict(verdict),
         signature_sentence=verdict.signature_sentence,
         presence_sentence=verdict.presence_sentence,
     )
 
 
-@public_router.get("/code/{code}", responses=error_responses(400))
-async def find_code(service: CurrentService, code: CodeText) -> CodeAnswer:
+@public_router.get("/code/{code}", responses=schemas.error_responses(400))
+async def find_code(service: CurrentService, code: CodeText) -> schemas.CodeAnswer:
     """Return every published ballot with a short code; a code is a label, never evidence."""
     wanted = parse_code(code)
     ballots = await service.read_log(service.box.find, wanted)
     if not await service.is_public(record=True):
         ballots = tuple(replace(ballot, index=-1) for ballot in ballots)
-    return CodeAnswer.make(
-        code=wanted, ballots=tuple(FoundAnswer.make(**asdict(ballot)) for ballot in ballots)
+    return schemas.CodeAnswer.make(
+        code=wanted, ballots=tuple(schemas.FoundAnswer.make(**asdict(ballot)) for ballot in ballots)
     )
 
 
-@public_router.get("/turnout", responses=error_responses(401, 403))
-async def turnout(service: CurrentService, request: Request) -> TurnoutAnswer:
+@public_router.get("/turnout", responses=schemas.error_responses(401, 403))
+async def turnout(service: CurrentService, request: Request) -> schemas.TurnoutAnswer:
     """Return the turnout: to the bureau, and to everybody once the vote is closed."""
     if not await service.is_public(record=False):
         await service.verify_bureau(request)
     manifest = (await service.election()).manifest
     voted = await service.call(service.box.turnout)
     hours = await service.call(service.box.turnout_by_hour)
-    return TurnoutAnswer.make(
+    return schemas.TurnoutAnswer.make(
         contests=tuple(
-            ContestTurnout.make(
+            schemas.ContestTurnout.make(
                 contest=contest.id,
                 registered=manifest.voters_of(contest.id),
                 voted=voted[contest.id],
                 hours=tuple(
-                    HourAnswer.make(start=start, voted=count)
+                    schemas.HourAnswer.make(start=start, voted=count)
                     for start, count in sorted(hours.get(contest.id, {}).items())
                 ),
             )
@@ -246,8 +237,8 @@ def _document(request: Request, document: Document) -> Response:
 @file_router.get(
     "/record/{name:path}",
     responses={
-        **error_responses(400, 401, 403, 404),
-        200: text_response(
+        **schemas.error_responses(400, 401, 403, 404),
+        200: schemas.text_response(
             "The file, byte for byte.",
             "vote.example.org/2024\n412\n…",
             "application/octet-stream",

@@ -20,8 +20,7 @@ from fastapi import Depends, Header
 from starlette.requests import Request
 
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, Phase
-from evote.box.stores.operator_log import log_for_operator
+from evote.box import BallotBox, Phase, log_for_operator
 from evote.errors import EncodingError, EvoteError, StateError, StorageError, VerificationError
 from evote.record.election import PublicElection
 from evote.web.errors import (

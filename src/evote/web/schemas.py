@@ -10,8 +10,7 @@ from collections.abc import Mapping
 from typing import Annotated, Any, Final, Literal
 
 from evote.board.ballot_lookup import Presence
-from evote.box import Phase
-from evote.box.attendance import VoterStatus
+from evote.box import Phase, VoterStatus
 from evote.encoding import Count, Field, Identifier, Part, Text, Time
 from evote.manifest import Mode
 from evote.record.ballot import Ballot

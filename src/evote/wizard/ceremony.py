@@ -17,10 +17,9 @@ from evote.documents.question_text import seats_in_words
 from evote.documents.signed_act_text import describe_questions, describe_warnings, group_by_lists
 from evote.errors import FaultyTrustee, ProtocolError, StateError
 from evote.languages import hour_in_words
-from evote.manifest import Draft, QuestionContest
+from evote.manifest import Draft, QuestionContest, complete_draft
 from evote.manifest.anonymity_sets import ballots_to_cast
 from evote.manifest.candidate_checks import verify_candidates
-from evote.manifest.implied_rules import complete_draft
 from evote.manifest.validation import undrawn
 from evote.office.ceremony.dealing import describe_trustee_change, read_verified_keys
 from evote.office.ceremony.drill import position_of, remove_drill_shares

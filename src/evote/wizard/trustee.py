@@ -29,8 +29,7 @@ from evote.office.trustee import (
 )
 from evote.phrases import Phrase, printable
 from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import paths
-from evote.record.key_share import KeyShareFile
+from evote.record import KeyShareFile, paths
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file, is_folder
 from evote.wizard.dkg import fetch_share_guided, trustee_dkg_menu

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Final, TypeVar, cast
 from weakref import WeakKeyDictionary, finalize
 
-from sqlalchemy import Engine, QueuePool, create_engine, make_url
+import sqlalchemy as sa
 from sqlalchemy.engine import URL
 from sqlalchemy.exc import SQLAlchemyError
 
@@ -92,17 +92,17 @@ def _database_of(where: object) -> tuple[object, ...] | None:
 
     Returns None for a database in memory, and for an adapter, which must ensure separation itself.
     """
-    if not where or not isinstance(where, str | Engine):
+    if not where or not isinstance(where, str | sa.Engine):
         return None
-    url = verify_durable(where.url) if isinstance(where, Engine) else read_url(where)
+    url = verify_durable(where.url) if isinstance(where, sa.Engine) else read_url(where)
     if url.get_backend_name() == "sqlite":
         return (Path(url.database or "").resolve(),)
     return url.host, url.port, tuple(sorted(url.query.items())), url.database
 
 
-def _engine(where: str | Engine) -> Engine:
+def _engine(where: str | sa.Engine) -> sa.Engine:
     """Return an SQLAlchemy engine for a URL; given an engine instead, check it and drop its connections."""
-    if not isinstance(where, Engine):
+    if not isinstance(where, sa.Engine):
         return connect(read_url(where))
     if where.echo:
         raise ParameterError("An engine that echoes its statements would log who voted how.", check="BOX-2")
@@ -119,8 +119,8 @@ def open_stores(
     """
     owner = database_owner_id(private, create=create)
 
-    def open_store(kind: type[_Sql], where: str | Engine | _Adapter) -> _Sql | _Adapter:
-        if not isinstance(where, str | Engine):
+    def open_store(kind: type[_Sql], where: str | sa.Engine | _Adapter) -> _Sql | _Adapter:
+        if not isinstance(where, str | sa.Engine):
             return where
         if where:
             return kind(_engine(where), owner, create=create)
@@ -145,7 +145,7 @@ def read_url(url: str) -> URL:
         ParameterError: Another kind of database, or no database is named (BOX-2).
     """
     try:
-        found = make_url(re.sub(r"^postgres://", "postgresql://", url))
+        found = sa.make_url(re.sub(r"^postgres://", "postgresql://", url))
         backend, name = found.get_backend_name(), found.drivername
     except (SQLAlchemyError, ValueError):
         found, backend, name = URL.create("none"), "", ""
@@ -174,11 +174,11 @@ def sqlite_url(path: Path) -> URL:
     return URL.create(f"{_SQLITE}+{_DRIVERS[_SQLITE]}", database=str(path))
 
 
-def connect(url: URL) -> Engine:
+def connect(url: URL) -> sa.Engine:
     """Create an SQLAlchemy engine; fails if `EVOTE_CONNECTIONS` is invalid or the driver is missing (BOX-2)."""
     is_file = url.get_backend_name() == _SQLITE
     try:
-        return create_engine(
+        return sa.create_engine(
             url,
             hide_parameters=True,
             pool_size=_FILE_CONNECTIONS if is_file else postgresql.postgresql_pool_size(),
@@ -211,10 +211,10 @@ def memory_database(storage: Storage, kind: type[_Sql], owner: str, *, create: b
             connection = sqlite3.connect(":memory:", check_same_thread=False, factory=_LastingConnection)
             finalize(storage, sqlite3.Connection.close, connection).atexit = False
             # The pool lends its only connection to one thread at a time, which isolates transactions.
-            engine = create_engine(
+            engine = sa.create_engine(
                 "sqlite://",
                 creator=lambda: connection,
-                poolclass=QueuePool,
+                poolclass=sa.QueuePool,
                 pool_size=1,
                 max_overflow=0,
                 hide_parameters=True,

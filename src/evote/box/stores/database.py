@@ -15,23 +15,8 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any, ClassVar, Final, LiteralString
 
-from sqlalchemy import (
-    Column,
-    Connection,
-    Engine,
-    Executable,
-    MetaData,
-    String,
-    Table,
-    Text,
-    event,
-    insert,
-    inspect,
-    select,
-    text,
-)
+import sqlalchemy as sa
 from sqlalchemy.dialects.postgresql import TEXT
-from sqlalchemy.engine import Row
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 
@@ -43,13 +28,13 @@ from evote.storage.files import hold_lock, is_file, make_folder
 _POSTGRESQL: Final = "postgresql"
 _LOCK: Final = 0x65766F7465  # "evote"
 _VERIFIED: Final = "evote_known"
-_KIND: Final = Table(
+_KIND: Final = sa.Table(
     "evote_store",
-    MetaData(),
-    Column("kind", String(20), primary_key=True),
-    Column("owner", String(64), nullable=False),
+    sa.MetaData(),
+    sa.Column("kind", sa.String(20), primary_key=True),
+    sa.Column("owner", sa.String(64), nullable=False),
 )
-CODE_POINTS: Final = Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
+CODE_POINTS: Final = sa.Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
 """Text that sorts by code points, whatever the server's locale."""
 
 
@@ -60,11 +45,11 @@ class Database:
     """
 
     _kind: ClassVar[str]  # tells a register from a box
-    _tables: ClassVar[MetaData]
-    _counted: ClassVar[Executable]  # selects the number of marks or ballots, which never falls
+    _tables: ClassVar[sa.MetaData]
+    _counted: ClassVar[sa.Executable]  # selects the number of marks or ballots, which never falls
 
     def __init__(
-        self, engine: Engine, owner: str = "", *, create: bool = True, in_memory: bool = False
+        self, engine: sa.Engine, owner: str = "", *, create: bool = True, in_memory: bool = False
     ) -> None:
         """Open the database, and create its tables if they are missing.
 
@@ -93,7 +78,7 @@ class Database:
         elif self._path is not None:
             sqlite_replacement_check.reconnect_on_replacement(engine, self._path)
             self._fingerprint = sqlite_replacement_check.FileFingerprint(self._path, self._lock)
-        event.listen(engine, "connect", self._configure)
+        sa.event.listen(engine, "connect", self._configure)
         try:
             with self._converting_errors():
                 self._prepare(create=create)
@@ -122,9 +107,9 @@ class Database:
             self._make_file(self._path, create=create)
         with self.transaction() as connection:
             if self._is_postgresql:  # two processes may start at once
-                connection.execute(text(f"SELECT pg_advisory_xact_lock({_LOCK + 1})"))
-            if inspect(connection).has_table(_KIND.name):
-                found = [tuple(row) for row in connection.execute(select(_KIND)).all()]
+                connection.execute(sa.text(f"SELECT pg_advisory_xact_lock({_LOCK + 1})"))
+            if sa.inspect(connection).has_table(_KIND.name):
+                found = [tuple(row) for row in connection.execute(sa.select(_KIND)).all()]
                 if [kind for kind, _ in found] != [self._kind]:
                     raise self._wrong_database("{name}: is not the store expected here.")
                 if found != [(self._kind, self._owner)]:
@@ -137,7 +122,7 @@ class Database:
                     "{name}: is empty, but the election is sealed and needs its store: restore it."
                 )
             _KIND.create(connection)
-            connection.execute(insert(_KIND).values(kind=self._kind, owner=self._owner))
+            connection.execute(sa.insert(_KIND).values(kind=self._kind, owner=self._owner))
             self._tables.create_all(connection)
 
     def _make_file(self, path: Path, *, create: bool) -> None:
@@ -209,7 +194,7 @@ class Database:
         return f"{url.username or ''}@{','.join(hosts)}" if self._is_postgresql else ""
 
     @contextmanager
-    def transaction(self) -> Iterator[Connection]:
+    def transaction(self) -> Iterator[sa.Connection]:
         """Yield a connection for writing; commit at the end, or roll back on any exception.
 
         Raises `StorageError` on failure or after a minute's wait for a lock. A failed commit may have taken effect.
@@ -223,7 +208,7 @@ class Database:
             if is_verified and self._path is not None:
                 self._fingerprint.renew()
 
-    def _verify_no_rollback(self, connection: Connection) -> bool:
+    def _verify_no_rollback(self, connection: sa.Connection) -> bool:
         """Run the rollback check if others may have written to the database; return whether it is trusted.
 
         A new connection may reach a different server, or one restarted from a backup.
@@ -237,7 +222,7 @@ class Database:
             connection.info[_VERIFIED] = is_verified = True
         return is_verified
 
-    def _commit(self, connection: Connection) -> None:
+    def _commit(self, connection: sa.Connection) -> None:
         if not self._is_postgresql:
             connection.commit()
         elif not postgresql.commit(connection, self.name):
@@ -268,21 +253,21 @@ class Database:
             yield lambda: number
             return
         with self._converting_errors(), self.engine.connect() as connection:
-            connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
-            connection.execute(select(1))  # the first query takes the snapshot
+            connection.execute(sa.text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
+            connection.execute(sa.select(1))  # the first query takes the snapshot
             yield self._converting_errors()(lambda: int(connection.execute(self._counted).scalar_one()))
 
-    def write(self, statement: Executable) -> int:
+    def write(self, statement: sa.Executable) -> int:
         """Run a statement in its own transaction; return the number of rows it changed."""
         with self.transaction() as connection:
             return connection.execute(statement).rowcount
 
-    def rows(self, statement: Executable) -> Sequence[Row[Any]]:
+    def rows(self, statement: sa.Executable) -> Sequence[sa.Row[Any]]:
         """Return all rows of a query."""
         with self._converting_errors(), self._readers.connect() as connection:
             return connection.execute(statement).all()
 
-    def first_row(self, statement: Executable) -> Row[Any] | None:
+    def first_row(self, statement: sa.Executable) -> sa.Row[Any] | None:
         """Return the first row of a query, or None."""
         with self._converting_errors(), self._readers.connect() as connection:
             return connection.execute(statement).first()
@@ -297,7 +282,7 @@ class Database:
             connection = self._readers.connect()
         try:
             with self._converting_errors():
-                connection.execute(text(f"SELECT pg_advisory_lock({_LOCK})"))
+                connection.execute(sa.text(f"SELECT pg_advisory_lock({_LOCK})"))
             yield
         finally:
             postgresql.release_advisory_lock(connection, _LOCK)

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Final
 
-from sqlalchemy import Connection, Engine, Table, event, text
+import sqlalchemy as sa
 from sqlalchemy.exc import SQLAlchemyError
 
 from evote.box.stores.operator_log import log_if_slow
@@ -75,7 +75,7 @@ def is_connection_limit(reason: str) -> bool:
     return bool(_CONNECTION_LIMIT.search(reason))
 
 
-def configure_failover(engine: Engine) -> None:
+def configure_failover(engine: sa.Engine) -> None:
     """Configure an engine to abandon an unresponsive PostgreSQL server within seconds and find its standby.
 
     Settings in the engine's URL take precedence.
@@ -83,7 +83,7 @@ def configure_failover(engine: Engine) -> None:
     if engine.driver != "psycopg":
         return
 
-    @event.listens_for(engine, "do_connect")
+    @sa.event.listens_for(engine, "do_connect")
     def prepare(_: object, __: object, ___: object, options: dict[str, Any]) -> None:
         for name, value in POSTGRESQL_TIMEOUTS.items():
             options.setdefault(name, value)
@@ -92,14 +92,14 @@ def configure_failover(engine: Engine) -> None:
             order = sorted(zip(hosts, ports, strict=True), key=lambda address: -_answered.get(address, 0.0))
             options["host"], options["port"] = (",".join(part) for part in zip(*order, strict=True))
 
-    @event.listens_for(engine, "connect")
+    @sa.event.listens_for(engine, "connect")
     def listen(connection: Any, record: Any) -> None:
         _answered[connection.info.host, str(connection.info.port)] = time.monotonic()
         warnings = record.info[_WARNINGS] = []
         connection.add_notice_handler(lambda notice: warnings.append(notice.severity_nonlocalized))
 
 
-def commit(connection: Connection, name: str) -> bool:
+def commit(connection: sa.Connection, name: str) -> bool:
     """Commit a transaction; return False if the server warns that the wait for its standby was cancelled.
 
     The server still reports success in that case, although a failover could lose the data.
@@ -112,31 +112,31 @@ def commit(connection: Connection, name: str) -> bool:
     return "WARNING" not in warnings
 
 
-def release_advisory_lock(connection: Connection, lock: int) -> None:
+def release_advisory_lock(connection: sa.Connection, lock: int) -> None:
     """Release a PostgreSQL advisory lock, keeping the connection if possible: voters would wait for a new one."""
     is_free = False
     try:
         with suppress(SQLAlchemyError):
-            is_free = bool(connection.execute(text(f"SELECT pg_advisory_unlock({lock})")).scalar_one())
+            is_free = bool(connection.execute(sa.text(f"SELECT pg_advisory_unlock({lock})")).scalar_one())
     finally:
         if not is_free:
             connection.invalidate()  # closing the session releases the lock
         connection.close()
 
 
-def server_identity(connection: Connection) -> str:
+def server_identity(connection: sa.Connection) -> str:
     """Return a value that identifies the PostgreSQL server; a restart or a recreated database changes it."""
     query = "SELECT pg_postmaster_start_time()::text || ' ' || oid FROM pg_database WHERE datname = current_database()"
-    return str(connection.execute(text(query)).scalar_one())
+    return str(connection.execute(sa.text(query)).scalar_one())
 
 
-def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
+def wait_for_writers(connection: sa.Connection, tables: Iterable[str]) -> bool:
     """Wait for other transactions that wrote to these tables to end; return False after a minute.
 
     A table lock would also wait for vacuums, and block all writers meanwhile.
     """
     names = ", ".join(f"'{table}'::regclass::oid" for table in tables)
-    writers = text(
+    writers = sa.text(
         f"SELECT count(*) FROM pg_locks WHERE relation IN ({names}) AND pid IS DISTINCT FROM pg_backend_pid() "  # noqa: S608 - names of our own
         "AND mode IN ('RowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock') AND granted AND database = "
         "(SELECT oid FROM pg_database WHERE datname = current_database())"
@@ -149,16 +149,16 @@ def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
     return True
 
 
-def write_wal_marker(connection: Connection) -> None:
+def write_wal_marker(connection: sa.Connection) -> None:
     """Write only to PostgreSQL's write-ahead log, so that the commit waits until the standby has all earlier data."""
-    connection.execute(text("SELECT pg_logical_emit_message(true, 'evote', '')"))
+    connection.execute(sa.text("SELECT pg_logical_emit_message(true, 'evote', '')"))
 
 
-def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[str, object]]) -> None:
+def replace_rows(connection: sa.Connection, table: sa.Table, rows: Sequence[Mapping[str, object]]) -> None:
     """Replace all rows of a table keyed by bytes, without being slowed by previously deleted rows."""
     (key,) = table.primary_key
     for scan in ("seqscan", "bitmapscan"):  # unlike an index scan, these read deleted rows
-        connection.execute(text(f"SET LOCAL enable_{scan} = off"))
+        connection.execute(sa.text(f"SET LOCAL enable_{scan} = off"))
     connection.execute(table.delete().where(key >= b""))
     names = table.columns.keys()
     arrays = ", ".join(f"%b::{column.type.compile(connection.dialect)}[]" for column in table.columns)
@@ -168,7 +168,7 @@ def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[st
         connection.exec_driver_sql(statement, [tuple([row[name] for row in batch] for name in names)])
 
 
-def rewrite(connection: Connection, table: Table) -> None:
+def rewrite(connection: sa.Connection, table: sa.Table) -> None:
     """Rewrite a table in key order into new files, keeping its name and grants."""
     name, keys = table.name, ", ".join(column.name for column in table.primary_key)
     for statement in (
@@ -176,4 +176,4 @@ def rewrite(connection: Connection, table: Table) -> None:
         f"TRUNCATE {name}",
         f"INSERT INTO {name} SELECT * FROM {name}_old ORDER BY {keys}",  # noqa: S608
     ):
-        connection.execute(text(statement))
+        connection.execute(sa.text(statement))

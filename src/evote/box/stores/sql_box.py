@@ -15,25 +15,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import Any, Final
 
-from sqlalchemy import (
-    BigInteger,
-    Column,
-    ColumnElement,
-    Connection,
-    LargeBinary,
-    MetaData,
-    Row,
-    SmallInteger,
-    Table,
-    delete,
-    exists,
-    func,
-    insert,
-    literal,
-    or_,
-    select,
-    update,
-)
+import sqlalchemy as sa
 from sqlalchemy.dialects import postgresql, sqlite
 
 from evote.box.stores.database import Database
@@ -48,41 +30,41 @@ from evote.box.stores.interfaces import (
 from evote.box.stores.postgresql import replace_rows
 
 _PAGE: Final = 128  # rows: few enough not to hold up SQLite writers, even with a cold cache
-_TABLES: Final = MetaData()
-_SEALED: Final = Table(
+_TABLES: Final = sa.MetaData()
+_SEALED: Final = sa.Table(
     "sealed",
     _TABLES,
-    Column("key", LargeBinary, primary_key=True),
-    Column("square", LargeBinary, nullable=False, unique=True),
-    Column("slot", BigInteger, nullable=False),
-    Column("sealed", LargeBinary, nullable=False),
+    sa.Column("key", sa.LargeBinary, primary_key=True),
+    sa.Column("square", sa.LargeBinary, nullable=False, unique=True),
+    sa.Column("slot", sa.BigInteger, nullable=False),
+    sa.Column("sealed", sa.LargeBinary, nullable=False),
     sqlite_with_rowid=False,
 )
-_PUBLISHED: Final = Table(
+_PUBLISHED: Final = sa.Table(
     "ballots",
     _TABLES,
-    Column("digest", LargeBinary, primary_key=True),
-    Column("square", LargeBinary, nullable=False, unique=True),
-    Column("slot", BigInteger, nullable=False),
-    Column("body", LargeBinary, nullable=False),
+    sa.Column("digest", sa.LargeBinary, primary_key=True),
+    sa.Column("square", sa.LargeBinary, nullable=False, unique=True),
+    sa.Column("slot", sa.BigInteger, nullable=False),
+    sa.Column("body", sa.LargeBinary, nullable=False),
     sqlite_with_rowid=False,
 )
-_STATE: Final = Table(
+_STATE: Final = sa.Table(
     "state",
     _TABLES,
-    Column("id", SmallInteger, primary_key=True, autoincrement=False),
-    Column("slot_key", LargeBinary, nullable=False),
-    Column("closed_until", BigInteger, nullable=False),
-    Column("published_until", BigInteger, nullable=False),
-    Column("log_size", BigInteger, nullable=False),
-    Column("log_root", LargeBinary, nullable=False),
+    sa.Column("id", sa.SmallInteger, primary_key=True, autoincrement=False),
+    sa.Column("slot_key", sa.LargeBinary, nullable=False),
+    sa.Column("closed_until", sa.BigInteger, nullable=False),
+    sa.Column("published_until", sa.BigInteger, nullable=False),
+    sa.Column("log_size", sa.BigInteger, nullable=False),
+    sa.Column("log_root", sa.LargeBinary, nullable=False),
     sqlite_with_rowid=False,
 )
 
 
-_COUNT: Final = select(
-    select(func.count()).select_from(_SEALED).scalar_subquery()
-    + select(func.count()).select_from(_PUBLISHED).scalar_subquery()
+_COUNT: Final = sa.select(
+    sa.select(sa.func.count()).select_from(_SEALED).scalar_subquery()
+    + sa.select(sa.func.count()).select_from(_PUBLISHED).scalar_subquery()
 )
 
 
@@ -100,14 +82,14 @@ class SqlBox(Database):
     _tables = _TABLES
     _counted = _COUNT
 
-    def _insert(self, table: Table) -> postgresql.Insert | sqlite.Insert:
+    def _insert(self, table: sa.Table) -> postgresql.Insert | sqlite.Insert:
         """Return an INSERT statement in the database's own SQL dialect, which can skip an existing row."""
         return postgresql.insert(table) if self._is_postgresql else sqlite.insert(table)
 
     # The state
 
     def state(self) -> BoxState:
-        row = self.first_row(select(_STATE))
+        row = self.first_row(sa.select(_STATE))
         if row is None:
             return BoxState()
         return BoxState(
@@ -118,22 +100,22 @@ class SqlBox(Database):
         with self.transaction() as connection:
             return self._replace(connection, old, new)
 
-    def _replace(self, connection: Connection, old: BoxState, new: BoxState) -> bool:
+    def _replace(self, connection: sa.Connection, old: BoxState, new: BoxState) -> bool:
         """Replace the ballot store's state if it equals `old`, in the caller's transaction; return whether it did."""
         if old == BoxState():
             first = self._insert(_STATE).values(id=1, **asdict(old)).on_conflict_do_nothing()
             connection.execute(first)
         unchanged = [_STATE.c[name] == value for name, value in asdict(old).items()]
-        done = connection.execute(update(_STATE).where(*unchanged).values(**asdict(new)))
+        done = connection.execute(sa.update(_STATE).where(*unchanged).values(**asdict(new)))
         return done.rowcount == 1
 
     # Unpublished ballots
 
     def put(self, ballot: SealedBallot, digest: bytes, square: bytes, slot_key: bytes) -> PutResult:
-        is_published = exists().where(or_(_PUBLISHED.c.digest == digest, _PUBLISHED.c.square == square))
+        is_published = sa.exists().where(sa.or_(_PUBLISHED.c.digest == digest, _PUBLISHED.c.square == square))
         values = _sealed_values(ballot)
-        row = select(*(literal(value, _SEALED.c[name].type) for name, value in values.items()))
-        allowed = row.where(exists().where(_STATE.c.slot_key == slot_key), ~is_published)
+        row = sa.select(*(sa.literal(value, _SEALED.c[name].type) for name, value in values.items()))
+        allowed = row.where(sa.exists().where(_STATE.c.slot_key == slot_key), ~is_published)
         statement = self._insert(_SEALED).from_select(list(values), allowed)
         with self.transaction() as connection:
             if connection.execute(statement.on_conflict_do_nothing().returning(_SEALED.c.key)).first():
@@ -141,16 +123,16 @@ class SqlBox(Database):
         return "copy" if self.state().slot_key == slot_key else "stale"
 
     def sealed(self, keys: Sequence[bytes]) -> list[SealedBallot]:
-        rows = self.rows(select(_SEALED).where(_SEALED.c.key.in_(keys)))
+        rows = self.rows(sa.select(_SEALED).where(_SEALED.c.key.in_(keys)))
         return [SealedBallot(bytes(row.key), bytes(row.square), row.slot, bytes(row.sealed)) for row in rows]
 
     def sealed_heads(self) -> Iterator[SealedHead]:
-        nonce = func.substr(_SEALED.c.sealed, 1, NONCE_BYTES).label("nonce")
+        nonce = sa.func.substr(_SEALED.c.sealed, 1, NONCE_BYTES).label("nonce")
         for row in self._paged(_SEALED.c.key, _SEALED.c.slot, nonce):
             yield SealedHead(bytes(row.key), row.slot, bytes(row.nonce))
 
     def forget(self, keys: Sequence[bytes]) -> None:
-        self.write(delete(_SEALED).where(_SEALED.c.key.in_(keys)))
+        self.write(sa.delete(_SEALED).where(_SEALED.c.key.in_(keys)))
 
     # Publication
 
@@ -172,15 +154,15 @@ class SqlBox(Database):
             if connection.engine.driver == "psycopg":
                 replace_rows(connection, _SEALED, rows)
             else:
-                connection.execute(delete(_SEALED))
+                connection.execute(sa.delete(_SEALED))
                 if rows:
-                    connection.execute(insert(_SEALED), rows)
+                    connection.execute(sa.insert(_SEALED), rows)
             return True
 
     # Published ballots
 
     def published(self, digest: bytes) -> PublishedBallot | None:
-        row = self.first_row(select(_PUBLISHED).where(_PUBLISHED.c.digest == digest))
+        row = self.first_row(sa.select(_PUBLISHED).where(_PUBLISHED.c.digest == digest))
         return PublishedBallot(digest, bytes(row.square), row.slot, bytes(row.body)) if row else None
 
     def digests(self) -> Iterator[bytes]:
@@ -190,13 +172,13 @@ class SqlBox(Database):
         for row in self._paged(_PUBLISHED.c.digest, _PUBLISHED.c.body):
             yield bytes(row.digest), bytes(row.body)
 
-    def _paged(self, key: Column[bytes], *others: ColumnElement[Any]) -> Iterator[Row[Any]]:
+    def _paged(self, key: sa.Column[bytes], *others: sa.ColumnElement[Any]) -> Iterator[sa.Row[Any]]:
         """Yield a table's rows in key order, reading one page at a time."""
-        ordered, last = select(key, *others).order_by(key), b""
+        ordered, last = sa.select(key, *others).order_by(key), b""
         while rows := self.rows(ordered.where(key > last).limit(_PAGE)):
             yield from rows
             last = bytes(rows[-1][0])
 
     def rebuild(self) -> None:
-        self.write(update(_PUBLISHED).values(slot=0))
+        self.write(sa.update(_PUBLISHED).values(slot=0))
         self._rewrite(on_disk=True)

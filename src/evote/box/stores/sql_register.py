@@ -16,25 +16,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import Any, Final
 
-from sqlalchemy import (
-    BigInteger,
-    Column,
-    ColumnElement,
-    Index,
-    LargeBinary,
-    MetaData,
-    SmallInteger,
-    Table,
-    and_,
-    delete,
-    func,
-    insert,
-    select,
-    true,
-    tuple_,
-    update,
-)
-from sqlalchemy.engine import Row
+import sqlalchemy as sa
 
 from evote.box.stores.database import CODE_POINTS, Database
 from evote.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight, MarkCount
@@ -45,53 +27,53 @@ from evote.record.roll import RegisteredVoter
 
 _HOUR: Final = 3600
 _RANGE_ROWS: Final = 8192  # rows that can be counted in a few milliseconds
-_TABLES: Final = MetaData()
-_VOTERS: Final = Table(
+_TABLES: Final = sa.MetaData()
+_VOTERS: Final = sa.Table(
     "voters",
     _TABLES,
-    Column("voter", CODE_POINTS, primary_key=True),
-    Column("name", CODE_POINTS, nullable=False),
+    sa.Column("voter", CODE_POINTS, primary_key=True),
+    sa.Column("name", CODE_POINTS, nullable=False),
     sqlite_with_rowid=False,
 )
-_RIGHTS: Final = Table(
+_RIGHTS: Final = sa.Table(
     "entitlements",
     _TABLES,
-    Column("contest", CODE_POINTS, primary_key=True),
-    Column("voter", CODE_POINTS, primary_key=True),
-    Column("section", CODE_POINTS, nullable=False),
-    Column("unit", CODE_POINTS, nullable=False),
-    Column("weight", BigInteger, nullable=False),
-    Column("state", SmallInteger, nullable=False),
-    Column("connected_at", BigInteger, nullable=False),
-    Column("voted_at", BigInteger, nullable=False),
-    Column("ticket", LargeBinary, nullable=False),
+    sa.Column("contest", CODE_POINTS, primary_key=True),
+    sa.Column("voter", CODE_POINTS, primary_key=True),
+    sa.Column("section", CODE_POINTS, nullable=False),
+    sa.Column("unit", CODE_POINTS, nullable=False),
+    sa.Column("weight", sa.BigInteger, nullable=False),
+    sa.Column("state", sa.SmallInteger, nullable=False),
+    sa.Column("connected_at", sa.BigInteger, nullable=False),
+    sa.Column("voted_at", sa.BigInteger, nullable=False),
+    sa.Column("ticket", sa.LargeBinary, nullable=False),
     sqlite_with_rowid=False,
 )
-Index("entitlements_of_voter", _RIGHTS.c.voter, _RIGHTS.c.contest)
-_IS_IN_FLIGHT = func.length(_RIGHTS.c.ticket) > 0
-Index(
+sa.Index("entitlements_of_voter", _RIGHTS.c.voter, _RIGHTS.c.contest)
+_IS_IN_FLIGHT = sa.func.length(_RIGHTS.c.ticket) > 0
+sa.Index(
     "entitlements_in_flight",
     _RIGHTS.c.contest,
     _RIGHTS.c.voter,
     sqlite_where=_IS_IN_FLIGHT,
     postgresql_where=_IS_IN_FLIGHT,
 )
-_SALTS: Final = Table(
+_SALTS: Final = sa.Table(
     "salts",
     _TABLES,
-    Column("name", CODE_POINTS, primary_key=True),
-    Column("salt", LargeBinary, nullable=False),
+    sa.Column("name", CODE_POINTS, primary_key=True),
+    sa.Column("salt", sa.LargeBinary, nullable=False),
     sqlite_with_rowid=False,
 )
 _ROLL_SALT: Final = "roll"
 _VOTED: Final = _RIGHTS.c.state == Attendance.VOTED.value
-_ANY_TOUCHED: Final = select(_RIGHTS.c.voter).where(_RIGHTS.c.state != Attendance.NONE.value).limit(1)
+_ANY_TOUCHED: Final = sa.select(_RIGHTS.c.voter).where(_RIGHTS.c.state != Attendance.NONE.value).limit(1)
 _NAMED_RIGHTS: Final = _VOTERS.join(_RIGHTS, _VOTERS.c.voter == _RIGHTS.c.voter)
-_COUNT: Final = select(func.count()).select_from(_RIGHTS).where(_VOTED)
-_CONFIRMED: Final = select(_COUNT.scalar_subquery() - _COUNT.where(_IS_IN_FLIGHT).scalar_subquery())
+_COUNT: Final = sa.select(sa.func.count()).select_from(_RIGHTS).where(_VOTED)
+_CONFIRMED: Final = sa.select(_COUNT.scalar_subquery() - _COUNT.where(_IS_IN_FLIGHT).scalar_subquery())
 
 
-def _entitlement(row: Row[Any]) -> Entitlement:
+def _entitlement(row: sa.Row[Any]) -> Entitlement:
     slot = Slot(row.contest, row.section, row.unit, row.weight)
     return Entitlement(slot, Attendance(row.state), bool(row.ticket), row.voted_at)
 
@@ -114,19 +96,19 @@ class SqlRegister(Database):
             if connection.execute(_ANY_TOUCHED).first():
                 raise StateError("Voters have connected; the roll can no longer change.", check="BOX-3")
             for table in _TABLES.sorted_tables:
-                connection.execute(delete(table))
+                connection.execute(sa.delete(table))
             names = [{"voter": voter.id, "name": voter.name} for voter in everybody]
-            connection.execute(insert(_VOTERS), names)
+            connection.execute(sa.insert(_VOTERS), names)
             rights = [_new_entitlement_row(voter, slot) for voter in everybody for slot in voter.slots]
-            connection.execute(insert(_RIGHTS), rights)
-            connection.execute(insert(_SALTS).values(name=_ROLL_SALT, salt=salt))
+            connection.execute(sa.insert(_RIGHTS), rights)
+            connection.execute(sa.insert(_SALTS).values(name=_ROLL_SALT, salt=salt))
 
     def roll_salt(self) -> bytes:
-        row = self.first_row(select(_SALTS.c.salt).where(_SALTS.c.name == _ROLL_SALT))
+        row = self.first_row(sa.select(_SALTS.c.salt).where(_SALTS.c.name == _ROLL_SALT))
         return bytes(row.salt) if row else b""
 
     def voters(self) -> Iterator[RegisteredVoter]:
-        joined = select(_VOTERS.c.name, _RIGHTS).select_from(_NAMED_RIGHTS)
+        joined = sa.select(_VOTERS.c.name, _RIGHTS).select_from(_NAMED_RIGHTS)
         ordered = joined.order_by(_RIGHTS.c.voter, _RIGHTS.c.contest)
         for voter, rows in groupby(self.rows(ordered), lambda row: str(row.voter)):
             found = list(rows)
@@ -136,18 +118,18 @@ class SqlRegister(Database):
     def assign_units(self, units: Sequence[Unit]) -> None:
         with self.transaction() as connection:
             for unit in units:
-                of_unit = and_(_RIGHTS.c.contest == unit.contest, _RIGHTS.c.section.in_(unit.sections))
-                connection.execute(update(_RIGHTS).where(of_unit).values(unit=unit.id))
+                of_unit = sa.and_(_RIGHTS.c.contest == unit.contest, _RIGHTS.c.section.in_(unit.sections))
+                connection.execute(sa.update(_RIGHTS).where(of_unit).values(unit=unit.id))
 
     # One voter
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
-        statement = select(_RIGHTS).where(_RIGHTS.c.voter == voter).order_by(_RIGHTS.c.contest)
+        statement = sa.select(_RIGHTS).where(_RIGHTS.c.voter == voter).order_by(_RIGHTS.c.contest)
         return {row.contest: _entitlement(row) for row in self.rows(statement)}
 
-    def _change(self, voter: str, contest: str, only_if: ColumnElement[bool], **values: object) -> bool:
+    def _change(self, voter: str, contest: str, only_if: sa.ColumnElement[bool], **values: object) -> bool:
         """Update a voter's row if a condition holds; tell whether it did."""
-        row = update(_RIGHTS).where(_RIGHTS.c.contest == contest, _RIGHTS.c.voter == voter, only_if)
+        row = sa.update(_RIGHTS).where(_RIGHTS.c.contest == contest, _RIGHTS.c.voter == voter, only_if)
         return self.write(row.values(**values)) == 1
 
     def connect(self, voter: str, contest: str, minute: int) -> None:
@@ -167,7 +149,7 @@ class SqlRegister(Database):
         self._change(voter, contest, has_ticket, state=Attendance.IN_PROGRESS.value, voted_at=0, ticket=b"")
 
     def in_flight(self) -> list[InFlight]:
-        statement = select(_RIGHTS.c.voter, _RIGHTS.c.contest, _RIGHTS.c.ticket).where(_IS_IN_FLIGHT)
+        statement = sa.select(_RIGHTS.c.voter, _RIGHTS.c.contest, _RIGHTS.c.ticket).where(_IS_IN_FLIGHT)
         return [InFlight(row.voter, row.contest, bytes(row.ticket)) for row in self.rows(statement)]
 
     # Counts and lists
@@ -175,7 +157,9 @@ class SqlRegister(Database):
     def marks(self) -> list[MarkCount]:
         hour = (_RIGHTS.c.voted_at // _HOUR * _HOUR).label("hour")
         columns = (_RIGHTS.c.contest, _RIGHTS.c.unit, hour)
-        counted = select(*columns, func.count().label("voters"), func.sum(_RIGHTS.c.weight).label("weight"))
+        counted = sa.select(
+            *columns, sa.func.count().label("voters"), sa.func.sum(_RIGHTS.c.weight).label("weight")
+        )
         voters, weight = Counter[tuple[str, str, int]](), Counter[tuple[str, str, int]]()
         for key_range in self._key_ranges():
             for row in self.rows(counted.where(_VOTED, key_range).group_by(*columns)):
@@ -184,14 +168,14 @@ class SqlRegister(Database):
                 weight[key] += int(row.weight)
         return [MarkCount(*key, voters[key], weight[key]) for key in sorted(voters)]
 
-    def _key_ranges(self) -> Iterator[ColumnElement[bool]]:
+    def _key_ranges(self) -> Iterator[sa.ColumnElement[bool]]:
         """Yield SQL conditions that split the register's table into short ranges: reading SQLite blocks writers."""
         key = _RIGHTS.primary_key.columns
-        following = select(*key).order_by(*key).offset(_RANGE_ROWS).limit(1)
-        rest: ColumnElement[bool] = true()
+        following = sa.select(*key).order_by(*key).offset(_RANGE_ROWS).limit(1)
+        rest: sa.ColumnElement[bool] = sa.true()
         while self.engine.name == "sqlite" and (end := self.first_row(following.where(rest))):
-            yield and_(rest, tuple_(*key) < tuple(end))
-            rest = tuple_(*key) >= tuple(end)
+            yield sa.and_(rest, sa.tuple_(*key) < tuple(end))
+            rest = sa.tuple_(*key) >= tuple(end)
         yield rest
 
     def confirmed(self) -> int:
@@ -199,19 +183,19 @@ class SqlRegister(Database):
         return sum(self.rows(counted.where(key_range))[0][0] for key_range in self._key_ranges())
 
     def attendance(self, contest: str) -> list[Attendee]:
-        joined = select(_VOTERS, _RIGHTS.c.voted_at).select_from(_NAMED_RIGHTS)
+        joined = sa.select(_VOTERS, _RIGHTS.c.voted_at).select_from(_NAMED_RIGHTS)
         statement = joined.where(_RIGHTS.c.contest == contest, _VOTED).order_by(_VOTERS.c.voter)
         return [Attendee(row.voter, row.name, row.voted_at) for row in self.rows(statement)]
 
     def connected(self) -> int:
         in_progress = _RIGHTS.c.state == Attendance.IN_PROGRESS.value
-        return int(self.rows(select(func.count()).select_from(_RIGHTS).where(in_progress))[0][0])
+        return int(self.rows(sa.select(sa.func.count()).select_from(_RIGHTS).where(in_progress))[0][0])
 
     def untouched(self) -> bool:
         return self.first_row(_ANY_TOUCHED) is None
 
     def rebuild(self) -> None:
-        self.write(update(_RIGHTS).values(connected_at=0))
+        self.write(sa.update(_RIGHTS).values(connected_at=0))
         self._rewrite()
 
 

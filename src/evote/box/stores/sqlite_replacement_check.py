@@ -11,7 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
 
-from sqlalchemy import Engine, event
+import sqlalchemy as sa
 from sqlalchemy.exc import DisconnectionError
 
 from evote.storage.files import is_file
@@ -30,14 +30,14 @@ SESSION: Final = (
 _FILE: Final = "evote_file"
 
 
-def reconnect_on_replacement(engine: Engine, path: Path) -> None:
+def reconnect_on_replacement(engine: sa.Engine, path: Path) -> None:
     """Reconnect when the database file is replaced; SQLite would keep writing to the unlinked one."""
 
-    @event.listens_for(engine, "do_connect")
+    @sa.event.listens_for(engine, "do_connect")
     def remember(_: object, record: Any, __: object, ___: object) -> None:
         record.info[_FILE] = _inode(path)
 
-    @event.listens_for(engine, "checkout")
+    @sa.event.listens_for(engine, "checkout")
     def compare(_: object, record: Any, __: object) -> None:
         now = _inode(path)
         if record.info.setdefault(_FILE, now) != now:  # unset if the engine has a `creator`

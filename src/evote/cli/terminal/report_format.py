@@ -9,8 +9,7 @@ from evote.cli.terminal.console import console
 from evote.cli.terminal.i18n import escape_controls, translated
 from evote.cli.terminal.prompts import tell
 from evote.phrases import Phrase
-from evote.verify import Report
-from evote.verify.report import Finding, Stage
+from evote.verify import Finding, Report, Stage
 
 _STATES: dict[Stage, Phrase] = {
     "nothing": Phrase("Election {election}, state: nothing."),

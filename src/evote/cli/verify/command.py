@@ -25,10 +25,9 @@ from evote.cli.terminal.report_format import print_finding, print_report, report
 from evote.errors import REFUSALS, CouldNotCheck
 from evote.notices import notice
 from evote.phrases import Phrase, printable
-from evote.verify import Engine, VerificationCache, VerifyOptions, audit_record, audit_since
+from evote.verify import Engine, VerificationCache, VerifyOptions, audit_record, audit_since, local_engine
 from evote.verify.audit import run_audit
 from evote.verify.equation_examples import equation_values
-from evote.verify.local_workers import local_engine
 from evote.verify.report import STAGES, Report, Stage
 from evote.verify.rule_lookup import rule_text
 

@@ -25,8 +25,7 @@ from evote.cli.terminal.options import json_option
 from evote.errors import CouldNotCheck, reason_of
 from evote.phrases import Phrase, printable
 from evote.storage.files import read_bounded
-from evote.verify import audit_record
-from evote.verify.report import Stage
+from evote.verify import Stage, audit_record
 
 ARCHIVE: Final = Path(__file__).parents[2] / "testing" / "records.tar.xz"
 INDEX: Final = "index.json"

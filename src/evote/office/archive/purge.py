@@ -20,9 +20,8 @@ from evote.errors import ParameterError, StateError
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
-from evote.record import paths
+from evote.record import Closing, Seal, paths
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
-from evote.record.signed_acts import Closing, Seal
 from evote.storage.files import (
     entries_of,
     is_file,

@@ -18,10 +18,9 @@ from evote.crypto.signing import verify_signature
 from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
 from evote.notices import leave_alone
 from evote.phrases import printable
-from evote.record import paths
+from evote.record import Seal, paths
 from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
 from evote.record.attendance import MAX_LIST_BYTES
-from evote.record.signed_acts import Seal
 from evote.storage.files import is_folder, is_leftover, open_plain, unreadable, walk_files
 from evote.storage.location import Location, name_below
 

@@ -32,7 +32,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
-from evote.record import paths
+from evote.record import Closing, paths
 from evote.record.archive import (
     ARCHIVE_README,
     CONTENTS,
@@ -44,7 +44,6 @@ from evote.record.archive import (
     SealedRoll,
 )
 from evote.record.key_share import SealedSecret
-from evote.record.signed_acts import Closing
 from evote.storage.files import (
     exists,
     is_file,

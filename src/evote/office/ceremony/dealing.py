@@ -31,9 +31,8 @@ from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft, Election, Member
 from evote.phrases import Phrase
 from evote.protocol.key_verification import verify_circle, verify_key_policy, verify_key_record
-from evote.record import paths
+from evote.record import KeyShareFile, paths
 from evote.record.events import Operation
-from evote.record.key_share import KeyShareFile
 from evote.record.keys import CircleRecord, KeyRecord
 from evote.storage.files import (
     exists,

@@ -15,7 +15,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.errors import REFUSALS, StateError
 from evote.phrases import Phrase
-from evote.record import paths
+from evote.record import MinutesAct, paths
 from evote.record.election import PublicElection
 from evote.record.key_share import (
     KeyShare,
@@ -26,7 +26,6 @@ from evote.record.key_share import (
     verify_statement,
 )
 from evote.record.signatures import verify_trustee_signature
-from evote.record.signed_acts import MinutesAct
 from evote.storage.files import is_file, read_document
 from evote.storage.location import Location
 from evote.verify.audit import audit_record

@@ -15,10 +15,9 @@ from evote.board.trustee_inbox import inbox_folder, post, share_name
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Joined, Phrase
 from evote.protocol.sum_verification import VerifiedClosing, find_invalid_shares, needs_opening
-from evote.record import paths
+from evote.record import DecryptionShare, Machine, paths
 from evote.record.key_share import KeyShare
 from evote.record.quorum_text import describe_need
-from evote.record.tally import DecryptionShare, Machine
 from evote.storage.files import exists, is_file, read_document
 from evote.storage.location import Location
 from evote.tally.decrypt import ShareUsageLog, decrypt_sums

@@ -16,8 +16,7 @@ from evote.encoding.allowed_characters import is_visible
 from evote.encoding.text_decoding import decode_text_file, strip_invisible_marks
 from evote.errors import EncodingError, StateError
 from evote.phrases import printable
-from evote.record import paths
-from evote.record.signed_acts import MinutesAct
+from evote.record import MinutesAct, paths
 from evote.storage.files import (
     holds,
     is_file,

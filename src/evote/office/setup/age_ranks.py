@@ -15,8 +15,7 @@ from evote.encoding.text_decoding import name_key
 from evote.manifest import Option, Question
 from evote.notices import notice
 from evote.phrases import Phrase
-from evote.tables import BadLine, Faults, whole_number
-from evote.tables.dates import parse_birth_date
+from evote.tables import BadLine, Faults, parse_birth_date, whole_number
 
 Age = int | date | None
 

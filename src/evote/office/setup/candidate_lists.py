@@ -14,8 +14,7 @@ from typing import Final
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
-from evote.manifest import Draft, Drawing, DrawingSubject, Profession, Question, verify_election
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, Draft, Drawing, DrawingSubject, Profession, Question, verify_election
 from evote.office.count.ties import tie_subjects
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.record import paths

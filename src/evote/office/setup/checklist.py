@@ -18,7 +18,7 @@ from evote.box.stores.database_locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import hour_in_words
-from evote.manifest import Draft, SeatsRule, roll_digest, verify_drawn
+from evote.manifest import Draft, SeatsRule, complete_draft, roll_digest, verify_drawn
 from evote.manifest.anonymity_sets import FEW, ballots_to_cast, describe_small_groups, describe_turnout_risks
 from evote.manifest.candidate_checks import (
     describe_overlong_list,
@@ -27,7 +27,6 @@ from evote.manifest.candidate_checks import (
     overlong_lists,
     verify_candidates,
 )
-from evote.manifest.implied_rules import complete_draft
 from evote.manifest.key_policy import waived_rules
 from evote.office.ceremony.dealing import read_circle, verify_same_trustees
 from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred

@@ -9,11 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final, Literal
 
-from evote.encoding import Document, Part, Text
-from evote.encoding.text_decoding import name_key, plain_words
+from evote.encoding import Document, Part, Text, name_key, plain_words
 from evote.errors import ParameterError
-from evote.manifest import Election
-from evote.manifest.candidate_checks import is_second_round
+from evote.manifest import Election, is_second_round
 from evote.phrases import Joined, Phrase
 from evote.storage.files import is_file, read_document
 from evote.storage.location import Location

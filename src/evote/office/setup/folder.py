@@ -22,12 +22,11 @@ from evote.box.service_keys import create_service_keys
 from evote.box.stores.database_locations import StoreLocations, has_stores_file, warn_if_remote
 from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError
-from evote.manifest import Draft, RollCommitment, verify_election
+from evote.manifest import DEFAULT_PARAMETERS, Draft, RollCommitment, verify_election
 from evote.office.setup.candidate_lists import profession_files
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.validation import plan_with_roll, verify_separate_database_users
-from evote.params import DEFAULT_PARAMETERS
 from evote.phrases import printable
 from evote.record.log_entry import LogPhase
 from evote.record.roll import RegisteredVoter, Roll

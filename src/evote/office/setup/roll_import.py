@@ -13,8 +13,7 @@ from typing import Final
 
 from evote.encoding.text_decoding import plain_words
 from evote.errors import ParameterError
-from evote.manifest import Election
-from evote.manifest.contests import AnyContest
+from evote.manifest import AnyContest, Election
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.ballot import Slot

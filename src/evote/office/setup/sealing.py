@@ -40,11 +40,10 @@ from evote.office.setup.validation import (
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.key_verification import verify_key_record
 from evote.protocol.sealing import ServiceKeys, make_seal
-from evote.record import paths
+from evote.record import Seal, paths
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.log_entry import LogPhase
-from evote.record.signed_acts import Seal
 from evote.storage.files import (
     exists,
     is_folder,

@@ -20,6 +20,7 @@ from evote.encoding.text_decoding import name_key
 from evote.errors import StateError
 from evote.languages import display_zone, translate
 from evote.manifest import (
+    AnyContest,
     Candidate,
     Contest,
     Draft,
@@ -32,7 +33,6 @@ from evote.manifest import (
     verify_election,
 )
 from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, SECOND_ROUND_SUFFIX, with_options
-from evote.manifest.contests import AnyContest
 from evote.manifest.questions import NOTHING
 from evote.notices import notice
 from evote.office.setup.candidate_lists import profession_files

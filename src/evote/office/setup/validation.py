@@ -8,16 +8,14 @@ from __future__ import annotations
 
 import hashlib
 
-from evote.board import read_bounded
+from evote.board import ElectionFolder, read_bounded
 from evote.board.ceremony_folder import ceremony_folder
 from evote.board.manifest_draft_file import read_draft
-from evote.board.record_folder import ElectionFolder
 from evote.box.context import BoxContext
 from evote.encoding import encode_base64url
 from evote.errors import StateError
-from evote.manifest import Draft, Election, Manifest, RollCommitment
+from evote.manifest import Draft, Election, Manifest, RollCommitment, complete_draft
 from evote.manifest.candidate_checks import verify_candidates
-from evote.manifest.implied_rules import complete_draft
 from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.protocol.sealing import commit_to_roll, make_manifest

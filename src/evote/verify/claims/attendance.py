@@ -19,7 +19,7 @@ from evote.manifest import Manifest, UnitCommitment, verify_manifest
 from evote.manifest.roll_commitment import total_weight
 from evote.phrases import Phrase
 from evote.plurals import voters_in_words
-from evote.record import paths
+from evote.record import Closing, paths
 from evote.record.attendance import (
     AttendanceLine,
     AttendanceProof,
@@ -30,7 +30,6 @@ from evote.record.attendance import (
 )
 from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
-from evote.record.signed_acts import Closing
 from evote.verify.signed_acts import verify_closing_form, verify_seal
 
 _REFUSALS: Final = {

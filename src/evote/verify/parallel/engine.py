@@ -23,11 +23,10 @@ from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.protocol.ballot_verification import BallotAuditor, BallotFinding
 from evote.protocol.unit_tally import Tallies, UnitTally
-from evote.record import paths
+from evote.record import Seal, paths
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import TILE_WIDTH
-from evote.record.signed_acts import Seal
 from evote.software import software_digest
 from evote.storage.files import AnyDocument
 from evote.storage.location import StoragePath
