@@ -15,4 +15,4 @@ def test_check_catalogue_module_column_is_up_to_date() -> None:
 
 def test_check_catalogue_updater_replaces_only_stale_module_cell() -> None:
     kept = "| MOD-2 to MOD-8 | the certificate | InvalidProof |"
-    assert SCRIPT["updated"](f"{kept} `gone` |\n") == f"{kept} `proofs.modulus` |\n"
+    assert SCRIPT["updated"](f"{kept} `gone` |\n") == f"{kept} `proofs.modulus_certificate` |\n"
