@@ -11,14 +11,8 @@ import click
 from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.cli.key_share import unlock_share
+from evote.cli.terminal import options
 from evote.cli.terminal.console import say, verify_not_a_record
-from evote.cli.terminal.options import (
-    FOLDER_PATH,
-    actor_option,
-    folder_argument,
-    share_arguments,
-    workers_option,
-)
 from evote.errors import CouldNotCheck, StateError
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
@@ -33,7 +27,7 @@ from evote.wizard.share_operations import show_pending_act
 
 
 @click.command()
-@share_arguments
+@options.share_arguments
 @click.option(
     "--act",
     "only",
@@ -41,8 +35,10 @@ from evote.wizard.share_operations import show_pending_act
     metavar="NAME",
     help="Sign this act only: seal, open, amend-1, close, minutes.",
 )
-@click.option("--out", type=FOLDER_PATH, help="Write the signature to this folder if DIR is read-only.")
-@workers_option
+@click.option(
+    "--out", type=options.FOLDER_PATH, help="Write the signature to this folder if DIR is read-only."
+)
+@options.workers_option
 def sign(
     directory: Path,
     share_file: Path,
@@ -113,10 +109,10 @@ def _verify_writable(folder: Path) -> None:
 
 
 @click.command()
-@folder_argument
+@options.folder_argument
 @click.argument("name", metavar="ACT")
 @click.option("--reason", default="", help="Reason; published in the log of operations.")
-@actor_option
+@options.actor_option
 def withdraw(directory: Path, name: str, reason: str, actor: str) -> None:
     """Withdraw an act awaiting signatures, along with any it already has.
 

@@ -11,18 +11,9 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.context import BoxContext
+from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.i18n import Misuse
-from evote.cli.terminal.options import (
-    FILE_PATH,
-    OrderedGroup,
-    actor_option,
-    folder_argument,
-    json_option,
-    open_record_argument,
-    record_option,
-    verify_exist,
-)
 from evote.errors import REFUSALS, TooEarly
 from evote.manifest import Manifest, verify_manifest
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
@@ -46,19 +37,19 @@ from evote.verify.claims.attendance import (
     verify_roll,
 )
 
-_file_argument = click.argument("file", metavar="FILE", type=FILE_PATH)
+_file_argument = click.argument("file", metavar="FILE", type=options.FILE_PATH)
 
 
-@click.group(cls=OrderedGroup)
+@click.group(cls=options.OrderedGroup)
 def attendance() -> None:
     """Who has voted: a voter's own proof, the bureau's list."""
 
 
 @attendance.command(short_help="Create a proof of whether a voter is marked as having voted.")
-@folder_argument
+@options.folder_argument
 @click.option("--voter", required=True, help="Voter id as on the roll.")
 @click.option("--contest", required=True, help="Contest id.")
-@click.option("--out", type=FILE_PATH, help="File to write; by default it is printed.")
+@click.option("--out", type=options.FILE_PATH, help="File to write; by default it is printed.")
 def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
     """Create a proof of whether the closing records a voter as having voted.
 
@@ -78,8 +69,8 @@ def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
 
 @attendance.command(short_help="Check a voter's proof of attendance against a record; offline.")
 @_file_argument
-@record_option
-@json_option
+@options.record_option
+@options.json_option
 def check(file: Path, record: Path, *, as_json: bool) -> None:
     """Check a voter's proof of attendance against a record; offline.
 
@@ -90,9 +81,9 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
 
     Example: evote attendance check 1003.json --record election/record
     """
-    verify_exist(file)
+    options.verify_exist(file)
     data = read_bounded(file, AttendanceProof.max_bytes)
-    folder = open_record_argument(record)
+    folder = options.open_record_argument(record)
     election = folder.election()
     if data.startswith(ATTENDANCE_NOTE_HEADER.encode()):
         note = AttendanceNote.from_note(data.replace(b"\r\n", b"\n"), election)  # saved from a mail
@@ -138,10 +129,10 @@ def _print_attendance(
 
 
 @attendance.command(short_help="Write the bureau's attendance list; secret.")
-@folder_argument
-@click.option("--out", required=True, type=FILE_PATH, help="File to write.")
+@options.folder_argument
+@click.option("--out", required=True, type=options.FILE_PATH, help="File to write.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
-@actor_option
+@options.actor_option
 def export(directory: Path, out: Path, reason: str, actor: str) -> None:
     """Write the bureau's attendance list: the whole roll, who voted and when, and what opens every mark.
 
@@ -164,18 +155,21 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
 
 @attendance.command(short_help="Check the bureau's list against the seal and closing; offline.")
 @_file_argument
-@record_option
+@options.record_option
 @click.option(
-    "--roll", "roll_file", type=FILE_PATH, help="The bureau's own roll file, to compare every voter with."
+    "--roll",
+    "roll_file",
+    type=options.FILE_PATH,
+    help="The bureau's own roll file, to compare every voter with.",
 )
 def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
     """Check the bureau's list against the seal and closing; offline. Exit status 0 if everything matches.
 
     Example: evote attendance check-list attendance.csv --record election/record --roll voters.csv
     """
-    verify_exist(file, roll_file)
+    options.verify_exist(file, roll_file)
     lines = read_attendance_list(read_bounded(file, MAX_LIST_BYTES))
-    folder = open_record_argument(record)
+    folder = options.open_record_argument(record)
     election = folder.election()
     verify_manifest(election.manifest)
     if folder.has(paths.CLOSE):

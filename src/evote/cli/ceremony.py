@@ -13,19 +13,10 @@ from evote.board.ceremony_folder import is_dealt_anew, read_keys
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.cli.key_share import check_share, unlock_share
+from evote.cli.terminal import options
 from evote.cli.terminal.console import say, spinner
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.keyboard import is_interactive
-from evote.cli.terminal.options import (
-    FILE_PATH,
-    FOLDER_PATH,
-    DefaultCommandGroup,
-    actor_option,
-    code_file_option,
-    folder_argument,
-    out_option,
-    share_arguments,
-)
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.documents.bureau_members_text import describe_member
@@ -50,7 +41,7 @@ from evote.wizard import dkg, dkg_steps
 from evote.wizard.prompts import confirm
 
 
-@click.group(cls=DefaultCommandGroup)
+@click.group(cls=options.DefaultCommandGroup)
 def ceremony() -> None:
     """The set-up of an election by its bureau, from the lists to the open vote.
 
@@ -62,9 +53,9 @@ def ceremony() -> None:
     """
 
 
-@ceremony.command(name=DefaultCommandGroup.DEFAULT, hidden=True)
-@folder_argument
-@actor_option
+@ceremony.command(name=options.DefaultCommandGroup.DEFAULT, hidden=True)
+@options.folder_argument
+@options.actor_option
 def session(directory: Path, actor: str) -> None:
     """Guide the bureau through setting up an election.
 
@@ -76,13 +67,13 @@ def session(directory: Path, actor: str) -> None:
 
 
 @ceremony.command()
-@folder_argument
-@click.option("--out", "shares", required=True, type=FOLDER_PATH,
+@options.folder_argument
+@click.option("--out", "shares", required=True, type=options.FOLDER_PATH,
               help="Folder for the share files, on a medium that the trustees take away.")  # fmt: skip
-@click.option("--codes", type=FILE_PATH,
+@click.option("--codes", type=options.FILE_PATH,
               help="Activation codes for scripted runs: lines of trustee, TAB, code.")  # fmt: skip
 @click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
-@actor_option
+@options.actor_option
 def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again: bool) -> None:
     """Generate the election key, certify it, split it among the bureau, and forget it.
 
@@ -119,12 +110,12 @@ def _choose_codes(draft: Draft) -> dict[str, str]:
 
 
 medium_option = click.option(
-    "--medium", type=FOLDER_PATH, help="The stick that goes round, instead of a network."
+    "--medium", type=options.FOLDER_PATH, help="The stick that goes round, instead of a network."
 )
 
 
 @ceremony.command()
-@folder_argument
+@options.folder_argument
 @click.option("--absent", multiple=True, type=click.Path(path_type=Path),
               help="The copy in which an absent trustee ran evote ceremony expect. Repeatable.")  # fmt: skip
 @click.option(
@@ -145,7 +136,7 @@ medium_option = click.option(
     "--accept-unreviewed", is_flag=True, help="The bureau accepts that the protocol is not reviewed yet."
 )
 @click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
-@actor_option
+@options.actor_option
 def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], first: str, medium: Path | None,
           listen: str, port: int, actor: str, *, accept_unreviewed: bool, again: bool) -> None:  # fmt: skip
     """Invite the trustees to make the key without a dealer, pass their messages on, and keep the public key.
@@ -176,12 +167,12 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 
 
 @ceremony.command()
-@folder_argument
+@options.folder_argument
 @click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id, or an observer's name.")
 @click.option("--relay", "address", metavar="ADDRESS", help="The address that the relay shows.")
 @medium_option
-@click.option("--out", "home", type=FOLDER_PATH, help="The folder for your share file.")
-@code_file_option
+@click.option("--out", "home", type=options.FOLDER_PATH, help="The folder for your share file.")
+@options.code_file_option
 @click.option("--yes", is_flag=True, help="Ask nothing; compare the attempt's fingerprint afterwards.")
 def join(directory: Path, who: str, address: str | None, medium: Path | None, home: Path | None,
          code_file: Path | None, *, yes: bool) -> None:  # fmt: skip
@@ -233,10 +224,12 @@ def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:
 
 
 @ceremony.command()
-@folder_argument
+@options.folder_argument
 @click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id.")
-@click.option("--out", "home", required=True, type=FOLDER_PATH, help="The folder for your share file.")
-@code_file_option
+@click.option(
+    "--out", "home", required=True, type=options.FOLDER_PATH, help="The folder for your share file."
+)
+@options.code_file_option
 def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> None:
     """Prepare to get a share from a circle that you will not attend.
 
@@ -250,9 +243,11 @@ def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> Non
 
 
 @ceremony.command()
-@folder_argument
-@click.option("--expected", required=True, type=FILE_PATH, help="The file that evote ceremony expect wrote.")
-@code_file_option
+@options.folder_argument
+@click.option(
+    "--expected", required=True, type=options.FILE_PATH, help="The file that evote ceremony expect wrote."
+)
+@options.code_file_option
 def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
     """Get your share from a circle that you did not attend, with a new copy of the election.
 
@@ -265,9 +260,9 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 
 
 @ceremony.command(name="open")
-@folder_argument
+@options.folder_argument
 @medium_option
-@click.option("--copy", "copies", multiple=True, type=FOLDER_PATH,
+@click.option("--copy", "copies", multiple=True, type=options.FOLDER_PATH,
               help="The copy of a participant whose opening is missing. Repeatable.")  # fmt: skip
 def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...]) -> None:
     """Compute a refused attempt again, and name whoever has lied. Exit with 1 if somebody is named.
@@ -296,8 +291,8 @@ def codes(number: int) -> None:
 
 
 @ceremony.command()
-@share_arguments
-@out_option
+@options.share_arguments
+@options.out_option
 def check(directory: Path, share_file: Path, code_file: Path | None, out: Path | None) -> None:
     """Check a trustee's own share and do their part of the drill.
 
@@ -336,8 +331,8 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
 
 
 @ceremony.command()
-@folder_argument
-@actor_option
+@options.folder_argument
+@options.actor_option
 def drill(directory: Path, actor: str) -> None:
     """Open the drill values with every required quorum, to show that the key will open on election night.
 

@@ -15,15 +15,9 @@ import click
 
 from evote.board.ballot_lookup import FoundBallot, check_reference_in, find_code_in
 from evote.board.record_folder import RecordFolder
+from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_json
 from evote.cli.terminal.i18n import Misuse, Unchecked, translated
-from evote.cli.terminal.options import (
-    FILE_PATH,
-    json_option,
-    open_record_argument,
-    record_option,
-    verify_exist,
-)
 from evote.encoding.text_decoding import decode_text
 from evote.errors import ParameterError
 from evote.phrases import Phrase
@@ -43,26 +37,26 @@ _LOOKS_LIKE_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | 
 
 @click.command()
 @click.argument("text", required=False, metavar="REFERENCE|CODE")
-@record_option
+@options.record_option
 @click.option(
     "--ballot",
     "ballot_file",
-    type=FILE_PATH,
+    type=options.FILE_PATH,
     help="With --complain: the encrypted ballot that was kept when it was cast.",
 )
 @click.option(
     "--complain",
     "out",
-    type=FILE_PATH,
+    type=options.FILE_PATH,
     help="Write a dispute file: reference, ballot and this record's checkpoints, no secret.",
 )
 @click.option(
     "--dispute",
     "dispute_file",
-    type=FILE_PATH,
+    type=options.FILE_PATH,
     help="Settle a dispute file: is the complaint made up, or the box altered?",
 )
-@json_option
+@options.json_option
 def check(
     text: str | None,
     record: Path,
@@ -81,8 +75,8 @@ def check(
 
     Example: evote check --record election/record
     """
-    folder = open_record_argument(record)
-    verify_exist(ballot_file, dispute_file)
+    folder = options.open_record_argument(record)
+    options.verify_exist(ballot_file, dispute_file)
     election = folder.election()
     if dispute_file is not None:
         raise SystemExit(judge_dispute(folder, election, dispute_file, as_json=as_json))

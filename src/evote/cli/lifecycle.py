@@ -16,15 +16,9 @@ from evote.board.pending_acts import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
 from evote.cli.operator_commands import say_cosigned
+from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import (
-    FOLDER_PATH,
-    actor_option,
-    folder_argument,
-    signed_option,
-    verify_is_election,
-)
 from evote.documents.question_text import seats_in_words
 from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum, describe_warnings
 from evote.errors import StateError
@@ -47,14 +41,14 @@ _TEMPLATES = {"cspm-2024": cspm_2024, "small": small_list_election, **QUESTION_T
 
 
 @click.command()
-@folder_argument
+@options.folder_argument
 @click.option("--template", default="cspm-2024", show_default=True, type=click.Choice(sorted(_TEMPLATES)),
               help="cspm-2024: 24 contests of hospital doctors; small: one contest with two lists; works-council: "
               "lists with strike-outs; board: up to three names; order: pairs; referendum: yes or no; association: "
               "motions, approvals and grades.")  # fmt: skip
-@click.option("--from", "rehearsal", type=FOLDER_PATH,
+@click.option("--from", "rehearsal", type=options.FOLDER_PATH,
               help="Rehearsal folder: copy only its manifest, switched to REAL mode.")  # fmt: skip
-@click.option("--second-round", "first", type=FOLDER_PATH,
+@click.option("--second-round", "first", type=options.FOLDER_PATH,
               help="Folder of a counted first round: elect the seats that it left vacant.")  # fmt: skip
 def new(directory: Path, template: str, rehearsal: Path | None, first: Path | None) -> None:
     """Create an election folder with an editable manifest.json.
@@ -112,7 +106,7 @@ def _new_second_round(directory: Path, first: Path) -> None:
 
 
 @click.command()
-@folder_argument
+@options.folder_argument
 @click.option("--register", default="", help="Database URL of the register; by default private/register.db.")
 @click.option("--box", default="", help="Database URL of the ballot box; by default private/box.db.")
 @click.option("--spare", default="", help="Folder on another disk for a second copy of the slot key.")
@@ -134,11 +128,11 @@ def stores(directory: Path, register: str, box: str, spare: str) -> None:
 
 
 @click.command()
-@folder_argument
+@options.folder_argument
 @click.option("--reason", default="", help="Reason for sealing the election again.")
 @click.option("--check", "only_check", is_flag=True, help="Only print the full checklist.")
-@signed_option
-@actor_option
+@options.signed_option
+@options.actor_option
 def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: bool) -> None:
     """Check the whole set-up and the empty box, and seal the election.
 
@@ -147,7 +141,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     Example: evote seal election
     """
     if only_check:
-        verify_is_election(directory)
+        options.verify_is_election(directory)
         items = Office(directory).check_list()
         show_check_list(items)
         raise SystemExit(0 if items else 1)
@@ -185,9 +179,9 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
 
 
 @click.command(name="open")
-@folder_argument
-@signed_option
-@actor_option
+@options.folder_argument
+@options.signed_option
+@options.actor_option
 def open_(directory: Path, actor: str, *, signed: bool) -> None:
     """Open the vote, certifying that the box and the attendance list are empty.
 
@@ -204,9 +198,9 @@ def open_(directory: Path, actor: str, *, signed: bool) -> None:
 
 
 @click.command()
-@folder_argument
-@signed_option
-@actor_option
+@options.folder_argument
+@options.signed_option
+@options.actor_option
 def close(directory: Path, actor: str, *, signed: bool) -> None:
     """Close the vote: publish all ballots and commit to the attendance lists.
 

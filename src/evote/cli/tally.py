@@ -10,6 +10,7 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder
 from evote.cli.key_share import unlock_share
+from evote.cli.terminal import options
 from evote.cli.terminal.console import (
     format_time,
     progress_bar,
@@ -19,16 +20,6 @@ from evote.cli.terminal.console import (
     verify_not_a_record,
 )
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import (
-    FILE_PATH,
-    DefaultCommandGroup,
-    actor_option,
-    folder_argument,
-    out_option,
-    share_arguments,
-    signed_option,
-    workers_option,
-)
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
 from evote.errors import StateError
@@ -46,7 +37,7 @@ from evote.verify import VerifiedClosing
 from evote.wizard.results_summary import show_results
 
 
-@click.group(cls=DefaultCommandGroup)
+@click.group(cls=options.DefaultCommandGroup)
 def tally() -> None:
     """The count: from the closing to the verified result.
 
@@ -58,9 +49,9 @@ def tally() -> None:
     """
 
 
-@tally.command(name=DefaultCommandGroup.DEFAULT, hidden=True)
-@folder_argument
-@actor_option
+@tally.command(name=options.DefaultCommandGroup.DEFAULT, hidden=True)
+@options.folder_argument
+@options.actor_option
 def session(directory: Path, actor: str) -> None:
     """Guide the bureau from the closing to the verified result.
 
@@ -85,9 +76,9 @@ def _say_closing(closing: VerifiedClosing) -> None:
 
 
 @tally.command()
-@folder_argument
-@workers_option
-@actor_option
+@options.folder_argument
+@options.workers_option
+@options.actor_option
 def start(directory: Path, workers: int | None, actor: str) -> None:
     """Verify everything up to the closing and write the sums.
 
@@ -111,11 +102,11 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 
 
 @tally.command()
-@share_arguments
+@options.share_arguments
 @click.option("--common-machine", "common", is_flag=True,
               help="The bureau lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
-@out_option
-@workers_option
+@options.out_option
+@options.workers_option
 def decrypt(
     directory: Path,
     share_file: Path,
@@ -170,12 +161,12 @@ def decrypt(
 
 
 @tally.command()
-@folder_argument
-@signed_option
+@options.folder_argument
+@options.signed_option
 @click.option("--remarks", default=None, metavar="TEXT", help="Observations and complaints for the minutes.")
-@click.option("--remarks-file", type=FILE_PATH, help="Read them from a file.")
-@workers_option
-@actor_option
+@click.option("--remarks-file", type=options.FILE_PATH, help="Read them from a file.")
+@options.workers_option
+@options.actor_option
 def finish(
     directory: Path,
     signed: bool,
