@@ -18,16 +18,16 @@ from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core.core_schema import BeforeValidatorFunctionSchema, BytesSchema, ModelSchema, NullableSchema
 
 from evote.encoding import Document
-from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
+from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
 from evote.manifest import Draft, Drawing, Manifest
 from evote.record import (
     amendments,
     attendance,
     ballot,
-    events,
     key_share,
     keys,
     minutes,
+    operations_audit_log,
     signatures,
     signed_acts,
     tally,
@@ -41,7 +41,8 @@ DOCUMENTS: tuple[type[Document], ...] = (
     signed_acts.Seal, Manifest, keys.KeyRecord, keys.CircleRecord, keys.Drill,
     signed_acts.Opening, amendments.Amendment, ballot.Ballot, signed_acts.Closing,
     tally.Sum, tally.DecryptionShare, tally.Result, Drawing, tally.SeatsRecord, minutes.Minutes, signed_acts.MinutesAct,
-    tally.QuestionsRecord, minutes.QuestionMinutes, share_statements.ShareDestruction, events.Event, signed_acts.End,
+    tally.QuestionsRecord, minutes.QuestionMinutes, share_statements.ShareDestruction,
+    operations_audit_log.Event, signed_acts.End,
     # what people hand to each other beside it
     Draft, keys.DrillContribution, keys.DrillShares, signatures.ActSignature, share_statements.ShareCheck,
     key_share.KeyShareFile,

@@ -47,12 +47,12 @@ TIERS = ("default", "e2e", "resilience")
 UNTOUCHED = (
     "board.ballot_bundle_reader",
     "board.operations_journal",
-    "board.pending_acts",
+    "board.acts_awaiting_signatures",
     "board.trustee_inbox",
-    "protocol.sealing",
+    "protocol.manifest_and_seal_building",
     "verify.claims.proposed_acts",
-    "verify.claims.share_availability",
-    "verify.equation_examples",
+    "verify.claims.remaining_key_shares_check",
+    "verify.worked_equation_examples",
     "verify.local_workers",
     "verify.parallel.cache",
     "verify.parallel.engine",
@@ -82,7 +82,7 @@ EXACT = (
     "tests/unit/manifest/test_announcements.py",
 )
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
-FILES = ("verify.event_chain", "verify.file_inventory", "verify.tally_checks", "board.ballot_lookup")
+FILES = ("verify.event_chain_check", "verify.file_inventory", "verify.tally_checks", "board.ballot_lookup")
 """Where whole files are hashed, and not by provers."""
 SECONDS = 20
 """Processor time for a test of a mutant, which may never end; and for all its tests."""

@@ -28,10 +28,10 @@ import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import publishing  # noqa: E402 - after Django is set up
 from voting_site.accounts.sessions import periodic_cleanup  # noqa: E402
 from voting_site.asset_digests import FOLDERS  # noqa: E402
-from voting_site.ballot_boxes import make_api, proof_pool, served_elections  # noqa: E402
 from voting_site.desk.views import SECONDS_TO_RESTART, remove_superseded_folders  # noqa: E402
 from voting_site.office.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
+from voting_site.served_election_registry import make_api, proof_pool, served_elections  # noqa: E402
 
 INDEXED_PATHS = (
     "/",

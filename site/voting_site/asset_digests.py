@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 
 from evote.software import client_folder
-from voting_site import colours
+from voting_site import theme_colour_contrast
 
 PACKAGE = Path(__file__).parent
 FOLDERS = {"site": PACKAGE / "static", "client": client_folder()}
@@ -60,9 +60,12 @@ def grouped_hex(digest: bytes) -> str:
 def style_sheet(accent: str) -> str:
     """Return the site's CSS with the organiser's accent colour filled in, without comments and indentation."""
     parts = (static_file(f"site/{name}.css").read_text(encoding="utf-8") for name in ("site", "questions"))
-    sheet = "".join(parts).replace(colours.DEFAULT, accent)
-    for name in colours.TINTS:
-        sheet = sheet.replace(colours.tint(colours.DEFAULT, name), colours.tint(accent, name))
+    sheet = "".join(parts).replace(theme_colour_contrast.DEFAULT, accent)
+    for name in theme_colour_contrast.TINTS:
+        sheet = sheet.replace(
+            theme_colour_contrast.tint(theme_colour_contrast.DEFAULT, name),
+            theme_colour_contrast.tint(accent, name),
+        )
     return re.sub(r"\s*\n\s*", "\n", re.sub(r"(?s)/\*.*?\*/", "", sheet)).strip()
 
 

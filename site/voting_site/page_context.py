@@ -22,9 +22,9 @@ from django.utils.crypto import salted_hmac
 from evote.box import Phase, VoterStatus
 from evote.errors import NotEligible, NotOpen
 from evote.manifest import AnyContest
-from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
+from voting_site.served_election_registry import ServedElection, served_elections
 from voting_site.setting_dependent_phrases import provider_name, support_contact
 from voting_site.time_formatting import from_timestamp, in_language, zone_words
 

@@ -25,7 +25,7 @@ MAX_OPEN_FILES: Final = 65_536
 LOGGING: Final[dict[str, Any]] = {  # logs workers starting and stopping, never a request or an address
     "version": 1,
     "disable_existing_loggers": False,
-    "formatters": {"bare": {"()": "voting_site.log_formatter.BareFormatter"}},
+    "formatters": {"bare": {"()": "voting_site.exception_log_redaction.BareFormatter"}},
     "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
     "loggers": {"uvicorn": {"handlers": ["console"], "level": "INFO", "propagate": False}},
 }

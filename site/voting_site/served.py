@@ -3,7 +3,7 @@
 
 import sys
 
-from voting_site.deployment_check import main
+from voting_site.deployed_software_check import main
 
 if __name__ == "__main__":
     main(*sys.argv[1:])

@@ -9,9 +9,9 @@ from pathlib import Path
 
 from evote.errors import ParameterError
 from evote.languages import zone_by_name
-from voting_site import colours
+from voting_site import theme_colour_contrast
 from voting_site.configuration import Configuration, SettingError
-from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
+from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parent
 config = Configuration()
@@ -47,7 +47,7 @@ EMBLEM = config.path(config.text("EMBLEM")) if config.text("EMBLEM") else None
 if EMBLEM and not (EMBLEM.is_file() and EMBLEM.suffix.lower() in (".svg", ".png", ".jpg", ".jpeg")):
     raise SettingError(f"The setting EMBLEM must name an SVG, PNG or JPEG file, and {EMBLEM} is not one.")
 try:
-    ACCENT = colours.parse_accent(config.text("ACCENT", colours.DEFAULT))
+    ACCENT = theme_colour_contrast.parse_accent(config.text("ACCENT", theme_colour_contrast.DEFAULT))
 except ValueError as error:
     raise SettingError(f"The setting ACCENT: {error}.") from None
 
@@ -131,15 +131,15 @@ TEMPLATES = [
                 "voting_site.asset_tags",
                 "voting_site.time_formatting",
                 "voting_site.number_tags",
-                "voting_site.language_filters",
+                "voting_site.lang_and_elision_filters",
             ],
-            "libraries": {"desk": "voting_site.desk.view_support"},
+            "libraries": {"desk": "voting_site.desk.rendering_and_error_handling"},
             "context_processors": [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
                 "voting_site.page_context.base_context",
-                "voting_site.pages.sign_out_summary.page_context",
+                "voting_site.pages.ballot_status_after_sign_out.page_context",
             ],
         },
     }

@@ -7,13 +7,13 @@ from django.urls import include, path
 
 from voting_site.office import attendance_lookup, bureau_dashboard, help_desk, officer_sign_in
 from voting_site.pages import (
-    attendance,
+    attendance_proof_views,
+    ballot_counting_unit_lookup,
+    candidate_and_motion_downloads,
     custom_pages,
-    downloads,
-    log_entry_units,
     offline_check_page,
     results,
-    software_check,
+    software_digests_page,
     views,
 )
 
@@ -22,29 +22,41 @@ urlpatterns = [
     path("", include("voting_site.accounts.urls")),
     path("scrutins/", views.dashboard, name="dashboard"),
     path("scrutins/<slug:election>/<slug:contest>/", views.vote, name="vote"),
-    path("scrutins/<slug:election>/<slug:contest>/attendance/", attendance.by_mail, name="attendance"),
     path(
-        "scrutins/<slug:election>/<slug:contest>/attendance.pdf", attendance.download, name="attendance-pdf"
+        "scrutins/<slug:election>/<slug:contest>/attendance/",
+        attendance_proof_views.by_mail,
+        name="attendance",
     ),
-    path("attendance/", attendance.check, name="check-attendance"),
+    path(
+        "scrutins/<slug:election>/<slug:contest>/attendance.pdf",
+        attendance_proof_views.download,
+        name="attendance-pdf",
+    ),
+    path("attendance/", attendance_proof_views.check, name="check-attendance"),
     path("lists/", views.lists, name="lists"),
     path("lists/<slug:election>/<slug:contest>/", views.contest_lists, name="contest-lists"),
-    path("lists/<slug:election>/<slug:contest>.pdf", downloads.printed_lists, name="printed-lists"),
-    path("professions/<slug:election>/<str:file>", downloads.profession, name="profession"),
+    path(
+        "lists/<slug:election>/<slug:contest>.pdf",
+        candidate_and_motion_downloads.printed_lists,
+        name="printed-lists",
+    ),
+    path(
+        "professions/<slug:election>/<str:file>", candidate_and_motion_downloads.profession, name="profession"
+    ),
     path("proof/", views.proof, name="proof"),
     path("proof/offline.html", offline_check_page.offline, name="offline"),
-    path("proof/units.json", log_entry_units.units),
+    path("proof/units.json", ballot_counting_unit_lookup.units),
     path("r", views.scanned),  # the target of the QR codes on receipts
     path("copied/", views.copied, name="copied"),
     path("advice/", views.advice, name="advice"),
-    path("program/", software_check.software_page, name="program"),
-    path("program/SHA256SUMS", software_check.checksums, name="checksums"),
+    path("program/", software_digests_page.software_page, name="program"),
+    path("program/SHA256SUMS", software_digests_page.checksums, name="checksums"),
     *(path(f"{page}/", custom_pages.text_page, {"page": page}, name=page) for page in custom_pages.TITLES),
     path("emblem", custom_pages.emblem, name="emblem"),
     path("results/", results.results, name="results"),
     path("office/", officer_sign_in.office, name="office"),
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
-    path("office/desk/", include("voting_site.desk.server_views")),
+    path("office/desk/", include("voting_site.desk.election_go_live_views")),
     path("bureau/", bureau_dashboard.bureau, name="bureau"),
     path("bureau/attendance/", attendance_lookup.attendance, name="looks"),
     path("help-desk/", help_desk.help_desk, name="help-desk"),

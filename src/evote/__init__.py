@@ -47,13 +47,13 @@ if TYPE_CHECKING:
     )
     from evote.keys.dealer import Deal, deal_keys
     from evote.manifest import Draft, KeyPolicy, Manifest
-    from evote.office.office import Office
-    from evote.office.trustee import Trustee
+    from evote.office.organiser_api import Office
+    from evote.office.trustee_api import Trustee
     from evote.phrases import Phrase
     from evote.record.ballot import Ballot, Slot
     from evote.record.ballot_reference import Receipt, Reference
-    from evote.record.election import PublicElection
     from evote.record.keys import KeyRecord
+    from evote.record.sealed_election_data import PublicElection
     from evote.seats import Allocation, allocate_seats
     from evote.verify import Finding, Report, audit_record, verify_record
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import sys
 
-from evote.interrupts import interrupts
+from evote.ctrl_c_handling import interrupts
 
 
 def main() -> None:
@@ -13,7 +13,7 @@ def main() -> None:
     interrupts.install()
     try:
         from evote import cli
-        from evote.cli.terminal.exit_status import standalone_process
+        from evote.cli.terminal.error_to_exit_status import standalone_process
     except (ImportError, MemoryError, OSError) as error:  # the catalogues cannot be read either
         sys.stderr.write(
             f"evote: Could not be checked or finished: the program cannot be loaded ({error!r}).\n"

@@ -9,13 +9,13 @@ from types import ModuleType
 
 HOMES = {  # each old module, and the modules that now hold its names
     "evote.board.checkpoint": "record.checkpoint",
-    "evote.board.files": "storage.files storage.folder storage.location",
+    "evote.board.files": "storage.files storage.folder storage.file_location_type",
     "evote.board.tiles": "record.log_tiles",
-    "evote.box.lists": "office.setup.candidate_lists",
+    "evote.box.lists": "office.setup.candidate_list_editing",
     "evote.box.ports": "box.stores.interfaces",
     "evote.box.setup": (
-        "office.ceremony.dealing board.ceremony_folder board.manifest_draft_file "
-        "office.setup.sealing office.setup.folder"
+        "office.ceremony.dealer_key_generation board.unsealed_key_record_reader board.manifest_draft_file "
+        "office.setup.sealing office.setup.election_folder_creation"
     ),
     "evote.cli.console": "cli.terminal.console",
     "evote.cli.electorate": "demo.synthetic_voters",

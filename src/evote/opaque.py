@@ -7,20 +7,20 @@ Their names are public, for annotations. Pass the objects on unchanged: their me
 from __future__ import annotations
 
 from evote.board.log_reader import Bundle, LogPrefix
-from evote.box.context import BoxContext
+from evote.box.shared_box_resources import BoxContext
 from evote.crypto.cosignatures import WitnessKey
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
 from evote.crypto.replicated_sharing import AccessStructure
 from evote.crypto.signing import SigningKey
 from evote.manifest.ballot_encoding_plan import BallotPlan
-from evote.manifest.june_2024_figures import Cohort
-from evote.manifest.key_policy import KeyPlan
-from evote.manifest.lots import DrawingSecret
-from evote.office.lots.files import Announcement, AttemptStatus, Commitment, Revelation
+from evote.manifest.lot_drawing_model import DrawingSecret
+from evote.manifest.sample_election_figures import Cohort
+from evote.manifest.trustee_threshold_policy import KeyPlan
+from evote.office.lots.in_progress_drawing_files import Announcement, AttemptStatus, Commitment, Revelation
 from evote.proofs.ballot_validity import SelectionProof, SelectionStatement
 from evote.proofs.decryption import Position
-from evote.protocol.unit_tally import UnitTally
+from evote.protocol.encrypted_unit_totals import UnitTally
 from evote.record.ballot import BallotProof
 from evote.record.key_share import KeyShareSecret, SealedSecret
 from evote.record.keys import CertificateRecord, ProvenShare

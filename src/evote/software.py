@@ -14,8 +14,8 @@ from typing import Final
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.manifest import Software
+from evote.storage.file_location_type import name_below
 from evote.storage.files import is_folder, read_bounded, walk_files
-from evote.storage.location import name_below
 
 __all__ = ["client_folder", "software"]
 

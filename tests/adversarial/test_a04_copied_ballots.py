@@ -7,8 +7,8 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import mpz, power, random_bits
+from evote.crypto.big_integer_arithmetic import mpz, power, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.proofs import ballot_validity
 from evote.proofs.ballot_validity import (
     SelectionWitness,

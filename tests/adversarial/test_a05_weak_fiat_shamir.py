@@ -12,9 +12,9 @@ from collections.abc import Callable, Sequence
 
 import pytest
 
+from evote.crypto.big_integer_arithmetic import inverse, mpz, power, random_below, random_bits
 from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import inverse, mpz, power, random_below, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof
 from evote.proofs import ballot_validity, decryption

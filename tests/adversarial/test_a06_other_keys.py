@@ -8,7 +8,7 @@ import dataclasses
 import pytest
 
 from evote.errors import InvalidProof, VerificationError
-from evote.keys.drill import contribute_to_drill
+from evote.keys.trial_decryption_drill import contribute_to_drill
 from evote.proofs import ballot_validity
 from evote.proofs.ballot_validity import verify_selection
 from evote.proofs.decryption import verify_decryption
@@ -16,9 +16,9 @@ from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
 from evote.protocol.drill_verification import drill_contexts, drill_items, drill_seed, verify_drill
 from evote.protocol.key_verification import verify_key_record
 from evote.record.ballot import Ballot
-from evote.record.election import PublicElection
 from evote.record.key_share import prove_share
 from evote.record.keys import DrillShares
+from evote.record.sealed_election_data import PublicElection
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, World, contest, dealt, draft, sealed_manifest
 from support.toy_keys import factored_key, prove

@@ -16,7 +16,7 @@ from evote.encoding import canonical_json
 from evote.errors import CouldNotCheck, EncodingError, VerificationError
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, sign_reference
-from evote.verify.claims.dispute import Settlement, settle_dispute
+from evote.verify.claims.missing_ballot_dispute import Settlement, settle_dispute
 from support.simulator import OPENS, World, dated, small_world
 
 PUBLISH_BY = OPENS + 4200

@@ -13,7 +13,7 @@ import zxingcpp
 from click.testing import CliRunner
 from PIL import Image
 
-from evote.ballot.qr import qr_png
+from evote.ballot.receipt_qr_code import qr_png
 from evote.board.ballot_lookup import check_reference_in
 from evote.board.record_folder import RecordFolder
 from evote.cli import main

@@ -8,8 +8,8 @@ import itertools
 
 import pytest
 
+from evote.crypto.big_integer_arithmetic import mpz, power, random_bits
 from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.integers import mpz, power, random_bits
 from evote.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
 from evote.errors import InvalidProof, ParameterError
 from evote.proofs.decryption import (

@@ -7,7 +7,7 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.integers import inverse, mpz, power
+from evote.crypto.big_integer_arithmetic import inverse, mpz, power
 from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import TOY_COST
 from evote.errors import FaultyTrustee, InvalidProof, ParameterError, VerificationError

@@ -6,9 +6,9 @@ from __future__ import annotations
 import gmpy2
 import pytest
 
-from evote.crypto.integers import mpz, power
+from evote.crypto.big_integer_arithmetic import mpz, power
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
-from evote.crypto.primes import small_primes
+from evote.crypto.safe_prime_generation import small_primes
 from evote.errors import InvalidProof, VerificationError
 from evote.params import MOD_TRIAL_BOUND, parameter_set
 from evote.proofs.modulus_certificate import prove_modulus, verify_modulus

@@ -7,11 +7,11 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.integers import encode_number, mpz
+from evote.crypto.big_integer_arithmetic import encode_number, mpz
 from evote.encoding import encode_base64url
 from evote.errors import EncodingError, InvalidProof, ParameterError
+from evote.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
 from evote.proofs.decryption import DecryptionStatement, verify_decryption
-from evote.proofs.sum_opening import OpeningStatement, open_with_root, verify_opening
 from evote.protocol.drill_verification import drill_contexts, drill_seed
 from evote.record.ballot import Ballot, BallotProof
 from evote.record.key_share import prove_share

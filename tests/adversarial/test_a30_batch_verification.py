@@ -8,9 +8,9 @@ import random
 
 import pytest
 
+from evote.crypto.big_integer_arithmetic import gcd, mpz, power, random_bits
 from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import gcd, mpz, power, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof
 from evote.proofs import ballot_validity, decryption
@@ -22,7 +22,7 @@ from evote.proofs.ballot_validity import (
     verify_selection,
     verify_selections,
 )
-from evote.proofs.batch_verification import find_invalid
+from evote.proofs.batch_verification_helpers import find_invalid
 from evote.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,

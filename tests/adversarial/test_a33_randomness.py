@@ -13,8 +13,8 @@ import pytest
 import evote
 from evote.ballot import Choice, encrypt_ballot
 from evote.ballot import encrypt as encrypt_module
-from evote.crypto import integers
-from evote.crypto.integers import mpz, power, random_below, random_bits
+from evote.crypto import big_integer_arithmetic
+from evote.crypto.big_integer_arithmetic import mpz, power, random_below, random_bits
 from evote.proofs.ballot_validity import verify_selection
 from evote.record.ballot import Slot
 from support.forgery import opened
@@ -76,7 +76,11 @@ def test_prover_retry_draws_fresh_proof_randomness(world, monkeypatch) -> None:
 
     def source(bits: int) -> mpz:
         # 1 nonce; then a try draws 3 partial challenges and 4 masks
-        value = limit if len(drawn) <= 7 and bits == sizes.response_bits else integers.random_bits(bits)
+        value = (
+            limit
+            if len(drawn) <= 7 and bits == sizes.response_bits
+            else big_integer_arithmetic.random_bits(bits)
+        )
         drawn.append(value)
         return value
 

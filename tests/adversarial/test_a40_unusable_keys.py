@@ -11,12 +11,12 @@ from functools import lru_cache
 
 import pytest
 
-from evote.crypto.integers import inverse, mpz, power
+from evote.crypto.big_integer_arithmetic import inverse, mpz, power
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
-from evote.crypto.primes import safe_prime_pair
+from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.errors import InvalidProof, ProtocolError
-from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.share_encryption import verify_key_share
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.protocol import drill_verification as drill_module
 from evote.protocol.drill_verification import verify_drill, verify_drill_shares
 from evote.protocol.key_verification import verify_key_record
@@ -122,7 +122,7 @@ def test_verifier_rejects_published_drill_of_unusable_key(monkeypatch) -> None:
     for secret, shifts in ((wrong_exponent(), {}), (None, {"fontaine": hidden()})):
         keys, shares = bureau(secret, **shifts)
         with monkeypatch.context() as patch:
-            patch.setattr("evote.keys.drill.verify_drill_roots", lambda *_: None)
+            patch.setattr("evote.keys.trial_decryption_drill.verify_drill_roots", lambda *_: None)
             published = drill(keys, shares)
         with pytest.raises(InvalidProof) as caught:
             verify_drill(keys, published)

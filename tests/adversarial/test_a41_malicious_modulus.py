@@ -8,9 +8,9 @@ import hashlib
 import gmpy2
 import pytest
 
+from evote.crypto.big_integer_arithmetic import inverse, mpz, power, random_bits
 from evote.crypto.fiat_shamir_transcript import u32
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import inverse, mpz, power, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.crypto.paillier_public_key import PublicKey
 from evote.crypto.shamir import combine_shares, root_from_combination
 from evote.errors import InvalidProof
@@ -22,8 +22,8 @@ from evote.proofs.ballot_validity import (
     find_invalid_selections,
     verify_selection,
 )
+from evote.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
 from evote.proofs.decryption import compute_decryption_share
-from evote.proofs.sum_opening import OpeningStatement, open_with_root, verify_opening
 from evote.protocol.key_verification import verify_key_record
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN

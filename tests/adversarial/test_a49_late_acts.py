@@ -7,16 +7,16 @@ from collections import Counter
 
 import pytest
 
-from evote.board.pending_acts import ActsFolder, amendment_name
+from evote.board.acts_awaiting_signatures import ActsFolder, amendment_name
 from evote.errors import StateError, VerificationError
 from evote.manifest import Software
 from evote.office.act_signing import verify_pending_act
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.record import paths
 from evote.record.amendments import Amendment, HoursChange, SoftwareChange, SuspendChange
-from evote.record.events import withdrawal
 from evote.record.keys import Drill
 from evote.record.minutes import Minutes
+from evote.record.operations_audit_log import withdrawal
 from evote.record.signatures import SignedAct
 from evote.record.signed_acts import Closing, MinutesAct
 from evote.verify import audit_record

@@ -335,7 +335,7 @@ def test_signing_act_with_key_share_of_another_key_is_rejected(open_vote, tmp_pa
 
 
 def _acts(world: World):
-    from evote.board.pending_acts import ActsFolder
+    from evote.board.acts_awaiting_signatures import ActsFolder
 
     return ActsFolder(world.folder)
 

@@ -14,14 +14,14 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.context import BoxContext
+from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
+from evote.box.shared_box_resources import BoxContext
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
 from evote.office.setup.roll_import import parse_roll
 from evote.record.attendance import AttendanceLine, AttendanceProof, read_attendance_list, unit_trees
-from evote.record.election import PublicElection
 from evote.record.roll import voter_salt
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing
 from evote.verify import audit_record
 from evote.verify.claims.attendance import (

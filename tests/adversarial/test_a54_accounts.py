@@ -301,7 +301,7 @@ def test_attendance_proof_emails_and_downloads_are_rate_limited(
 ) -> None:
     site = start_site("voted")
     monkeypatch.setattr(
-        "voting_site.pages.attendance.as_pdf", lambda _: b"%PDF"
+        "voting_site.pages.attendance_proof_views.as_pdf", lambda _: b"%PDF"
     )  # each takes a tenth of a second
     voter, address = signed_in(site, ANNA), f"/scrutins/{site.place}/cspm-1/attendance"
     asked = [voter.post(f"{address}/") for _ in range(21)]

@@ -9,8 +9,8 @@ from collections import Counter
 import pytest
 
 from evote.ballot import Choice
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import inverse, mpz, power, random_bits
+from evote.crypto.big_integer_arithmetic import inverse, mpz, power, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.errors import EvoteError, InvalidProof
 from evote.proofs import ballot_validity
 from evote.proofs.ballot_validity import (
@@ -20,7 +20,7 @@ from evote.proofs.ballot_validity import (
     selection_challenge,
     verify_selection,
 )
-from evote.proofs.sum_opening import OpeningStatement, decode_counts
+from evote.proofs.decrypted_sum_verification import OpeningStatement, decode_counts
 from evote.record.ballot import Ballot
 from evote.record.tally import QuestionsRecord
 from evote.verify import verify_record

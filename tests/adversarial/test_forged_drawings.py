@@ -13,9 +13,9 @@ import pytest
 
 from evote.board import Kind
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
-from evote.manifest.lots import DrawingSecret
+from evote.manifest.lot_drawing_model import DrawingSecret
 from evote.office.count.pipeline import finish_tally
-from evote.office.lots.files import called_tie
+from evote.office.lots.in_progress_drawing_files import called_tie
 from evote.record import paths
 from evote.record.minutes import Minutes
 from evote.record.signed_acts import End, MinutesAct

@@ -72,7 +72,7 @@ def test_front_end_uses_only_public_names(folder: str) -> None:
 @pytest.mark.parametrize(
     "source",
     [
-        "from evote.office.office import Office",
+        "from evote.office.organiser_api import Office",
         "from evote.office import agenda",
         "from evote.office import *",
         "import evote.office.status_and_next_step",

@@ -89,7 +89,7 @@ def test_types_in_public_signatures_are_exported() -> None:
 
 def test_public_type_check_detects_unexported_types() -> None:
     found = hidden_types([evote.BallotBox], [])
-    assert found["evote.box.alerts.Alert"] == "BallotBox.open"
+    assert found["evote.box.integrity_problem_types.Alert"] == "BallotBox.open"
     assert {
         "evote.record.signed_acts.Closing",
         "evote.errors.AlreadyVoted",

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from evote.box.context import BoxContext
+from evote.box.shared_box_resources import BoxContext
 from evote.cli import main
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.share_encryption import seal_key_share

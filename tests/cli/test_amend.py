@@ -13,10 +13,10 @@ import pytest
 from evote.board.record_folder import RecordFolder
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
-from evote.office.setup import folder as setup
+from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.sealing import seal_election
 from evote.record.ballot_reference import current_reference_key
-from evote.storage.key_files import load_key
+from evote.storage.signing_key_files import load_key
 from support.kills import SLOW, deaths
 
 from .conftest import contents, run, succeed

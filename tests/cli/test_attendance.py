@@ -15,7 +15,7 @@ import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.box.context import BoxContext
+from evote.box.shared_box_resources import BoxContext
 from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.crypto.merkle import leaf_hash, root_of
 from support.honest_server import ROLL, encrypt

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from evote.demo.timings import Bench, TimingComparison, table_memory, time_interleaved
+from evote.demo.crypto_benchmarks import Bench, TimingComparison, table_memory, time_interleaved
 from evote.errors import ParameterError, StateError
 
 from .conftest import run, succeed

@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 
 from evote.board import Phase
-from evote.board.ceremony_folder import is_key_dealt, read_keys
 from evote.board.manifest_draft_file import read_draft
+from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.box.election_phase import log_phase
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.templates import sample_key_policy
-from evote.office.ceremony.drill import is_drilled
-from evote.office.setup.folder import create_election_folder
+from evote.office.ceremony.quorum_decryption_drill import is_drilled
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.record.keys import DrillShares
 from support.honest_server import ROLL
 from support.simulator import PROFESSION

@@ -13,8 +13,8 @@ import pytest
 from evote.board.operations_journal import Journal
 from evote.board.trustee_inbox import inbox_folder, post
 from evote.errors import StateError, StorageError
-from evote.office import file_exchange
-from evote.office.file_exchange import collect_posts, export_election
+from evote.office import trustee_usb_file_exchange
+from evote.office.trustee_usb_file_exchange import collect_posts, export_election
 from evote.record.key_share import ShareCheck, sign_statement
 from evote.record.keys import DrillContribution, DrillShares
 from evote.record.tally import DecryptionShare
@@ -270,7 +270,10 @@ def test_collect_rejects_forged_decryption_share_and_keeps_valid_one(at, tmp_pat
 def test_collect_keeps_latest_key_share_check_statement(at, tmp_path) -> None:
     office, stick = at("sealed"), tmp_path / "stick"
     export_election(office, stick)
-    election, key = file_exchange.InboxValidator.of(office).election, dealt()[1]["moreau"].signing_key
+    election, key = (
+        trustee_usb_file_exchange.InboxValidator.of(office).election,
+        dealt()[1]["moreau"].signing_key,
+    )
     for time, brought in ((1000, 1), (900, 0), (2000, 1)):
         bare = ShareCheck.make(election=election.id, trustee="moreau", time=time, signature=b"")
         post(stick, "moreau", "checked.json", sign_statement(bare, key))
@@ -289,14 +292,14 @@ def test_collect_from_missing_usb_drive_raises_storage_error(at, tmp_path) -> No
 def test_collect_resumes_after_usb_drive_removal(drilled, monkeypatch) -> None:
     """What was brought before stays; done again, the rest comes."""
     office, stick = drilled
-    real, count = file_exchange.read_bounded, iter(range(1000))
+    real, count = trustee_usb_file_exchange.read_bounded, iter(range(1000))
 
     def failing(path: Path, limit: int) -> bytes:
         if path.is_relative_to(stick) and next(count) >= 5:
             raise StorageError("Input/output error", subject=str(path))
         return real(path, limit)
 
-    monkeypatch.setattr(file_exchange, "read_bounded", failing)
+    monkeypatch.setattr(trustee_usb_file_exchange, "read_bounded", failing)
     with pytest.raises(StorageError, match="Input/output error"):
         collect_posts(office, stick)
     monkeypatch.undo()
@@ -306,14 +309,14 @@ def test_collect_resumes_after_usb_drive_removal(drilled, monkeypatch) -> None:
 
 def test_interrupted_export_writes_only_missing_files_on_rerun(at, tmp_path, monkeypatch) -> None:
     office, stick = at("voted"), tmp_path / "stick"
-    real, count = file_exchange.write_durably, iter(range(1000))
+    real, count = trustee_usb_file_exchange.write_durably, iter(range(1000))
 
     def failing(path: Path, data: bytes) -> None:
         if next(count) == 7:
             raise StorageError("No space left on device", subject=str(path))
         real(path, data)
 
-    monkeypatch.setattr(file_exchange, "write_durably", failing)
+    monkeypatch.setattr(trustee_usb_file_exchange, "write_durably", failing)
     with pytest.raises(StorageError):
         export_election(office, stick)
     monkeypatch.undo()

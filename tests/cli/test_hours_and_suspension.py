@@ -14,7 +14,7 @@ import pytest
 from evote.board.record_folder import RecordFolder
 from evote.documents.signed_act_text import local_and_utc_time
 from evote.languages import display_zone
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from support.kills import SLOW, deaths
 from support.simulator import LAWFUL
 
@@ -264,7 +264,7 @@ def test_software_amendment_clears_software_changed_alert(at, monkeypatch) -> No
     folder = at("voted")
     refused("AMD-2", "amend", "software", folder, "--reason", "the same")
     other = election(folder).software.replace(release="next", digest=b"t" * 32)
-    for name in ("evote.box.integrity.software", "evote.office.office.software"):
+    for name in ("evote.box.election_integrity_check.software", "evote.office.organiser_api.software"):
         monkeypatch.setattr(name, lambda: other)
     assert "software-changed" in run("integrity", folder).stdout
     said = succeed("amend", "software", folder, "--reason", "a fault was mended")
@@ -294,7 +294,7 @@ def test_hours_suspension_or_software_amendment_applies_once_after_kill(
     folder = at("voted")
     closes = local(election(folder).timetable.closes + 600)
     other = election(folder).software.replace(release="next")
-    monkeypatch.setattr("evote.office.office.software", lambda: other)
+    monkeypatch.setattr("evote.office.organiser_api.software", lambda: other)
     command = {
         "hours": ["amend", "hours", folder, "--closes", closes],
         "suspend": ["suspend", folder],

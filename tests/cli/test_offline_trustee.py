@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from cli.airgap import MachineApart, allows
-from evote.office.file_exchange import collect_posts, export_election
+from evote.office.trustee_usb_file_exchange import collect_posts, export_election
 from support.honest_server import copy, tree
 from support.ports import listening_socket
 

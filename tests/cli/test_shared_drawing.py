@@ -10,11 +10,11 @@ import pytest
 
 from evote.board.manifest_draft_file import read_draft
 from evote.errors import StateError
-from evote.office.lots.corrections import correct_drawing
-from evote.office.setup.candidate_lists import drawing_tables
-from evote.office.setup.folder import create_election_folder
+from evote.office.lots.manual_drawing_correction import correct_drawing
+from evote.office.setup.candidate_list_editing import drawing_tables
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.verify.lot_drawing_summary import describe_drawings
-from evote.wizard.lots import run_drawings
+from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.runner import QuitSession
 from support.simulator import contest, draft
@@ -37,7 +37,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def _fixed_salt(salts: count):
-    from evote.office.lots.files import SavedSalt
+    from evote.office.lots.in_progress_drawing_files import SavedSalt
 
     def keep(table, number: int, name: str) -> bytes:
         salt = next(salts).to_bytes(32)

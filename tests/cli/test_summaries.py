@@ -17,8 +17,8 @@ from evote.cli import bench
 from evote.cli.terminal.console import format_time
 from evote.office.archive.purge import read_purge
 from evote.office.ceremony.share_files import read_share_file
-from evote.office.trustee import read_verified_closing
-from evote.record.election import PublicElection
+from evote.office.trustee_api import read_verified_closing
+from evote.record.sealed_election_data import PublicElection
 from support.honest_server import ROLL
 
 from .conftest import contents, run, share_options, succeed

@@ -18,7 +18,7 @@ from openpyxl import Workbook
 from evote.board.manifest_draft_file import read_draft
 from evote.cli.attendance import _compare_with_file
 from evote.errors import ParameterError
-from evote.office.setup.folder import import_roll
+from evote.office.setup.election_folder_creation import import_roll
 from evote.office.setup.list_import import import_lists
 from evote.office.setup.roll_import import parse_roll
 from support.spreadsheets import as_csv, as_xlsx, saved

@@ -9,15 +9,15 @@ from pathlib import Path
 import click
 import pytest
 
-from evote.cli.terminal import keyboard, prompts
+from evote.cli.terminal import prompts, raw_keyboard_input
 from evote.cli.terminal.console import say_digest
-from evote.cli.terminal.exit_status import converting_errors
+from evote.cli.terminal.error_to_exit_status import converting_errors
 from evote.cli.terminal.i18n import Refusal
+from evote.cli.terminal.minutes_remarks_prompt import write_observations
 from evote.cli.terminal.prompts import ask_new_code
-from evote.cli.terminal.remarks_prompt import write_observations
 from evote.cli.terminal.secret_input import ask_code, read_codes
 from evote.errors import CouldNotCheck, ParameterError, StateError
-from evote.office.count.remarks import Remarks
+from evote.office.count.remarks_for_minutes import Remarks
 from evote.phrases import Phrase
 from evote.wizard.prompts import ask, ask_folder
 from evote.wizard.runner import QuitSession, run_with_retry
@@ -90,7 +90,7 @@ def test_folder_prompt_accepts_missing_folder_only_after_confirmation(tmp_path) 
     ],
 )  # fmt: skip
 def test_line_editor_handles_erase_keys_and_ignores_other_controls(key: str, line: str) -> None:
-    assert keyboard._apply_key("ab cd ", key) == line
+    assert raw_keyboard_input._apply_key("ab cd ", key) == line
 
 
 @pytest.mark.parametrize(
@@ -98,7 +98,7 @@ def test_line_editor_handles_erase_keys_and_ignores_other_controls(key: str, lin
     [("ab", "abc", "c"), ("abc", "ax", "\b \b\b \bx"), ("a漢", "a", "\b \b\b \b"), ("a", "a\t", " ")],
 )
 def test_line_editor_redraws_only_changed_suffix(before: str, after: str, output: str) -> None:
-    assert keyboard._redraw(before, after) == output
+    assert raw_keyboard_input._redraw(before, after) == output
 
 
 def test_digest_is_printed_in_lines_of_four_groups() -> None:

@@ -19,7 +19,7 @@ from cli.windows_machine import WINDOWS_PYTHON, WindowsMachine
 from dkg.trustee_processes import office_of
 from evote import BallotBox, Office
 from evote.cli import main
-from evote.cli.terminal.keyboard import WindowsKeyboard
+from evote.cli.terminal.raw_keyboard_input import WindowsKeyboard
 from evote.errors import CouldNotCheck, is_about_the_file
 from evote.phrases import Phrase
 from evote.storage import FolderStorage, MemoryStorage, require_posix

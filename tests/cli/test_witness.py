@@ -28,7 +28,7 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StorageError
 from evote.record import paths
 from evote.record.checkpoint import Checkpoint
-from evote.storage.key_files import load_key
+from evote.storage.signing_key_files import load_key
 from support.honest_server import copy, set_up
 from support.ports import listening_socket, reserved_port
 from support.waiting import DEADLINE, wait_until

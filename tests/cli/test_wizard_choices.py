@@ -11,29 +11,29 @@ from types import SimpleNamespace
 import pytest
 import time_machine
 
-from evote.board.ceremony_folder import read_keys
 from evote.board.manifest_draft_file import read_draft
 from evote.board.trustee_inbox import inbox_folder
+from evote.board.unsealed_key_record_reader import read_keys
 from evote.errors import ParameterError, StateError
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.session_parameters import Invitation
 from evote.office.ceremony.share_handover import record_common_folder, unclaimed_share_files
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.office import Office
-from evote.office.setup.candidate_lists import lists_to_draw
-from evote.office.setup.folder import create_election_folder
+from evote.office.organiser_api import Office
+from evote.office.setup.candidate_list_editing import lists_to_draw
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.phrases import Phrase
 from evote.record.key_share import ShareDestruction
-from evote.wizard import dkg, dkg_steps
-from evote.wizard.ceremony import CeremonySession, show_draft
-from evote.wizard.dealing import deal_guided, hand_over_guided
+from evote.wizard import dkg_menus, dkg_steps
+from evote.wizard.dealer_key_generation_steps import deal_guided, hand_over_guided
+from evote.wizard.election_setup_session import CeremonySession, show_draft
 from evote.wizard.file_transfer import exchange_files, export_to_usb_drive
-from evote.wizard.lots import run_drawings
+from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.results_summary import show_contest_result
 from evote.wizard.runner import GuidedStep, QuitSession
 from evote.wizard.share_operations import ConcurrentChange, SharePrompt
 from evote.wizard.tally import TallySession
-from evote.wizard.trustee import run_trustee_session
+from evote.wizard.trustee_machine_session import run_trustee_session
 from evote.wizard.ui import GoBack, current_ui
 from support.honest_server import ROLL
 from support.simulator import contest, draft
@@ -378,7 +378,7 @@ def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path,
         "Claire Petit",
     )
     with answering(*forming, "Begin, with one USB", "no", "Begin, with one USB", "yes", stick) as seen:
-        dkg.host_dkg(tmp_path, plan, "bea")
+        dkg_menus.host_dkg(tmp_path, plan, "bea")
     (invitation,) = hosted
     formed = Invitation.of(
         plan, observers=["Olga", "Otto"], first="petit", by_usb_drive=True, accepts_unreviewed=True
@@ -390,21 +390,21 @@ def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path,
 
 def test_dkg_aborts_when_fingerprints_differ() -> None:
     with answering("yes"):
-        dkg.confirm_attempt_fingerprint()
+        dkg_menus.confirm_attempt_fingerprint()
     with answering("no"), pytest.raises(StateError, match="Begin a new attempt"):
-        dkg.confirm_attempt_fingerprint()
+        dkg_menus.confirm_attempt_fingerprint()
 
 
 def test_joining_dkg_requires_consent_and_matching_election(stick, tmp_path, monkeypatch) -> None:
     plan = draft((contest("one"),))
     invitation = Invitation.of(plan, by_usb_drive=True, accepts_unreviewed=True)
-    monkeypatch.setattr(dkg, "await_invitation", lambda *_: invitation)
+    monkeypatch.setattr(dkg_menus, "await_invitation", lambda *_: invitation)
     with answering(stick, "no"), pytest.raises(GoBack):
-        dkg.trustee_dkg_menu(tmp_path, plan)[1][1]()
+        dkg_menus.trustee_dkg_menu(tmp_path, plan)[1][1]()
     other_bureau = plan.policy.replace(groups=plan.policy.groups[:1])
     for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
         with answering(stick), pytest.raises(ParameterError, match="another bureau or election"):
-            dkg.trustee_dkg_menu(tmp_path, plan.model_copy(update=change))[1][1]()
+            dkg_menus.trustee_dkg_menu(tmp_path, plan.model_copy(update=change))[1][1]()
 
 
 def test_wizard_resealing_asks_for_reason_and_logs_it(at, tmp_path) -> None:

@@ -10,10 +10,10 @@ import pytest
 from evote.board.manifest_draft_file import read_draft
 from evote.manifest import Draft
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.setup.candidate_lists import lists_to_draw
-from evote.office.setup.folder import create_election_folder
+from evote.office.setup.candidate_list_editing import lists_to_draw
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.verify import audit_record
-from evote.wizard.lots import run_drawings
+from evote.wizard.lot_drawing_steps import run_drawings
 from support.honest_server import set_up
 from support.simulator import contest, draft
 from support.terminal import BaseTerminal

@@ -15,13 +15,13 @@ import pytest
 from benchmarks.browser import bench_election, election_files
 
 from evote.ballot import Choice, encrypt_ballot
-from evote.crypto.fixed_base import base_table
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.manifest import Manifest
 from evote.proofs.ballot_validity import find_invalid_selections
 from evote.record.ballot import Ballot, Slot
-from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Seal
 from support.node import CLIENT, ROOT, npm, run
 

@@ -15,7 +15,7 @@ import pytest
 from benchmarks.browser import election_files
 
 from evote.ballot import encrypt_ballot
-from evote.crypto.fixed_base import base_table
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import ParameterError
 from evote.manifest import Question, QuestionContest

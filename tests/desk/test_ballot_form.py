@@ -12,10 +12,10 @@ from evote.manifest import Draft
 from evote.manifest.templates import QUESTION_TEMPLATES, invent_candidates, small_list_election
 from support.desk_client import NOW
 from voting_site.desk import ballot_form
-from voting_site.desk.attachments import save_pdf
 from voting_site.desk.ballot_form import BallotForm, OptionForm, QuestionForm
 from voting_site.desk.ballot_form_to_draft import with_ballots
 from voting_site.desk.candidates_table import fill_from_table
+from voting_site.desk.draft_pdf_attachments import save_pdf
 from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.form_validation import FormError
 

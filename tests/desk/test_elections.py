@@ -15,7 +15,7 @@ from evote.errors import WrongFile
 from evote.manifest.templates import small_list_election
 from evote.storage.files import try_lock
 from support.desk_client import NOW, Laptop
-from voting_site.desk import election_folders, local_test_site, transfer_file
+from voting_site.desk import election_folders, encrypted_election_transfer, local_test_site
 from voting_site.desk.election_folders import DeskElection, DeskNotes
 from voting_site.desk.form_validation import FormError
 from voting_site.desk.usb_drives import mounted_drives
@@ -60,7 +60,7 @@ def test_desk_secrets_differ_by_election_and_purpose(at: Laptop) -> None:
     one, other = election_folders.create(DRAFT), election_folders.create(DRAFT)
     assert len({each.secret(purpose) for each in (one, other) for purpose in ("parcel", "identifiers")}) == 4
     assert one.notes.id != other.notes.id
-    assert re.fullmatch(" ".join(5 * ["[A-HJ-NP-Z2-9]{4}"]), transfer_file.password_of(one))
+    assert re.fullmatch(" ".join(5 * ["[A-HJ-NP-Z2-9]{4}"]), encrypted_election_transfer.password_of(one))
 
 
 def test_usb_drives_are_listed_by_name_on_laptop_only(at: Laptop) -> None:
@@ -90,7 +90,7 @@ def test_transfer_file_is_accepted_only_if_newer_than_every_local_copy(at: Lapto
 
     def is_taken(known: list[DeskElection], journey: int) -> bool:
         try:
-            transfer_file._verify_later(known, journey)
+            encrypted_election_transfer._verify_later(known, journey)
         except FormError:
             return False
         return True
@@ -112,10 +112,10 @@ def test_superseded_election_copy_is_deleted_unless_edited_or_holding_key_share(
     worked_on = noted(at, "worked", id="a", journey=2)
     others = [noted(at, "other", id="b", journey=1, away=True), noted(at, "x"), noted(at, "y", journey=1)]
     (with_share.folder / "private" / "a.share").touch()
-    found = transfer_file.superseded([latest, left, with_share, worked_on, *others])
+    found = encrypted_election_transfer.superseded([latest, left, with_share, worked_on, *others])
     assert found == [left, with_share, worked_on]
     for one in found:
-        transfer_file.remove_superseded(one)
+        encrypted_election_transfer.remove_superseded(one)
     assert at.elections == ["latest", "other", "share", "worked", "x", "y"]
 
 
@@ -128,17 +128,20 @@ def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) 
     for name, data in (travelling | dict.fromkeys(staying, b"x")).items():
         (dossier.folder / name).write_bytes(data)
     (dossier.folder / "link").symlink_to(dossier.folder / "large")
-    transfer_file.mark_transferred(dossier)
-    data, password = b"".join(transfer_file.pack(dossier)), transfer_file.password_of(dossier)
-    transfer_file.discard(dossier.folder)
+    encrypted_election_transfer.mark_transferred(dossier)
+    data, password = (
+        b"".join(encrypted_election_transfer.pack(dossier)),
+        encrypted_election_transfer.password_of(dossier),
+    )
+    encrypted_election_transfer.discard(dossier.folder)
     with (
         try_lock(election_folders.desk_file("arriving.lock")),
         pytest.raises(FormError, match="Another election is arriving"),
     ):
-        transfer_file.receive(BytesIO(data), password)
+        encrypted_election_transfer.receive(BytesIO(data), password)
     (stale := election_folders.desk_file("arriving")).mkdir()
     (stale / "empty").write_text("left by an interrupted arrival")
-    arrived = transfer_file.receive(BytesIO(data), password.replace(" ", "-"))
+    arrived = encrypted_election_transfer.receive(BytesIO(data), password.replace(" ", "-"))
     assert {name: (arrived.folder / name).read_bytes() for name in travelling} == travelling
     assert not [name for name in (*staying, "link") if (arrived.folder / name).exists()]
     assert (arrived.notes.journey, arrived.notes.away) == (1, False)
@@ -148,7 +151,7 @@ def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop) -> None
     dossier = noted(at, "one")
     (dossier.folder / "private" / STORES_FILE).touch()
     with pytest.raises(FormError, match="cannot travel"):
-        transfer_file.mark_transferred(dossier)
+        encrypted_election_transfer.mark_transferred(dossier)
     assert dossier.notes == DeskNotes()
 
 

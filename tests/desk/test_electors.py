@@ -12,7 +12,7 @@ from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
 from support.form_client import text_of
 from support.rolls import voter_ids
-from voting_site.desk import voter_import, voter_table
+from voting_site.desk import voter_import, voter_spreadsheet_parsing
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import LICENCES, STAFF, VOTERS
 
@@ -127,8 +127,8 @@ def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     assert faults(at) == ["2-contests"]
 
 
-def table_of(*rows: str) -> voter_table.VoterTable:
-    return voter_table.read_table("table.csv", "\n".join(rows).encode())
+def table_of(*rows: str) -> voter_spreadsheet_parsing.VoterTable:
+    return voter_spreadsheet_parsing.read_table("table.csv", "\n".join(rows).encode())
 
 
 @pytest.mark.parametrize(
@@ -147,17 +147,19 @@ def table_of(*rows: str) -> voter_table.VoterTable:
 def test_roll_rows_are_invalid_only_beyond_each_limit(
     english, rows: list[str], wrong: dict[str, str]
 ) -> None:
-    found = voter_table.row_errors(table_of("Matricule;Nom;Mail", *rows), small_list_election(NOW))
+    found = voter_spreadsheet_parsing.row_errors(
+        table_of("Matricule;Nom;Mail", *rows), small_list_election(NOW)
+    )
     assert {one.line: one.column for one in found} == wrong
 
 
 def test_roll_corrections_change_only_submitted_rows(english) -> None:
     table = table_of("Matricule;Nom;Mail", *(f"{one};N{one};{one}@example.org;x" for one in (1, 2, 3)))
-    voter_table.apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
+    voter_spreadsheet_parsing.apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
     assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
     assert (
         list(table.rows),
-        [one.line for one in voter_table.row_errors(table, small_list_election(NOW))],
+        [one.line for one in voter_spreadsheet_parsing.row_errors(table, small_list_election(NOW))],
     ) == (
         ["2", "4"],
         ["4"],
@@ -167,9 +169,11 @@ def test_roll_corrections_change_only_submitted_rows(english) -> None:
 @pytest.mark.parametrize(("number", "end"), [(10, "N9."), (12, "N9 (+2).")])
 def test_roll_warning_names_ten_voters_and_counts_the_rest(english, number: int, end: str) -> None:
     table = table_of("Nom;Portable", *(f"N{one};061234567{one % 10}" for one in range(number)))
-    (remark,) = voter_table.table_warnings(table)
+    (remark,) = voter_spreadsheet_parsing.table_warnings(table)
     assert remark.endswith(end)
-    assert not list(voter_table.table_warnings(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
+    assert not list(
+        voter_spreadsheet_parsing.table_warnings(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org"))
+    )
 
 
 def test_roll_page_shows_thirty_invalid_rows_and_total_count(at: Laptop) -> None:
@@ -199,7 +203,9 @@ def test_each_roll_row_yields_contests_and_voter_account(at: Laptop, english) ->
 
     ada = "007,Roy,Ada,mailto:a@example.org,0612345678,Cadres;Autres"
     first = accounts(ada, "8,Duc,Bo,b@example.org,,Deux")
-    assert voter_table.voters_per_contest(voter_import.imported_table(dossier), dossier.election) == [
+    assert voter_spreadsheet_parsing.voters_per_contest(
+        voter_import.imported_table(dossier), dossier.election
+    ) == [
         ("Un", 1),
         ("Deux", 2),
     ]

@@ -89,9 +89,12 @@ def test_real_election_review_requires_choice_on_publishing_small_counts(
 def test_review_page_shows_barred_winner_as_error_instead_of_warning(
     at: Laptop, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("voting_site.desk.review_page.reelection_errors", lambda *_: ["Ada is elected"])
     monkeypatch.setattr(
-        "voting_site.desk.review_page.reelection_warnings", lambda *_: ["Ada is elected", "Bo is elected"]
+        "voting_site.desk.pre_sealing_review_page.reelection_errors", lambda *_: ["Ada is elected"]
+    )
+    monkeypatch.setattr(
+        "voting_site.desk.pre_sealing_review_page.reelection_warnings",
+        lambda *_: ["Ada is elected", "Bo is elected"],
     )
     at.open("again", small_list_election(NOW))
     notices = at.step("review/").page.select(".notice")

@@ -14,9 +14,9 @@ from evote.manifest.templates import small_list_election
 from evote.params import MAX_GROUP_SIZE
 from evote.tables import BadLine
 from support.desk_client import NOW
-from voting_site.desk import form_validation, timetable_form, trustees_page
+from voting_site.desk import form_validation, key_policy_form, timetable_form
 from voting_site.desk.form_validation import FormError
-from voting_site.desk.trustees_page import BureauForm
+from voting_site.desk.key_policy_form import BureauForm
 
 pytestmark = pytest.mark.usefixtures("english")
 POLICY = small_list_election(NOW).policy
@@ -112,10 +112,10 @@ def people(number: int) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize(("size", "needed"), [(2, 2), (3, 2), (4, 3), (5, 3), (MAX_GROUP_SIZE, 11)])
 def test_bureau_threshold_defaults_to_majority(size: int, needed: int) -> None:
-    policy = trustees_page.to_policy(BureauForm(people(size)), POLICY)
+    policy = key_policy_form.to_policy(BureauForm(people(size)), POLICY)
     assert ([one.threshold for one in policy.groups], policy.accept_disjoint_quorums) == ([needed], False)
     assert (
-        trustees_page.to_policy(BureauForm(people(size), needed=str(size)), POLICY).groups[0].threshold
+        key_policy_form.to_policy(BureauForm(people(size), needed=str(size)), POLICY).groups[0].threshold
         == size
     )
 
@@ -132,34 +132,34 @@ def test_bureau_threshold_defaults_to_majority(size: int, needed: int) -> None:
 )
 def test_invalid_bureau_error_names_form_field(bureau: BureauForm, place: str, words: str) -> None:
     with pytest.raises(FormError, match=words) as wrong:
-        trustees_page.to_policy(bureau, POLICY)
+        key_policy_form.to_policy(bureau, POLICY)
     assert wrong.value.field_id == place
 
 
 def test_bureau_form_round_trips_through_key_policy() -> None:
     named = [*people(2), ("Deputy", "substitute"), *people(6)[2:]]
-    policy = trustees_page.to_policy(BureauForm(named, "officer", "2", rivals=True), POLICY)
+    policy = key_policy_form.to_policy(BureauForm(named, "officer", "2", rivals=True), POLICY)
     assert [[one.index for one in group.members] for group in policy.groups] == [[1, 2, 2], [1, 2, 3, 4]]
-    assert trustees_page.from_policy(policy) == BureauForm(named, "officer", "2", rivals=True)
+    assert key_policy_form.from_policy(policy) == BureauForm(named, "officer", "2", rivals=True)
     officers, others = policy.groups
-    assert trustees_page.is_expressible(policy)
-    assert trustees_page.is_expressible(POLICY)
+    assert key_policy_form.is_expressible(policy)
+    assert key_policy_form.is_expressible(POLICY)
     for groups in ([officers.replace(threshold=2), others], [others.replace(threshold=1), officers]):
-        assert not trustees_page.is_expressible(policy.replace(groups=groups))
+        assert not key_policy_form.is_expressible(policy.replace(groups=groups))
 
 
 @pytest.mark.parametrize("change", [{"needed": "4"}, {"rivals": True}])
 def test_changing_quorum_rule_keeps_trustee_ids(change: dict[str, object]) -> None:
-    policy = trustees_page.to_policy(
-        bureau := BureauForm(**vars(trustees_page.from_policy(POLICY)) | change), POLICY
+    policy = key_policy_form.to_policy(
+        bureau := BureauForm(**vars(key_policy_form.from_policy(POLICY)) | change), POLICY
     )
-    assert trustees_page.from_policy(policy) == bureau
+    assert key_policy_form.from_policy(policy) == bureau
     assert [one for _, one in policy.members] == [one for _, one in POLICY.members]
 
 
 def test_default_bureau_has_delegates_only_in_list_elections() -> None:
     for example, role in (("works-council", "delegate"), ("lists", "delegate"), ("board", "trustee")):
-        assert [one for _, one in trustees_page.empty_form(example).people] == [
+        assert [one for _, one in key_policy_form.empty_form(example).people] == [
             "president",
             "secretary",
             *3 * [role],

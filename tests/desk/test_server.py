@@ -135,9 +135,11 @@ def send_all(office: Desk, button: str = "Send them") -> Desk:
 
 def test_only_failed_invitations_are_resent(office: Desk) -> None:
     office.press("Put it online").follow("Send the voter IDs")
-    with patch("voting_site.desk.server_views._MAIL_BATCH_SECONDS", 0):
+    with patch("voting_site.desk.election_go_live_views._MAIL_BATCH_SECONDS", 0):
         assert office.press("Send them").page.select("button[data-at-once]")
-    with patch("voting_site.desk.server_views.mail_now", lambda one: one.to != ["e1001@example.org"]):
+    with patch(
+        "voting_site.desk.election_go_live_views.mail_now", lambda one: one.to != ["e1001@example.org"]
+    ):
         assert "Sent: 11 of 12." in send_all(office).text
     assert "Élise BLANC" in office.text
     assert "Sent: 12 of 12." in send_all(office, "Try those again").text

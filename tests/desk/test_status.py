@@ -13,7 +13,7 @@ from django.test import override_settings
 from evote.box import Phase
 from evote.manifest.templates import small_list_election
 from support.desk_client import NOW
-from voting_site.desk import status, wizard_views
+from voting_site.desk import election_stage_and_next_step, wizard_views
 from voting_site.desk.election_folders import DeskNotes
 
 DRAFT = small_list_election(NOW)
@@ -46,14 +46,18 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
                 election=election, agenda=lambda: SimpleNamespace(phase=phase, done=words)
             ),
         )
-        monkeypatch.setattr(status, "running_wizard", lambda _: "running" in words)
-        monkeypatch.setattr(status, "is_published", lambda _: "published" in words)
-        monkeypatch.setattr(status, "online", lambda: {"folder": "one" if "online" in words else "other"})
+        monkeypatch.setattr(election_stage_and_next_step, "running_wizard", lambda _: "running" in words)
+        monkeypatch.setattr(election_stage_and_next_step, "is_published", lambda _: "published" in words)
+        monkeypatch.setattr(
+            election_stage_and_next_step,
+            "online",
+            lambda: {"folder": "one" if "online" in words else "other"},
+        )
         with (
             override_settings(DESK=Path("desk"), DESK_IS_LOCAL="server" not in words),
             time_machine.travel(now, tick=False),
         ):
-            one = status.ElectionStatus(dossier)
+            one = election_stage_and_next_step.ElectionStatus(dossier)
             rights = ("may_change", "may_be_deleted", "may_undo_transfer", "needs_rehearsal")
             return SimpleNamespace(
                 state=one.state,

@@ -47,7 +47,7 @@ def test_transfer_file_is_accepted_only_intact_once_and_without_key_shares(stage
 
 def test_hand_over_of_open_real_election_cannot_be_undone(stage, monkeypatch) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.desk.status import ElectionStatus
+        from voting_site.desk.election_stage_and_next_step import ElectionStatus
 
         parcel, _ = at.go(general_meeting.PAGE).hand_over(HAND_OVER)
         assert b"example.org" not in parcel
@@ -61,7 +61,9 @@ def test_hand_over_of_open_real_election_cannot_be_undone(stage, monkeypatch) ->
 def test_transfer_file_with_forbidden_path_is_rejected(tmp_path: Path, name: str) -> None:
     with laptop(tmp_path / "one") as at, pytest.MonkeyPatch.context() as patch:
         name = name if name[0] != "/" else f"{tmp_path}{name}"
-        patch.setattr("voting_site.desk.transfer_file._chunks", lambda _: [f"{name}\0data".encode(), b""])
+        patch.setattr(
+            "voting_site.desk.encrypted_election_transfer._chunks", lambda _: [f"{name}\0data".encode(), b""]
+        )
         at.open("small", small_list_election(NOW).replace(parameters="toy-512"))
         at.post("do/hand-over/")
         parcel, password = at.download("Download the file"), at.page.find(id="password").text

@@ -6,9 +6,9 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import NoReturn
 
-from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import decode_body
 from evote.keys.dkg.participant import DkgParticipant
+from evote.keys.dkg.session_parameters import Invitation
 from evote.office.ceremony.dkg_runner import RoundRunner, await_invitation
 from evote.office.ceremony.dkg_transport import Transport
 from support.dkg import flipped

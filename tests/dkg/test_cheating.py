@@ -11,16 +11,16 @@ from math import prod
 import gmpy2
 import pytest
 
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.fiat_shamir_transcript import framed_digest, u32
 from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.integers import mpz
 from evote.crypto.paillier_public_key import PublicKey, verification_base
-from evote.crypto.primes import small_primes
+from evote.crypto.safe_prime_generation import small_primes
 from evote.crypto.signing import SigningKey
 from evote.errors import EvoteError, FaultyTrustee, StateError
-from evote.keys.dkg import modulus
-from evote.keys.dkg.blame import BlameVerdict, assign_blame
+from evote.keys.dkg import joint_modulus_generation
 from evote.keys.dkg.broadcast_rounds import item_to_number
+from evote.keys.dkg.cheater_identification import BlameVerdict, assign_blame
 from evote.keys.dkg.messages import RoundItems, decode_body
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.protocol import delta_of, subshare_context
@@ -363,7 +363,7 @@ def test_dkg_rejects_modulus_chosen_by_one_participant(size: int) -> None:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("size", [3, 6])
 def test_without_dkg_4_attacker_chosen_modulus_passes_all_other_checks(size: int, monkeypatch) -> None:
-    monkeypatch.setattr(modulus, "verify_product", lambda _: None)
+    monkeypatch.setattr(joint_modulus_generation, "verify_product", lambda _: None)
     liar = OwnModulus(size)
     assert liar.attempt.run().refused == {}
     assert liar.attempt.participants[1].result.keys.public_key.n == liar.n

@@ -12,18 +12,18 @@ import pytest
 
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import code_of, office_of
-from evote.board.ceremony_folder import is_key_dealt, read_keys
+from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.errors import StateError
-from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING_ROUND
 from evote.keys.dkg.participant import DkgParticipant
+from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Draft
-from evote.office.ceremony.dealing import read_circle, save_deal
+from evote.office.ceremony.dealer_key_generation import read_circle, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serve_relay
 from evote.office.ceremony.dkg_runner import AttemptAborted
 from evote.office.ceremony.dkg_transport import RelayClient, Transport, UsbTransport, attempt_name
-from evote.office.file_exchange import export_election
+from evote.office.trustee_usb_file_exchange import export_election
 from fault_injection.scenario import command, working_in
 from support.dkg import Attempt, bureau_of, invited
 from support.ports import reserved_port

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote.crypto.replicated_sharing import AccessStructure
-from evote.keys.dkg.blame import OpenedAttempt
+from evote.keys.dkg.cheater_identification import OpenedAttempt
 from evote.keys.dkg.participant import DealMessages
 
 DOCS = Path(__file__).parents[2] / "docs"

@@ -14,7 +14,7 @@ import pytest
 
 from dkg.trustee_processes import CeremonyProcesses
 from evote.manifest.templates import sample_key_policy
-from evote.office.file_exchange import collect_posts
+from evote.office.trustee_usb_file_exchange import collect_posts
 from support.dkg import bureau_of
 from support.network_namespace import Hall
 from support.waiting import DEADLINE

@@ -9,8 +9,7 @@ from math import prod
 
 import pytest
 
-from evote.crypto.integers import mpz
-from evote.crypto.primes import small_primes
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.replicated_sharing import (
     PUBLIC,
     AccessStructure,
@@ -19,8 +18,9 @@ from evote.crypto.replicated_sharing import (
     draw,
     without_small_factors,
 )
+from evote.crypto.safe_prime_generation import small_primes
 from evote.errors import ParameterError
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Group, KeyPolicy, Member
 from evote.manifest.templates import sample_key_policy
 from support.dkg import Attempt, absentee, bureau_of, invited

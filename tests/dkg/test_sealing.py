@@ -10,22 +10,22 @@ import pytest
 
 from dkg.trustee_processes import code_of, office_of
 from evote import Office, Trustee
-from evote.board.pending_acts import ActsFolder
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.password_encryption import TOY_COST
 from evote.errors import EvoteError, StateError, VerificationError
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.share_encryption import seal_key_share
 from evote.notices import collect_notices
-from evote.office.ceremony.dealing import save_deal
+from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.office.setup.sealing import seal_election
-from evote.office.trustee import Proposal
+from evote.office.trustee_api import Proposal
 from evote.protocol.key_verification import verify_circle
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import CircleRecord
 from evote.record.signed_acts import Seal
 from evote.verify import audit_record, verify_proposed_seal
-from evote.wizard.trustee import _ask_share_file
+from evote.wizard.trustee_machine_session import _ask_share_file
 from fault_injection.scenario import command, working_in
 from records.dkg_keys import Made, made_in_a_circle
 from records.honest import small_bureau
@@ -98,7 +98,7 @@ def test_drill_rejects_dkg_key_without_signed_dkg_record(office, made, is_there:
 def test_wizard_reports_missing_dkg_record_instead_of_blaming_usb_drive(office, monkeypatch) -> None:
     put(VOUCHING, None)
     front = type("WizardUI", (), {"ask_share_file": lambda *_: SHARE.parent})
-    monkeypatch.setattr("evote.wizard.trustee.current_ui", front)
+    monkeypatch.setattr("evote.wizard.trustee_machine_session.current_ui", front)
     assert check_of(lambda: _ask_share_file(FOLDER, None)) == "DKG-9"
 
 

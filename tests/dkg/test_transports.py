@@ -13,11 +13,11 @@ import pytest
 
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import CeremonyProcesses
-from evote.board.ceremony_folder import is_key_dealt, read_keys
+from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.errors import ProtocolError, StateError, WrongFile
-from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import decode_body
 from evote.keys.dkg.participant import DkgParticipant
+from evote.keys.dkg.session_parameters import Invitation
 from evote.office.ceremony import dkg_runner
 from evote.office.ceremony.dkg_relay import Relay, serve_relay
 from evote.office.ceremony.dkg_runner import AttemptAborted, RoundRunner

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from evote import Office
 from evote.manifest import Draft, Timetable
-from evote.office.file_exchange import export_election
+from evote.office.trustee_usb_file_exchange import export_election
 from support.waiting import DEADLINE, wait_until
 
 TESTS = Path(__file__).parents[1]

@@ -22,10 +22,10 @@ import evote
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.cli import main
 from evote.errors import REFUSALS
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Publication, Timetable
 from evote.manifest.templates import small_list_election
-from evote.office.ceremony.dealing import save_deal
+from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
 from support.seeding import seed_secrets

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from evote.languages import translations
-from evote.office.ceremony import dealing
+from evote.office.ceremony import dealer_key_generation
 from evote.phrases import Phrase
 from evote.storage.files import is_leftover
 from evote.verify.audit import audit_record
@@ -249,14 +249,14 @@ def test_error_messages_name_damaged_file_or_remedy(before) -> None:
 
 
 def test_second_concurrent_key_generation_is_rejected(before, monkeypatch) -> None:
-    step, real, second = before("ceremony deal"), dealing.deal_keys, []
+    step, real, second = before("ceremony deal"), dealer_key_generation.deal_keys, []
 
     def meanwhile(*given):
-        monkeypatch.setattr(dealing, "deal_keys", real)
+        monkeypatch.setattr(dealer_key_generation, "deal_keys", real)
         second.append(command("ceremony deal e --out others --codes codes"))
         return real(*given)
 
-    monkeypatch.setattr(dealing, "deal_keys", meanwhile)
+    monkeypatch.setattr(dealer_key_generation, "deal_keys", meanwhile)
     assert (step.run().status, second[0].status, Path("others").exists()) == (0, 1, False)
 
 

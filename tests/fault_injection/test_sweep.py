@@ -133,11 +133,12 @@ def test_ctrl_c_at_random_moments_prints_one_message(tmp_path) -> None:
 
 
 def test_sources_check_file_existence_only_through_one_module() -> None:
-    """`pathlib` answers False when the machine fails. `verify/rule_lookup.py` reads only the package's own pages."""
+    """`pathlib` answers False when the machine fails. `verify/specification_rule_lookup.py` reads only the package's own pages."""
     found = [
         f"{path.name}:{node.lineno}"
         for path in SOURCES.rglob("*.py")
-        if path not in (SOURCES / "storage" / "folder.py", SOURCES / "verify" / "rule_lookup.py")
+        if path
+        not in (SOURCES / "storage" / "folder.py", SOURCES / "verify" / "specification_rule_lookup.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call)
         and (

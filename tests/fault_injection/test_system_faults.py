@@ -22,7 +22,7 @@ import pytest
 from evote import BallotBox, CouldNotCheck, audit_record
 from evote.board import ballot_lookup
 from evote.crypto import password_encryption
-from evote.office import trustee
+from evote.office import trustee_api
 from evote.verify.parallel import cache
 from evote.web import create_app
 from fault_injection.faults import Faults
@@ -137,7 +137,7 @@ def test_ballot_is_declared_missing_by_signed_log_time_not_local_clock(before) -
 
 @pytest.mark.parametrize("moment", ["begin_destruction", "finish_destruction"])
 def test_share_destroy_posts_no_statement_if_usb_drive_is_removed(before, monkeypatch, moment) -> None:
-    step, real = before("share destroy"), getattr(trustee, moment)
+    step, real = before("share destroy"), getattr(trustee_api, moment)
     statement = Path(f"e/inbox/{FIRST_TRUSTEE}/destroyed.json")
 
     def pulled(*given):
@@ -146,7 +146,7 @@ def test_share_destroy_posts_no_statement_if_usb_drive_is_removed(before, monkey
         return real(*given)
 
     with monkeypatch.context() as patch:
-        patch.setattr(trustee, moment, pulled)
+        patch.setattr(trustee_api, moment, pulled)
         assert step.run().status == 3
     assert step.run().status != 0
     assert not statement.exists()

@@ -19,10 +19,10 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.cli.verify.selftest import unpack
 from evote.encoding import canonical_json
-from evote.office.setup.folder import create_election_folder
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, Receipt
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from support import honest_server as office
 from support.web_api import make_app
 from vectors.library_outputs import ELECTIONS, read_election

@@ -24,7 +24,7 @@ from typing import Any
 from unittest.mock import patch
 
 from evote.ballot import Choice
-from evote.ballot.qr import reference_url
+from evote.ballot.receipt_qr_code import reference_url
 from evote.board.ballot_bundle_reader import read_ballots
 from evote.board.ballot_lookup import check_reference_in, find_code_in
 from evote.board.witness.server import Submission, Witness
@@ -37,7 +37,7 @@ from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import Document, canonical_json, decode_base64url, encode_base64url
 from evote.errors import EvoteError, FaultyTrustee
-from evote.keys.dkg.blame import OpenedAttempt, assign_blame
+from evote.keys.dkg.cheater_identification import OpenedAttempt, assign_blame
 from evote.keys.dkg.messages import sign_message
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.participant import DealMessages
@@ -58,7 +58,7 @@ from evote.record.log_entry import Entry
 from evote.record.log_tiles import is_log_path, pack_ballot, pack_entries, parse_tile_path, unpack_entries
 from evote.record.signatures import ActSignature
 from evote.verify import audit_record
-from evote.verify.claims.dispute import settle_dispute
+from evote.verify.claims.missing_ballot_dispute import settle_dispute
 from fuzz.corpus import (
     as_bytes,
     documents_in,

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.box.publication import last_slot, publication_slot
+from evote.box.scheduled_ballot_publishing import last_slot, publication_slot
 from evote.errors import VerificationError
 from evote.manifest import MAX_GRACE, Software
 from evote.record.amendments import (
@@ -20,8 +20,8 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.election import PublicElection
-from evote.record.incidents import incidents, suspensions
+from evote.record.reseal_and_amendment_incidents import incidents, suspensions
+from evote.record.sealed_election_data import PublicElection
 from support.simulator import CLOSES, OPENS, World, small_world
 
 MINUTES = st.integers(-60, 24 * 60).map(lambda number: number * 60)

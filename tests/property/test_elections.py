@@ -12,9 +12,9 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.paillier import decrypt_integer
-from evote.crypto.primes import safe_prime_pair
+from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.manifest import merge_small_units
 from evote.manifest.roll_commitment import total_weight
 from evote.record.tally import Sum

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.integers import mpz, power, product, random_bits
+from evote.crypto.big_integer_arithmetic import mpz, power, product, random_bits
 from evote.crypto.paillier_public_key import delta
 from evote.crypto.shamir import (
     combine_shares,
@@ -20,6 +20,7 @@ from evote.crypto.shamir import (
 )
 from evote.errors import InvalidProof
 from evote.proofs.ballot_validity import find_invalid_selections, verify_selection
+from evote.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
 from evote.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
@@ -29,7 +30,6 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
-from evote.proofs.sum_opening import OpeningStatement, open_with_root, verify_opening
 from support.forgery import changed
 from support.simulator import dealt
 from support.toy_keys import TOY, factored_key, prove, restated

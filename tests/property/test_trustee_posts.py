@@ -14,7 +14,7 @@ from evote.errors import EvoteError
 from evote.office.trustee_file_checks import InboxValidator
 from evote.record.key_share import ShareCheck, ShareDestruction
 from evote.record.keys import DrillContribution
-from evote.verify.claims.share_availability import share_availability
+from evote.verify.claims.remaining_key_shares_check import share_availability
 from support.honest_server import open_office
 from support.simulator import dealt
 

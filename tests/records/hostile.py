@@ -21,9 +21,9 @@ from gmpy2 import isqrt, next_prime
 
 from evote.board import Checkpoint, Kind
 from evote.cli.verify.selftest import SENTENCES
+from evote.crypto.big_integer_arithmetic import inverse, mpz, random_bits
 from evote.crypto.cosignatures import WitnessSigner
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import inverse, mpz, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.crypto.signed_notes import NoteSigner, split_note
 from evote.encoding import Document
 from evote.manifest import Contest, Drawing, Manifest, drawn_by_hand
@@ -36,10 +36,10 @@ from evote.protocol.sum_verification import sum_context
 from evote.record import paths
 from evote.record.amendments import HoursChange
 from evote.record.ballot import Ballot
-from evote.record.election import PublicElection
-from evote.record.events import withdrawal
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import Drill, KeyRecord
+from evote.record.operations_audit_log import withdrawal
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening, turnout_span
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.verify.report import Stage

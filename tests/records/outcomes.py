@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 
 from evote.manifest import Contest, Drawing, DrawingSubject, Partner
-from evote.manifest.lots import Attempt, DrawingSecret, Participant
+from evote.manifest.lot_drawing_model import Attempt, DrawingSecret, Participant
 from evote.protocol.outcome_derivation import tie_subject
 from evote.seats import INCOMPLETE_RULES, METHODS
 from support.list_seats import tied_lists

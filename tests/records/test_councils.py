@@ -23,14 +23,14 @@ from evote.encoding import canonical_json
 from evote.manifest import Draft, Drawing, Manifest, drawn_by_hand, verify_manifest
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, without_candidates
-from evote.manifest.implied_rules import complete_draft, format_version
-from evote.manifest.substitute_pairs import find_pairs
+from evote.manifest.explicit_rule_defaults import complete_draft, format_version
+from evote.manifest.substitute_contest_pairing import find_pairs
 from evote.office.setup.second_round import second_draft
 from evote.protocol.outcome_derivation import counting_order, derive_outcome, tie_subject
 from evote.protocol.sum_verification import ContestCount
 from evote.record import paths
 from evote.record.tally import AnyOutcome
-from evote.seats.union_votes import union_audience
+from evote.seats.trade_union_vote_shares import union_audience
 from evote.verify import audit_record
 from evote.verify.report_notes import outdated_rule_notes
 from records import reference_council

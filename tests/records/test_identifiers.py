@@ -11,11 +11,11 @@ from pathlib import Path
 import pytest
 
 from evote.board.trustee_inbox import post
-from evote.crypto.primes import safe_prime_pair
+from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.errors import ParameterError, StateError, StorageError
 from evote.record.key_share import ShareCheck
 from evote.verify import VerifyOptions, audit_since
-from evote.verify.rule_lookup import rule_text
+from evote.verify.specification_rule_lookup import rule_text
 from records.selftest_archive import unpacked
 
 TESTS = Path(__file__).parents[1]

@@ -64,10 +64,10 @@ def test_skipping_dkg_checks_lets_forged_selftest_records_pass(monkeypatch) -> N
 
     assert any("DKG-9" in one.checks for one in told.values())
     with monkeypatch.context() as skipping:
-        skipping.setattr("evote.verify.dkg.verify_circle", lambda *_: None)
+        skipping.setattr("evote.verify.dkg_statement_check.verify_circle", lambda *_: None)
         assert accepted() == {"circle-false-name", "circle-unsigned", "circle-false-absence"}
     monkeypatch.setattr(
-        "evote.verify.dkg.verify_sealed_circle",
+        "evote.verify.dkg_statement_check.verify_sealed_circle",
         lambda election, file: file and verify_circle(election.keys, file),
     )
     assert accepted() == {"circle-rewritten", "circle-of-a-dealer"}

@@ -8,14 +8,14 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TypeVar
 
 from evote.board import Entry, Kind, LogWriter
-from evote.crypto.integers import power
+from evote.crypto.big_integer_arithmetic import power
 from evote.encoding import Document
 from evote.manifest import Drawing
-from evote.office.count.share_usage_log import FileShareUsageLog
+from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome_derivation import counting_order, derive_outcome
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, count_contests, expected_sums
-from evote.protocol.unit_tally import Tallies, UnitTally, empty_tallies
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.signed_acts import Closing, ContestMinutes, End, MinutesAct, Opening

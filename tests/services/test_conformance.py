@@ -10,9 +10,9 @@ from sqlalchemy.engine import make_url
 
 from evote.box.stores.connect import connect, read_url
 from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import ParameterError, StateError, StorageError
-from evote.office.setup import folder as setup
+from evote.office.setup import election_folder_creation as setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from support.concurrent_voting import close, encrypted, entered, name, polling_place, verify_kept
 from support.honest_server import two_contests

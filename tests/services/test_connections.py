@@ -10,7 +10,7 @@ import psycopg
 import pytest
 
 from evote.box.stores.connect import connect, read_url
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import ParameterError, StorageError
 from support.concurrent_voting import entered, name, polling_place
 from support.waiting import wait_until

@@ -119,7 +119,7 @@ def test_postgresql_guide_failover_keeps_committed_rows(server, servers) -> None
 ADAPTERS = """
 from evote.box.stores.connect import connect, sqlite_url
 from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 
 class YourRegister(SqlRegister):
     def __init__(self, folder):

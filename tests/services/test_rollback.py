@@ -13,7 +13,7 @@ import pytest
 from sqlalchemy.engine import make_url
 
 from evote.box import BallotBox, rollback_detection
-from evote.box.alerts import AlertKind
+from evote.box.integrity_problem_types import AlertKind
 from evote.box.store_consistency import StoreCounts, count_during_casts
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError

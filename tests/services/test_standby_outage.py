@@ -14,7 +14,7 @@ from sqlalchemy.engine import make_url
 
 from evote.box.stores import postgresql
 from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import StorageError
 from support.concurrent_voting import encrypted, entered, name, polling_place, verify_kept
 from support.postgres import Cluster, url_of
@@ -47,7 +47,7 @@ def test_cancelled_wait_for_standby_gives_no_receipt_until_retry(
     """At each of the three commits of a cast; the same ballot sent again gets its receipt once the standby is back."""
     monkeypatch.setattr(postgresql, "_SLOW_SECONDS", 0.1)
     monkeypatch.setattr(
-        "evote.box.stores.operator_log._logged_at", {}
+        "evote.box.stores.throttled_problem_logging._logged_at", {}
     )  # what another test has logged is not logged again
     primary = servers.new("primary")
     databases = [make_url(url) for url in primary.fresh_urls()]

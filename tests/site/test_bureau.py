@@ -198,13 +198,13 @@ def test_integrity_check_runs_when_due_and_failed_alert_email_is_retried(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="10")
-    from voting_site.ballot_boxes import served_elections
-    from voting_site.office import alerts, integrity_scheduler
+    from voting_site.office import integrity_alert_emails, integrity_scheduler
+    from voting_site.served_election_registry import served_elections
 
     def watched(seconds: int) -> tuple[int, int]:
         """Return how many checks and mails there have been, some seconds later."""
         site.clock.shift(seconds)
-        alerts.mail_overdue()
+        integrity_alert_emails.mail_overdue()
         integrity_scheduler.run_check(served_elections()[0])
         return operations(site.election).count(("service", "integrity-checked")), len(site.mails_to(BUREAU))
 
@@ -257,8 +257,8 @@ def test_integrity_check_schedule_avoids_publication_and_closing_times(site: Loc
 def test_integrity_check_runs_once_and_emails_alert_without_site_database(
     site: LocalSite, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from voting_site.ballot_boxes import served_elections
     from voting_site.office.integrity_scheduler import run_check, run_in_background
+    from voting_site.served_election_registry import served_elections
 
     (site.election / "private" / "register.key").unlink()
     os.utime(site.election / "private" / "checking.lock", (0, NOW - 3660))
@@ -326,8 +326,8 @@ def test_bureau_page_counts_unsent_sign_in_codes_and_recent_officer_actions(
 
 
 def test_bureau_timeline_and_turnout_chart_end_at_closing(site: LocalSite) -> None:
-    from voting_site.ballot_boxes import served_elections
     from voting_site.office.turnout import by_hour
+    from voting_site.served_election_registry import served_elections
 
     def hours() -> list[int]:
         return [start.hour for start, _ in by_hour(served_elections()[0], "", "")["hours"]]
@@ -371,8 +371,8 @@ def test_integrity_check_does_not_start_when_disabled_or_already_running(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="0")
-    from voting_site.ballot_boxes import served_elections
     from voting_site.office import integrity_scheduler
+    from voting_site.served_election_registry import served_elections
 
     (place,) = served_elections()
     monkeypatch.setattr(integrity_scheduler, "time", Mock(wraps=time, sleep=Mock()))
@@ -390,9 +390,9 @@ def test_identical_alerts_are_deduplicated_for_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     from voting_site.models import IntegrityReport
-    from voting_site.office import alerts
+    from voting_site.office import integrity_alert_emails
 
-    monkeypatch.setattr(alerts, "time", clock := Mock())
+    monkeypatch.setattr(integrity_alert_emails, "time", clock := Mock())
     site.clock.shift(59)
     for clock.monotonic.return_value, text, mails in (
         (0, "a", 1),
@@ -400,7 +400,9 @@ def test_identical_alerts_are_deduplicated_for_ten_minutes(
         (599, "b", 2),
         (600, "a", 3),
     ):
-        alerts.raise_alert(site.place, {"kind": integrity_worker.REFUSED, "en": text, "fr": text})
+        integrity_alert_emails.raise_alert(
+            site.place, {"kind": integrity_worker.REFUSED, "en": text, "fr": text}
+        )
         assert len(site.mails_to(BUREAU)) == mails
     assert site.mails_to(BUREAU)[0].subject.endswith("Alert on the voting site")
     assert set(IntegrityReport.objects.values_list("time", "mail_due")) == {(time_at(NOW), None)}

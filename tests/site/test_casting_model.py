@@ -21,7 +21,7 @@ from hypothesis import HealthCheck, Phase, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule, run_state_machine_as_test
 
-from evote.board.pending_acts import CLOSE, ActsFolder
+from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder
 from support import site_stages, tabs
 from support.casting_scenarios import PLANTED, SHORTEST, Step
 from support.django_in_process import HOST, configured, site_environment, start_django
@@ -173,11 +173,13 @@ def start(
         stage = site_stages.stage(tmp_path_factory, "many-voters")
         if planted == "sign-out says recorded":
             start_django()
-            from voting_site.pages import sign_out_summary
+            from voting_site.pages import ballot_status_after_sign_out
 
-            marks = sign_out_summary._ballot_states
+            marks = ballot_status_after_sign_out._ballot_states
             monkeypatch.setattr(
-                sign_out_summary, "_ballot_states", lambda voter: [(*one[:2], True) for one in marks(voter)]
+                ballot_status_after_sign_out,
+                "_ballot_states",
+                lambda voter: [(*one[:2], True) for one in marks(voter)],
             )
         process = stack.enter_context(tabs.programs(tmp_path / "static", change))
         return Sites(stage, tmp_path, process, stack.enter_context(ExitStack()))

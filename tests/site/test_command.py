@@ -20,7 +20,7 @@ import httpx
 import pytest
 
 from evote.manifest.templates import demonstration_draft
-from evote.office.setup.folder import create_election_folder
+from evote.office.setup.election_folder_creation import create_election_folder
 from support.django_in_process import configured, site_application, start_django
 from support.form_client import Tab
 from support.ports import reserved_port
@@ -28,7 +28,7 @@ from support.postgres import PASSWORDS, Cluster
 from support.site_commands import MAILS_STAY_HERE, environment, evote_site
 from support.site_stages import NOW, WITHOUT_ACCOUNT, stage
 from support.waiting import DEADLINE, wait_until
-from voting_site import colours
+from voting_site import theme_colour_contrast
 from voting_site.asset_digests import grouped_hex, site_digest
 from voting_site.configuration import FOLDER, Configuration, SettingError
 from voting_site.demo import VOTERS
@@ -167,7 +167,7 @@ def test_site_shows_organiser_name_colour_and_emblem(visitor: httpx.Client) -> N
     home = visitor.get("/").text
     assert "Hôpital &quot;Saint-Éloi&quot; &amp; $fils" in home
     assert f"--accent: {ACCENT};" in home
-    assert colours.DEFAULT not in home
+    assert theme_colour_contrast.DEFAULT not in home
     emblem = visitor.get("/emblem")
     assert (emblem.content, emblem.headers["Content-Type"]) == (EMBLEM, "image/svg+xml")
 
@@ -243,7 +243,7 @@ def test_check_command_stops_listing_resolved_items(copy: Path, tmp_path: Path) 
 def test_check_command_succeeds_when_nothing_is_missing(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     start_django()
     for part in ("_election_problems", "_account_problems", "_appearance_problems"):
-        monkeypatch.setattr(f"voting_site.command.readiness.{part}", tuple)
+        monkeypatch.setattr(f"voting_site.command.production_readiness_check.{part}", tuple)
     assert evote_site("check", site).startswith("Nothing is missing.")
 
 
@@ -286,7 +286,7 @@ def test_publish_results_command_succeeds_only_after_tally(
 def test_setup_rejects_pale_accent_colour_and_suggests_darker_shade(election: Path, tmp_path: Path) -> None:
     said = evote_site(*setup(tmp_path, election), "--accent", "#ffcc00", status=1)
     suggested = re.search("too pale to read; the nearest shade that works is (#[0-9a-f]{6})", said)[1]
-    assert colours.parse_accent(suggested) == suggested
+    assert theme_colour_contrast.parse_accent(suggested) == suggested
     assert not list(tmp_path.iterdir())
 
 

@@ -17,7 +17,7 @@ from support.site_stages import count
 
 def test_voter_sees_contests_of_all_elections_in_event(start_site: Callable[..., LocalSite]) -> None:
     anna = signed_in(start_site(beside=("questions",)), PEOPLE["anna"])
-    from voting_site.ballot_boxes import served_elections
+    from voting_site.served_election_registry import served_elections
 
     page = anna.http.get("/scrutins/").text
     for place, contests in zip(
@@ -42,7 +42,7 @@ def test_event_tally_completion_time_is_that_of_latest_minutes(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site("counted", beside=("public-log",))
-    from voting_site.ballot_boxes import served_elections
+    from voting_site.served_election_registry import served_elections
 
     site.clock.shift(600)
     count(served_elections()[1].folder.parent)

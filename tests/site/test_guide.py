@@ -27,7 +27,7 @@ from support.local_site import LocalSite
 from support.site_browser import LARGE, PEOPLE, PHONE, Person, VotingSite, scan, voting_site
 from support.site_client import Stranger, signed_in
 from support.site_commands import evote_site, requests_answered_by
-from voting_site.deployment_check import PageResources, SiteAltered
+from voting_site.deployed_software_check import PageResources, SiteAltered
 
 
 @pytest.fixture
@@ -282,7 +282,7 @@ def test_compare_command_detects_altered_site_files(
         policy = answer.headers.get("Content-Security-Policy", "").replace(*change)
         return httpx.Response(answer.status_code, headers={"Content-Security-Policy": policy}, text=body)
 
-    monkeypatch.setattr("voting_site.deployment_check.getpass", lambda _: hugo.cookie("sessionid"))
+    monkeypatch.setattr("voting_site.deployed_software_check.getpass", lambda _: hugo.cookie("sessionid"))
     with requests_answered_by(altered):
         assert finding in evote_site(
             "compare", site.url, site.election_id, "--session", status=int(any(change))
@@ -349,14 +349,14 @@ def test_page_scanner_detects_every_way_to_load_a_script() -> None:
 def test_compare_command_is_inconclusive_for_other_version_or_expired_session(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("voting_site.deployment_check.script_names", tuple)
+    monkeypatch.setattr("voting_site.deployed_software_check.script_names", tuple)
     with requests_answered_by(Stranger(site).http.send):
         for name, value, reason in (
             ("getpass", "ended", "This session has ended"),
             ("site_digest", bytes(32), "runs another evote-site"),
             ("software", Mock(digest=bytes(32)), "This installation is not the sealed one"),
         ):
-            monkeypatch.setattr(f"voting_site.deployment_check.{name}", Mock(return_value=value))
+            monkeypatch.setattr(f"voting_site.deployed_software_check.{name}", Mock(return_value=value))
             assert reason in evote_site("compare", site.url, site.election_id, "--session", status=3)
     for status, reason in ((503, "answers with status 503"), (200, "does not answer as a voting site")):
         with requests_answered_by(Mock(return_value=httpx.Response(status))):

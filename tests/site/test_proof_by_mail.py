@@ -20,7 +20,7 @@ OTHER = "personnel@hopital.example"
 @pytest.fixture
 def anna(start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch) -> Stranger:
     site = start_site("voted")
-    monkeypatch.setattr("voting_site.pages.attendance.as_pdf", lambda _: b"%PDF")  # it is slow
+    monkeypatch.setattr("voting_site.pages.attendance_proof_views.as_pdf", lambda _: b"%PDF")  # it is slow
     return signed_in(site, PEOPLE["anna"])
 
 
@@ -66,6 +66,6 @@ def test_proof_of_voting_page_reports_mail_server_failure(
     if server == "refuses":
         monkeypatch.setattr(mail.EmailMessage, "send", Mock(side_effect=OSError))
     else:
-        monkeypatch.setattr("voting_site.pages.attendance.send_mail", lambda *_: Future())
-        monkeypatch.setattr("voting_site.pages.attendance.MAIL_WAIT_SECONDS", 0)
+        monkeypatch.setattr("voting_site.pages.attendance_proof_views.send_mail", lambda *_: Future())
+        monkeypatch.setattr("voting_site.pages.attendance_proof_views.MAIL_WAIT_SECONDS", 0)
     assert "The mail server has not accepted the email" in send(anna, "anna@example.org")

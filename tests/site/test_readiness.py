@@ -17,7 +17,7 @@ def test_readiness_check_reports_each_problem_only_when_present(
 ) -> None:
     from django.contrib.auth.models import User
 
-    from voting_site.command.readiness import report
+    from voting_site.command.production_readiness_check import report
 
     def said(**settings: object) -> str:
         with override_settings(**settings):
@@ -48,11 +48,11 @@ def test_readiness_check_reports_each_problem_only_when_present(
 def test_readiness_check_reports_version_mismatch_and_mail_failure(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    from voting_site.command import readiness
+    from voting_site.command import production_readiness_check
 
-    monkeypatch.setattr(readiness, "software", Mock())
-    monkeypatch.setattr(readiness, "send_mail", Mock(side_effect=ConnectionRefusedError))
-    assert not readiness.report("bureau@example.org")
+    monkeypatch.setattr(production_readiness_check, "software", Mock())
+    monkeypatch.setattr(production_readiness_check, "send_mail", Mock(side_effect=ConnectionRefusedError))
+    assert not production_readiness_check.report("bureau@example.org")
     said = capsys.readouterr().out
     assert "was sealed with another version" in said
     assert "Email cannot be sent through" in said

@@ -12,7 +12,7 @@ import pytest
 
 from support.django_in_process import SITE, read_settings, site_environment
 from support.site_commands import environment
-from voting_site import colours, serve
+from voting_site import serve, theme_colour_contrast
 from voting_site.configuration import FOLDER, ONLINE_FILE, SettingError
 
 Read = Callable[..., dict[str, object]]
@@ -101,9 +101,9 @@ def test_election_put_online_by_desk_overrides_site_settings(read: Read, tmp_pat
 
 def test_accent_colour_is_accepted_only_with_wcag_contrast() -> None:
     """By WCAG's formula, #6b6b6b has 4.58 on #fbeae8 and #6d6d6d has 4.44."""
-    assert colours.parse_accent("#6b6b6b") == "#6b6b6b"
+    assert theme_colour_contrast.parse_accent("#6b6b6b") == "#6b6b6b"
     with pytest.raises(ValueError, match="too pale"):
-        colours.parse_accent("#6d6d6d")
+        theme_colour_contrast.parse_accent("#6d6d6d")
 
 
 def test_only_supervised_worker_can_request_site_restart(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -18,7 +18,7 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.board import Kind
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.crypto.fixed_base import base_table
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.key_verification import verify_key_record
 from evote.record.ballot import Slot

@@ -159,27 +159,31 @@ def _waited_for(start: Callable[..., Thread], *given: object) -> Thread:
 @contextmanager
 def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
-    from voting_site import ballot_boxes, page_context
+    from voting_site import page_context, served_election_registry
     from voting_site.accounts import messaging
     from voting_site.accounts.provider_circuit_breaker import ExternalService
     from voting_site.desk import local_test_site, wizard_thread
-    from voting_site.office import alerts
-    from voting_site.pages import downloads, offline_check_page
+    from voting_site.office import integrity_alert_emails
+    from voting_site.pages import candidate_and_motion_downloads, offline_check_page
 
     caches = (
-        ballot_boxes.served_elections,
-        ballot_boxes.proof_pool,
+        served_election_registry.served_elections,
+        served_election_registry.proof_pool,
         page_context.event_subject,
         offline_check_page.import_map,
-        downloads.lists_pdf,
+        candidate_and_motion_downloads.lists_pdf,
     )
     services = {name: ExternalService(at_once=40, seconds=600) for name in ("_texts", "_mails")}
     pools = {"_code_pools": dict.fromkeys(services.values(), _senders), "_notice_pool": _senders}
     with ExitStack() as stack:
-        stack.enter_context(patch.object(ballot_boxes, "ProofProcesses", ThreadPoolExecutor))
+        stack.enter_context(patch.object(served_election_registry, "ProofProcesses", ThreadPoolExecutor))
         stack.enter_context(patch.multiple(messaging, **services, **pools))
         stack.enter_context(
-            patch.object(alerts, "run_in_background", partial(_waited_for, alerts.run_in_background))
+            patch.object(
+                integrity_alert_emails,
+                "run_in_background",
+                partial(_waited_for, integrity_alert_emails.run_in_background),
+            )
         )
         if getattr(settings, "OPENID", ""):  # the module reads its settings when it is imported
             from voting_site.accounts import openid
@@ -189,7 +193,7 @@ def _own_state() -> Iterator[None]:
                 patch.multiple(openid, oauth=fresh["oauth"], service=ExternalService(at_once=6, seconds=600))
             )
         stack.enter_context(patch.object(mail, "outbox", [], create=True))
-        for memory in (alerts._last_raised, wizard_thread.wizards, local_test_site._sites):
+        for memory in (integrity_alert_emails._last_raised, wizard_thread.wizards, local_test_site._sites):
             stack.enter_context(patch.dict(memory, clear=True))
         for one in caches:
             one.cache_clear()
@@ -199,7 +203,9 @@ def _own_state() -> Iterator[None]:
         finally:
             messages_sent()
             for place in (
-                ballot_boxes.served_elections() if ballot_boxes.served_elections.cache_info().currsize else ()
+                served_election_registry.served_elections()
+                if served_election_registry.served_elections.cache_info().currsize
+                else ()
             ):
                 if "box" in vars(place):
                     place.box.close()

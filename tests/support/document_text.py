@@ -6,11 +6,11 @@ from __future__ import annotations
 import re
 from html import unescape
 
-from evote.documents.cerfa import cerfa_csv
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import minutes_printout
 from evote.documents.render import render_html
 from evote.documents.template_context import compose
+from evote.documents.works_council_form_figures import cerfa_csv
 from evote.languages import zone_by_name
 
 

@@ -10,9 +10,17 @@ from contextlib import contextmanager
 import gmpy2
 import pytest
 
+from evote.crypto.big_integer_arithmetic import (
+    encode_number,
+    inverse,
+    is_prime,
+    mpz,
+    power,
+    random_below,
+    random_bits,
+)
 from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.fixed_base import base_table, signed_power
-from evote.crypto.integers import encode_number, inverse, is_prime, mpz, power, random_below, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table, signed_power
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
@@ -36,9 +44,9 @@ from evote.proofs.ballot_validity import (
 )
 from evote.proofs.modulus_certificate import prove_modulus
 from evote.record.ballot import Ballot, BallotProof, proof_bytes
-from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
+from evote.record.sealed_election_data import PublicElection
 from support.toy_keys import restated
 
 

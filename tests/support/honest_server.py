@@ -11,17 +11,17 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.board.ceremony_folder import ceremony_folder
 from evote.board.manifest_draft_file import read_draft
+from evote.board.unsealed_key_record_reader import ceremony_folder
 from evote.box import BallotBox
-from evote.box.context import BoxContext
 from evote.box.service_keys import create_service_keys
+from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.connect import open_stores, save_locations
 from evote.box.stores.database_locations import StoreLocations
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.manifest import Draft
 from evote.office.amendments import apply_amendment, propose_change
-from evote.office.setup import folder as setup
+from evote.office.setup import election_folder_creation as setup
 from evote.office.setup import sealing, validation
 from evote.office.setup.sealing import seal_election
 from evote.record import paths

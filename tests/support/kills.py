@@ -21,8 +21,8 @@ from pathlib import Path
 import pytest
 
 from evote.board import LogWriter
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.board.operations_journal import Journal, publish_events
-from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.crypto.signed_notes import NoteSigner
@@ -36,7 +36,7 @@ from evote.record import paths
 from evote.record.ballot_reference import current_reference_key
 from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.storage import folder as folder_storage
-from evote.storage.key_files import load_key
+from evote.storage.signing_key_files import load_key
 from evote.verify import audit_record
 from evote.verify.report import no_progress
 from support.concurrent_voting import verify_keys_once

@@ -9,7 +9,7 @@ from evote.manifest import Contest, Drawing
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.protocol.outcome_derivation import derive_outcome, find_ties
 from evote.protocol.sum_verification import ContestCount
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.record.tally import SeatsRecord
 
 

@@ -31,7 +31,7 @@ from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
 from evote.protocol.outcome_derivation import derive_outcome
 from evote.protocol.sum_verification import ClosingPoint, ContestCount
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import ContestTurnout, TurnoutCell, UnitMarks
 from support import sample_results
 

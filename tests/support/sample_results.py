@@ -31,10 +31,10 @@ from evote.protocol.outcome_derivation import tie_subject
 from evote.protocol.sum_verification import ClosingPoint
 from evote.record.amendments import Amendment, HoursChange, ReferenceKeyChange
 from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection
-from evote.record.events import ChainHead, Event
 from evote.record.key_share import ShareDestruction
 from evote.record.minutes import KeyHolder
+from evote.record.operations_audit_log import ChainHead, Event
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import TrusteeSignature
 from evote.record.signed_acts import (
     HOUR,

@@ -19,7 +19,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from evote.cli import main
-from evote.cli.terminal import i18n, keyboard
+from evote.cli.terminal import i18n, raw_keyboard_input
 from support.terminal import SURROUNDINGS, BaseTerminal
 from support.waiting import DEADLINE
 
@@ -83,7 +83,7 @@ class ScriptedTerminal(BaseTerminal):
                 (sys, "stdout"): self._screen,
                 (sys, "stderr"): self._screen,
                 (i18n, "_language"): None,
-                (keyboard, "_open_keyboard"): self._find_keyboard,
+                (raw_keyboard_input, "_open_keyboard"): self._find_keyboard,
             },
         )
         threading.Thread(target=self._run, args=[[str(one) for one in arguments]], daemon=True).start()
@@ -99,8 +99,8 @@ class ScriptedTerminal(BaseTerminal):
             self._ending = ending
         self._tests_turn.release()
 
-    def _find_keyboard(self, _: ExitStack, **__: bool) -> keyboard.Keyboard:
-        found = keyboard.PosixKeyboard(self._pty[1], self._screen.write)
+    def _find_keyboard(self, _: ExitStack, **__: bool) -> raw_keyboard_input.Keyboard:
+        found = raw_keyboard_input.PosixKeyboard(self._pty[1], self._screen.write)
         found._read = self._take_input
         return found
 

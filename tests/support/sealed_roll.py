@@ -11,8 +11,8 @@ from evote.crypto.merkle import EMPTY_ROOT
 from evote.crypto.signed_notes import NoteSigner
 from evote.manifest import Draft, RollCommitment
 from evote.record.attendance import AttendanceLine, UnitTrees, unit_trees
-from evote.record.election import PublicElection
 from evote.record.roll import voter_salt
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import BallotsHead, Closing, Seal, UnitMarks, turnout_span
 from support.simulator import CLOSES, OPENS, contest, dealt, draft, one_cell_each, sealed_manifest
 

@@ -12,8 +12,8 @@ import pytest
 
 from evote import software
 from evote.crypto import password_encryption as password_sealing
-from evote.office.ceremony import dealing, drill
-from evote.office.setup import checklist, sealing
+from evote.office.ceremony import dealer_key_generation, quorum_decryption_drill
+from evote.office.setup import pre_sealing_checklist, sealing
 from evote.record.keys import Drill, KeyRecord
 from evote.verify import audit
 from evote.verify.claims import proposed_acts
@@ -32,9 +32,12 @@ def computing_once() -> Iterator[None]:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
-        for name, ceremony in (("verify_key_record", dealing), ("verify_drill", drill)):
+        for name, ceremony in (
+            ("verify_key_record", dealer_key_generation),
+            ("verify_drill", quorum_decryption_drill),
+        ):
             remembering = lru_cache(64)(getattr(audit, name))
-            for module in (audit, ceremony, checklist, proposed_acts, sealing):
+            for module in (audit, ceremony, pre_sealing_checklist, proposed_acts, sealing):
                 patch.setattr(module, name, remembering)
         for kind in (KeyRecord, Drill):  # frozen, and by far the largest files of a small election
             patch.setattr(kind, "from_bytes", staticmethod(lru_cache(16)(kind.from_bytes)))

@@ -25,17 +25,17 @@ import pytest
 from evote.ballot import Choice, encrypt_ballot
 from evote.ballot import encrypt as encrypting
 from evote.board import Entry, Kind, LogReader, LogWriter
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.board.operations_journal import Journal, publish_events
-from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import RecordFolder
-from evote.crypto.fixed_base import chain_power
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
+from evote.crypto.fixed_base_exponentiation import chain_power
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
 from evote.keys.dealer import Deal, deal_keys
-from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import (
     Candidate,
     CandidateList,
@@ -57,22 +57,22 @@ from evote.manifest import (
     UnitCommitment,
     drawn_by_hand,
 )
-from evote.manifest.implied_rules import format_version
+from evote.manifest.explicit_rule_defaults import format_version
 from evote.manifest.roll_commitment import total_weight
 from evote.manifest.templates import sample_key_policy
 from evote.office.act_signing import sign_act, verify_pending_act, verify_proposed_amendment
 from evote.office.count.decryption_shares import post_decryption_shares
+from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.proofs.ballot_validity import exponent_bits
 from evote.protocol.ballot_verification import BallotAuditor
 from evote.record import paths
 from evote.record.amendments import Amendment, Cause, Change, ReferenceKeyChange
 from evote.record.ballot import Slot
-from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, KeyRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import ActSignature, SignedAct
 from evote.record.signed_acts import (
     Closing,
@@ -85,7 +85,7 @@ from evote.record.signed_acts import (
 )
 from evote.storage import Location, MemoryStorage, StoragePath, copy_files
 from evote.storage.files import make_folder, read_bounded, remove_file, remove_tree, write_durably
-from evote.storage.key_files import save_key
+from evote.storage.signing_key_files import save_key
 from evote.verify import verify_closing
 from evote.verify.log_audit import DuplicateFinder
 from support.seeding import seed_dealer

@@ -22,7 +22,7 @@ from evote.box import BallotBox
 from evote.demo.scripted_bureau import hold_tally
 from evote.manifest import Section
 from evote.manifest.templates import demonstration_draft
-from evote.office.setup.candidate_lists import attach_text
+from evote.office.setup.candidate_list_editing import attach_text
 from evote.record.ballot_reference import Receipt, Reference
 from support import all_question_kinds, edge_case_election, honest_server
 from support.django_in_process import configured, site_environment

@@ -8,7 +8,7 @@ from contextlib import ExitStack
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
-from evote.box.context import BoxContext
+from evote.box.shared_box_resources import BoxContext
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
 from evote.manifest.templates import demonstration_draft
 from evote.storage import Location, read_files

@@ -6,10 +6,10 @@ from __future__ import annotations
 import dataclasses
 from functools import lru_cache
 
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import mpz, random_bits
+from evote.crypto.big_integer_arithmetic import mpz, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.crypto.paillier_public_key import PublicKey
-from evote.crypto.primes import safe_prime_pair
+from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.params import parameter_set
 from evote.proofs.ballot_statement import Clauses
 from evote.proofs.ballot_validity import (

@@ -13,8 +13,8 @@ from evote.encoding import encode_base64url
 from evote.manifest import Manifest
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import Receipt, Reference
-from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Seal
 from support.waiting import DEADLINE
 

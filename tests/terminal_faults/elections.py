@@ -20,10 +20,10 @@ from pathlib import Path
 from openpyxl import Workbook
 
 from evote import BallotBox, Choice, RecordFolder, encrypt_ballot, verify_record
-from evote.board.ceremony_folder import read_keys
+from evote.board.unsealed_key_record_reader import read_keys
 from evote.manifest import Timetable
 from evote.manifest.templates import small_list_election
-from evote.office.setup.folder import create_election_folder
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from support.real_mode_drafts import renamed
 from terminal_faults.bureau import ADD, HERE, SIGNS, STICK, Bureau

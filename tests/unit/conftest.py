@@ -11,11 +11,11 @@ from pathlib import Path
 import pytest
 
 from evote.board import write_durably
-from evote.board.ceremony_folder import ceremony_folder
+from evote.board.unsealed_key_record_reader import ceremony_folder
 from evote.box import BallotBox
-from evote.box.context import BoxContext
+from evote.box.shared_box_resources import BoxContext
 from evote.keys.dealer import Deal
-from evote.office.setup import folder
+from evote.office.setup import election_folder_creation
 from evote.office.setup.sealing import seal_election
 from evote.record.keys import Drill
 from support import simulator
@@ -35,8 +35,8 @@ def dealt() -> tuple[Deal, Drill]:
 @pytest.fixture(scope="session")
 def drafted(tmp_path_factory: pytest.TempPathFactory, dealt: tuple[Deal, Drill]) -> Path:
     directory = tmp_path_factory.mktemp("drafted") / "election"
-    folder.create_election_folder(directory, make_draft())
-    folder.import_roll(directory, ROLL.encode(), clock=PREPARED)
+    election_folder_creation.create_election_folder(directory, make_draft())
+    election_folder_creation.import_roll(directory, ROLL.encode(), clock=PREPARED)
     write_durably(ceremony_folder(directory) / "keys.json", dealt[0].record.to_bytes())
     write_durably(ceremony_folder(directory) / "drill.json", dealt[1].to_bytes())
     return directory

@@ -18,14 +18,14 @@ from typing import Any
 from unittest.mock import patch
 
 from evote.ballot import Choice, EncryptedBallot, encrypt, encrypt_ballot
-from evote.ballot.qr import reference_url
+from evote.ballot.receipt_qr_code import reference_url
 from evote.board.log_reader import LogReader
 from evote.board.witness.server import Submission, consistency_refusal
+from evote.crypto.big_integer_arithmetic import encode_number, mpz
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fiat_shamir_transcript import framed_digest, hash_to_unit, u32
-from evote.crypto.fixed_base import chain_power, signed_power
+from evote.crypto.fixed_base_exponentiation import chain_power, signed_power
 from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.integers import encode_number, mpz
 from evote.crypto.merkle import leaf_hash, root_of, verify_consistency, verify_inclusion
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
 from evote.crypto.signed_notes import NoteKey, NoteSigner, is_key_name, open_note, sign_note
@@ -33,10 +33,10 @@ from evote.crypto.signing import SigningKey, verify_signature
 from evote.encoding import Document, Part, Text, canonical_json, decode_base64url, encode_base64url
 from evote.errors import VerificationError
 from evote.keys.activation_codes import verify_new_code
-from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import decode_body
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.participant import DkgParticipant
+from evote.keys.dkg.session_parameters import Invitation
 from evote.keys.share_encryption import open_key_share
 from evote.manifest import (
     Drawing,
@@ -84,8 +84,6 @@ from evote.record.attendance import AttendanceProof, attendance_mark, read_atten
 from evote.record.ballot import Ballot, Slot
 from evote.record.ballot_reference import Receipt, Reference, parse_code, short_code, verify_reference
 from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection
-from evote.record.events import ChainHead, Event, withdrawal
 from evote.record.key_share import (
     KeyShare,
     KeyShareFile,
@@ -97,7 +95,9 @@ from evote.record.key_share import (
 from evote.record.keys import CircleRecord, Drill, KeyRecord, ProvenShare
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
+from evote.record.operations_audit_log import ChainHead, Event, withdrawal
 from evote.record.roll import voter_salt
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import (
     BallotsHead,
     Closing,
@@ -109,10 +109,10 @@ from evote.record.signed_acts import (
 )
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.seats import ListTally, allocate_seats, votes_of_unions
-from evote.seats.union_votes import union_audience
+from evote.seats.trade_union_vote_shares import union_audience
 from evote.tally.combine import open_sum
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
-from evote.verify.dkg import verify_sealed_circle
+from evote.verify.dkg_statement_check import verify_sealed_circle
 from evote.verify.log_audit import DuplicateFinder
 from evote.verify.signed_acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
 from support.list_seats import derive_seats

@@ -12,7 +12,7 @@ from urllib.parse import quote
 import httpx
 import pytest
 
-from evote.ballot.qr import reference_url
+from evote.ballot.receipt_qr_code import reference_url
 from evote.box import BallotBox, Phase
 from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import encode_base64url

@@ -11,7 +11,7 @@ import pytest
 
 from evote.box import BallotBox
 from evote.errors import EncodingError, ParameterError, StateError, StorageError, VerificationError
-from evote.web import create_app, publisher
+from evote.web import background_ballot_publisher, create_app
 from support.web_api import authenticate
 
 
@@ -49,16 +49,16 @@ def test_create_app_rejects_host_with_path() -> None:
 
 
 def test_only_file_descriptor_exhaustion_is_logged_without_traceback(monkeypatch, caplog) -> None:
-    monkeypatch.setattr(publisher, "log_for_operator", told := Mock())
+    monkeypatch.setattr(background_ballot_publisher, "log_for_operator", told := Mock())
 
     async def fail() -> None:
         loop = asyncio.get_running_loop()
-        with publisher.logging_file_limit():
+        with background_ballot_publisher.logging_file_limit():
             for number in (errno.EMFILE, errno.ENFILE, errno.EPIPE):
                 loop.call_exception_handler({"message": "failed", "exception": OSError(number, "")})
         assert loop.get_exception_handler() is None
         loop.set_exception_handler(own := Mock())
-        with publisher.logging_file_limit():
+        with background_ballot_publisher.logging_file_limit():
             assert loop.get_exception_handler() is own
         assert loop.get_exception_handler() is own
 

@@ -18,7 +18,7 @@ from fastapi import FastAPI
 from evote.box import BallotBox
 from evote.errors import StorageError
 from evote.storage.files import write_durably
-from evote.web import SILENT, publisher, publishing
+from evote.web import SILENT, background_ballot_publisher, publishing
 from support.asgi import AsgiTransport
 from support.voter_client import Device
 from support.waiting import DEADLINE, wait_until
@@ -54,7 +54,9 @@ class Rounds:
 def rounds(monkeypatch) -> Rounds:
     made = Rounds()
     monkeypatch.setattr(
-        publisher, "anyio", SimpleNamespace(create_task_group=anyio.create_task_group, sleep=made.sleep)
+        background_ballot_publisher,
+        "anyio",
+        SimpleNamespace(create_task_group=anyio.create_task_group, sleep=made.sleep),
     )
     return made
 

@@ -13,10 +13,10 @@ from evote import params
 from evote.board.record_folder import RecordFolder
 from evote.crypto.password_encryption import TOY_COST
 from evote.manifest import Contest, Draft, KeyPolicy, Member, Publication, Timetable
-from evote.manifest.lots import Drawing, drawn_by_hand
+from evote.manifest.lot_drawing_model import Drawing, drawn_by_hand
 from evote.manifest.templates import sample_key_policy
-from evote.office.ceremony import dealing
-from evote.office.setup import folder
+from evote.office.ceremony import dealer_key_generation
+from evote.office.setup import election_folder_creation
 from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord
 from evote.record.tally import Result
@@ -38,7 +38,7 @@ COUNTS = {"one": (0, 2, 1, 0), "two": (1, 0, 0, 3)}  # blank first; Dan weighs t
 params._SETS["toy-512"] = replace(
     params.parameter_set("toy-512"), toy=False
 )  # small numbers in mode REAL, too
-dealing.STANDARD_COST = TOY_COST  # shares are opened hundreds of times here
+dealer_key_generation.STANDARD_COST = TOY_COST  # shares are opened hundreds of times here
 SUMS = {"one": 1, "two": 2}
 CODES = {
     "lefevre": "Étang gravier 42 rouille",
@@ -140,7 +140,7 @@ class Commission:
 
     def begin(self, mode: str) -> None:
         """Make the folder and import the roll."""
-        folder.create_election_folder(self.office, plan(mode))
+        election_folder_creation.create_election_folder(self.office, plan(mode))
         (self.office / "professions" / "a.txt").write_bytes(PROFESSION)
         (self.root / "roll.csv").write_text(ROLL)
         (self.root / "codes.tsv").write_text("".join(f"{one}\t{code_of(one)}\n" for one in MEMBERS))

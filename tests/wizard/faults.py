@@ -26,7 +26,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from evote.board.record_folder import RecordFolder
-from evote.office.ceremony import drill
+from evote.office.ceremony import quorum_decryption_drill as drill
 from evote.protocol.drill_verification import verify_drill
 from evote.record import paths
 from evote.record.keys import Drill

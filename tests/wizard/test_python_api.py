@@ -75,7 +75,7 @@ def test_python_tutorial_passes_type_checkers_and_runs_as_script(tutorial, tmp_p
 
 def test_office_agenda_predicts_every_step_of_real_election(tmp_path, monkeypatch) -> None:
     monkeypatch.setitem(params._SETS, "toy-512", replace(params.parameter_set("toy-512"), toy=False))
-    monkeypatch.setattr("evote.office.ceremony.dealing.STANDARD_COST", TOY_COST)
+    monkeypatch.setattr("evote.office.ceremony.dealer_key_generation.STANDARD_COST", TOY_COST)
     opens, stick = int(time.time()) - 60, tmp_path / "stick"
     draft = Draft.make(
         mode="REAL",

@@ -21,7 +21,7 @@ from evote.cli import main
 from evote.languages import Language, translate
 from evote.manifest import Draft, Member, Publication, Timetable
 from evote.manifest.templates import cspm_2024
-from evote.office.setup.folder import create_election_folder
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.phrases import Phrase
 from evote.storage import folder as folder_storage
 from support.scripted_terminal import Killed, ScriptedTerminal

@@ -31,7 +31,7 @@ from voting_site.accounts.rate_limits import (
     within_limit,
 )
 from voting_site.accounts.sign_in_codes import new_code, use_code, valid_codes
-from voting_site.pages.sign_out_summary import with_ballot_summary
+from voting_site.pages.ballot_status_after_sign_out import with_ballot_summary
 from voting_site.setting_dependent_phrases import support_contact
 
 LOGOUT_URL_KEY = "leave"

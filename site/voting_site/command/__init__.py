@@ -165,7 +165,7 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
     """
     from django.core.management import call_command
 
-    from voting_site.command.site_folder import SetupOptions, new_site
+    from voting_site.command.site_folder_creation import SetupOptions, new_site
 
     if not (options["elections"] or options["desk"]):
         raise click.UsageError("Name a sealed election with --election, or add --desk.")
@@ -173,7 +173,7 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
         if accounts:
             call_command("load_accounts", str(accounts))
     with as_click_errors():  # the site stays, whatever becomes of this report
-        from voting_site.command.readiness import report
+        from voting_site.command.production_readiness_check import report
 
         start = shlex.join(["evote-site", "serve", str(folder)])
         click.echo(f"The site is set up in {folder}. Start it with: {start}\n")
@@ -188,7 +188,7 @@ def serve(folder: Path) -> None:
     from django.db import connection
 
     from voting_site import serve
-    from voting_site.command.site_folder import verify_sealed
+    from voting_site.command.site_folder_creation import verify_sealed
 
     with django_for(folder):
         for election in settings.ELECTIONS:
@@ -206,7 +206,7 @@ def serve(folder: Path) -> None:
 def check(folder: Path, email: str, phone: str) -> None:
     """List what is missing before a real election; exit with 1 if anything is."""
     with django_for(folder):
-        from voting_site.command.readiness import report
+        from voting_site.command.production_readiness_check import report
 
         ready = report(email, phone)
     raise SystemExit(0 if ready else 1)
@@ -274,6 +274,6 @@ def compare(address: str, election_id: tuple[str, ...], session: bool) -> None:
 
     Exits with 0 if it does, 1 if it does not, and 3 if that could not be checked.
     """
-    from voting_site import deployment_check
+    from voting_site import deployed_software_check
 
-    deployment_check.main(address, "".join(election_id), "-" if session else "")
+    deployed_software_check.main(address, "".join(election_id), "-" if session else "")

@@ -26,7 +26,6 @@ from evote.manifest import (
 )
 from evote.office import in_drawn_order
 from voting_site.desk import majority_quorum_fields
-from voting_site.desk.attachments import attachment_entry
 from voting_site.desk.ballot_form import (
     FULL,
     SUBSTITUTES,
@@ -36,6 +35,7 @@ from voting_site.desk.ballot_form import (
     question_kind,
 )
 from voting_site.desk.ballot_option_parsing import SpecialNames, make_options
+from voting_site.desk.draft_pdf_attachments import attachment_entry
 from voting_site.desk.election_folders import claim_unique_name, slug
 from voting_site.desk.form_validation import FormError, clean_line, collect_errors, parse_number, parse_text
 

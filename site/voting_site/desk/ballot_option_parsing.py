@@ -16,8 +16,6 @@ from django.utils.translation import ngettext
 from evote.encoding import plain_words
 from evote.manifest import MAX_UNION_PARTS, Candidate, CandidateList, Option, Partner, Question
 from evote.tables import contains_date, whole_number
-from voting_site.desk.age_ranking import CandidateAge, age_ranks, is_age
-from voting_site.desk.attachments import attachment_entry
 from voting_site.desk.ballot_form import (
     OLDEST,
     OptionForm,
@@ -26,6 +24,8 @@ from voting_site.desk.ballot_form import (
     final_abstention,
     from_question,
 )
+from voting_site.desk.birth_dates_to_age_ranks import CandidateAge, age_ranks, is_age
+from voting_site.desk.draft_pdf_attachments import attachment_entry
 from voting_site.desk.election_folders import claim_unique_name, slug
 from voting_site.desk.form_validation import FormError, clean_line, collect_errors, parse_text
 

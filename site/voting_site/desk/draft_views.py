@@ -23,28 +23,28 @@ from evote.office import MAX_PROFESSION_BYTES
 from evote.storage import read_bounded
 from voting_site.desk import (
     candidates_table,
+    key_policy_form,
     second_round,
     timetable_form,
-    trustees_page,
     voter_import,
-    voter_table,
+    voter_spreadsheet_parsing,
 )
-from voting_site.desk.ballots_page import initial_form
+from voting_site.desk.ballot_editor_page import initial_form
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft, titles_of
+from voting_site.desk.encrypted_election_transfer import discard
 from voting_site.desk.form_validation import FormError, clean_line, collect_errors, parse_text, read_upload
 from voting_site.desk.optimistic_locking import StaleFormError, revision, verify_current
-from voting_site.desk.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
-from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
-from voting_site.desk.status import ElectionStatus
-from voting_site.desk.transfer_file import discard
-from voting_site.desk.view_support import (
+from voting_site.desk.rendering_and_error_handling import (
     DISPLAYED_ERRORS,
     as_form_error,
     download,
     election_view,
     render_page,
 )
+from voting_site.desk.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
+from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
 from voting_site.result_files import is_published
 
 _MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
@@ -152,11 +152,11 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
             voter_import.discard_pending(desk_election)
             table = None
         elif file := request.FILES.get("table"):
-            table = voter_table.read_table(
-                file.name or "", read_upload(file, voter_table.MAX_TABLE_BYTES, "table")
+            table = voter_spreadsheet_parsing.read_table(
+                file.name or "", read_upload(file, voter_spreadsheet_parsing.MAX_TABLE_BYTES, "table")
             )
         elif table and request.POST:
-            voter_table.apply_corrections(table, request.POST)
+            voter_spreadsheet_parsing.apply_corrections(table, request.POST)
         elif request.POST:
             if not Office(desk_election.folder).voters() or "read" in request.POST:
                 raise FormError(_("First choose a file."), "table")
@@ -176,9 +176,11 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
 
 
 def _pending_table_context(
-    desk_election: DeskElection, table: voter_table.VoterTable, draft: Draft
+    desk_election: DeskElection, table: voter_spreadsheet_parsing.VoterTable, draft: Draft
 ) -> dict[str, Any]:
-    faults = list(voter_table.row_errors(table, draft, second_round=desk_election.is_second_round))
+    faults = list(
+        voter_spreadsheet_parsing.row_errors(table, draft, second_round=desk_election.is_second_round)
+    )
     if not faults and (leaving := voter_import.removed_voters(desk_election, table)):
         return {"table": table, "leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
     cells = [
@@ -205,11 +207,13 @@ def _roll_context(desk_election: DeskElection) -> dict[str, Any]:
     table = voter_import.imported_table(desk_election)
     return {
         "voters": len(Office(desk_election.folder).voters()),
-        "by_ballot": voter_table.voters_per_contest(table, desk_election.election) if table else [],
+        "by_ballot": voter_spreadsheet_parsing.voters_per_contest(table, desk_election.election)
+        if table
+        else [],
         "table": table,
         "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],
         "no_account": voter_import.sign_in_warning(desk_election),
-        "remarks": list(voter_table.table_warnings(table)) if table else [],
+        "remarks": list(voter_spreadsheet_parsing.table_warnings(table)) if table else [],
     }
 
 
@@ -222,24 +226,24 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     office = status.desk_election.office
     policy = office.draft.policy
     if request.POST:
-        bureau = trustees_page.from_form(request.POST)
+        bureau = key_policy_form.from_form(request.POST)
     else:
         bureau = (
-            trustees_page.empty_form(status.notes.example)
+            key_policy_form.empty_form(status.notes.example)
             if "bureau" in status.notes.to_do
-            else trustees_page.from_policy(policy)
+            else key_policy_form.from_policy(policy)
         )
-    roles = dict.fromkeys((*trustees_page.ROLES, *(member.role for _group, member in policy.members)))
+    roles = dict.fromkeys((*key_policy_form.ROLES, *(member.role for _group, member in policy.members)))
     context |= {
         "bureau": bureau,
         "roles": [(role, role_name(role)) for role in roles],
-        "own_rule": not trustees_page.is_expressible(policy) and describe_quorum(policy),
+        "own_rule": not key_policy_form.is_expressible(policy) and describe_quorum(policy),
     }
     if "more" in request.POST:
-        bureau.people.append(("", trustees_page.empty_form(status.notes.example).people[-1][1]))
+        bureau.people.append(("", key_policy_form.empty_form(status.notes.example).people[-1][1]))
         context["focus"] = f"name-{len(bureau.people) - 1}"
     elif request.POST:
-        if (changed := trustees_page.to_policy(bureau, policy)) != policy:
+        if (changed := key_policy_form.to_policy(bureau, policy)) != policy:
             verify_current(request, status.desk_election, "bureau")
         office.revise(office.draft.replace(policy=changed))
         return True
@@ -315,5 +319,5 @@ def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpRe
 def spreadsheet_template(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
     """Download the CSV template for voters or for candidates."""
     if table == "electors":
-        return download(voter_table.template_csv(status.election), "electors.csv", "text/csv")
+        return download(voter_spreadsheet_parsing.template_csv(status.election), "electors.csv", "text/csv")
     return download(candidates_table.template_csv(initial_form(status)), "candidates.csv", "text/csv")

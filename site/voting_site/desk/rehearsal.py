@@ -16,10 +16,10 @@ from evote.errors import StateError
 from evote.manifest import SECOND_ROUND_SUFFIX, Draft, Timetable, is_second_round
 from evote.storage import make_folder, remove_tree
 from evote.verify import Engine
-from voting_site.desk import voter_import, voter_table
+from voting_site.desk import voter_import, voter_spreadsheet_parsing
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
-from voting_site.desk.transfer_file import discard
+from voting_site.desk.encrypted_election_transfer import discard
 from voting_site.desk.wizard_thread import WizardThread
 
 MANUAL_VOTERS: Final = 3
@@ -84,14 +84,14 @@ def _rehearsal_draft(draft: Draft) -> Draft:
     )
 
 
-def _sample_voters(draft: Draft) -> voter_table.VoterTable:
+def _sample_voters(draft: Draft) -> voter_spreadsheet_parsing.VoterTable:
     contests = ";".join(contest.id for contest in draft.contests)
     rows = {}
     for number, person in enumerate(invent_candidates(101, MANUAL_VOTERS + _SYNTHETIC_VOTERS), 101):
         first, last = person.name.split()
         row = {"voter_id": str(number), "first_name": first, "name": last, "contests": contests}
         rows[str(number)] = row | {"email": f"voter-{number}@example.org"}
-    return voter_table.VoterTable("", rows)
+    return voter_spreadsheet_parsing.VoterTable("", rows)
 
 
 def count_rehearsal(wizard: WizardThread) -> None:

@@ -15,10 +15,16 @@ from django.views.decorators.http import require_http_methods
 
 from evote.notices import collect_notices
 from voting_site.desk.election_folders import STEPS, DeskElection
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.form_validation import FormError
 from voting_site.desk.optimistic_locking import StaleFormError, revision
-from voting_site.desk.status import ElectionStatus
-from voting_site.desk.view_support import DISPLAYED_ERRORS, View, as_form_error, election_view, render_page
+from voting_site.desk.rendering_and_error_handling import (
+    DISPLAYED_ERRORS,
+    View,
+    as_form_error,
+    election_view,
+    render_page,
+)
 from voting_site.desk.wizard_thread import running_wizard
 
 TITLES: Final = {

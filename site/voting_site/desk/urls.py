@@ -5,20 +5,26 @@ from __future__ import annotations
 
 from typing import Any
 
-from voting_site.desk import ballots_page, draft_views, review_page, view_support, views
+from voting_site.desk import (
+    ballot_editor_page,
+    draft_views,
+    pre_sealing_review_page,
+    rendering_and_error_handling,
+    views,
+)
 
 COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("", views.index, "index"),
     ("new/", draft_views.new, "new"),
     ("receive/", views.receive, "arrival"),
-    ("files/<str:name>", view_support.static_asset, "own-file"),
+    ("files/<str:name>", rendering_and_error_handling.static_asset, "own-file"),
     ("elections/<slug:name>/", views.election, "election"),
     ("elections/<slug:name>/name/", draft_views.rename, "rename"),
-    ("elections/<slug:name>/ballots/", ballots_page.ballots_page, "ballots"),
+    ("elections/<slug:name>/ballots/", ballot_editor_page.ballots_page, "ballots"),
     ("elections/<slug:name>/hours/", draft_views.hours_page, "hours"),
     ("elections/<slug:name>/electors/", draft_views.electors_page, "electors"),
     ("elections/<slug:name>/bureau/", draft_views.bureau_page, "bureau"),
-    ("elections/<slug:name>/review/", review_page.review_page, "review"),
+    ("elections/<slug:name>/review/", pre_sealing_review_page.review_page, "review"),
     ("elections/<slug:name>/preview/", draft_views.preview, "preview"),
     ("elections/<slug:name>/preview/<str:file>", draft_views.statement, "statement"),
     ("elections/<slug:name>/model/<slug:table>.csv", draft_views.spreadsheet_template, "model"),

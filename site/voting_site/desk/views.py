@@ -21,13 +21,18 @@ from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.storage import is_file, open_plain
 from voting_site.configuration import ONLINE_FILE
-from voting_site.desk import local_test_site, second_round, transfer_file, voter_import
+from voting_site.desk import encrypted_election_transfer, local_test_site, second_round, voter_import
 from voting_site.desk.election_folders import DeskElection, list_elections, online, slug
+from voting_site.desk.election_stage_and_next_step import STAGES, ElectionStatus
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.form_validation import FormError
 from voting_site.desk.rehearsal import MANUAL_VOTERS
-from voting_site.desk.status import STAGES, ElectionStatus
-from voting_site.desk.view_support import DISPLAYED_ERRORS, as_form_error, election_view, render_page
+from voting_site.desk.rendering_and_error_handling import (
+    DISPLAYED_ERRORS,
+    as_form_error,
+    election_view,
+    render_page,
+)
 from voting_site.desk.wizard_thread import running_wizard
 from voting_site.pages.result_view_models import audience_context, contest_context
 from voting_site.result_files import is_published, results_folder
@@ -56,7 +61,7 @@ def index(request: HttpRequest) -> HttpResponse:
     if [desk_election.folder for desk_election in found] == [settings.DESK]:
         return redirect(found[0].url)
     readable = [status for status in map(ElectionStatus, found) if not status.load_error]
-    superseded = transfer_file.superseded([status.desk_election for status in readable])
+    superseded = encrypted_election_transfer.superseded([status.desk_election for status in readable])
     listed = [
         status for status in readable if status.desk_election not in superseded and not status.notes.rehearsal
     ]
@@ -89,7 +94,7 @@ def remove_superseded_folders() -> None:
 
     On a server, a folder is kept until no worker process can still be using it.
     """
-    for desk_election in transfer_file.superseded(
+    for desk_election in encrypted_election_transfer.superseded(
         [share_file for share_file in list_elections() if not ElectionStatus(share_file).load_error]
     ):
         if not settings.DESK_IS_LOCAL:
@@ -103,7 +108,7 @@ def remove_superseded_folders() -> None:
             ):
                 continue
         with suppress(EvoteError, OSError):  # another request was quicker
-            transfer_file.remove_superseded(desk_election)
+            encrypted_election_transfer.remove_superseded(desk_election)
 
 
 @require_GET
@@ -135,7 +140,7 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         context["no_account"] = voter_import.sign_in_warning(desk_election)
     if status.notes.away:
         context |= {
-            "password": transfer_file.password_of(desk_election),
+            "password": encrypted_election_transfer.password_of(desk_election),
             "at_once": "download" in request.GET,
         }
     elif desk_election.was_opened:
@@ -194,7 +199,9 @@ def send(request: HttpRequest, status: ElectionStatus) -> StreamingHttpResponse:
     name = f"{slug(status.election.event) or 'election'}-{status.notes.journey}.evote"
     headers = {"Content-Disposition": f'attachment; filename="{name}"'}
     return StreamingHttpResponse(
-        transfer_file.pack(status.desk_election), content_type="application/octet-stream", headers=headers
+        encrypted_election_transfer.pack(status.desk_election),
+        content_type="application/octet-stream",
+        headers=headers,
     )
 
 
@@ -206,7 +213,7 @@ def receive(request: HttpRequest, name: str = "") -> HttpResponse:
     try:
         if "parcel" not in request.FILES:
             raise FormError(_("First choose a file."), "parcel")
-        desk_election = transfer_file.receive(
+        desk_election = encrypted_election_transfer.receive(
             cast("Any", request.FILES["parcel"]), request.POST.get("password", "")
         )
     except DISPLAYED_ERRORS as error:
@@ -229,8 +236,8 @@ def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         return render_page(request, "delete", status=status)
     if desk_election.rehearsal.exists and desk_election.rehearsal.notes.rehearsal:
         local_test_site.stop(desk_election.rehearsal)
-        transfer_file.discard(desk_election.rehearsal.folder)
-    transfer_file.discard(desk_election.folder)
+        encrypted_election_transfer.discard(desk_election.rehearsal.folder)
+    encrypted_election_transfer.discard(desk_election.folder)
     return redirect("desk:index")
 
 

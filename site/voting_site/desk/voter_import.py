@@ -20,7 +20,8 @@ from evote.tables import read_id
 from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.identifier_normalisation import number_field
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.voter_table import (
+from voting_site.desk.vote_weight_privacy_check import weights_of, withdraw_consent
+from voting_site.desk.voter_spreadsheet_parsing import (
     VoterTable,
     contest_ids,
     full_name,
@@ -29,7 +30,6 @@ from voting_site.desk.voter_table import (
     row_errors,
     sign_in_number,
 )
-from voting_site.desk.weight_warnings import weights_of, withdraw_consent
 
 _LETTERS: Final = str.maketrans("IO", "89")  # these look like digits
 _PENDING_FILE, IMPORTED_FILE = "electors-to-mend.json", "electors.json"

@@ -22,8 +22,8 @@ from evote.languages import Language, describe_error, using_zone
 from evote.manifest import Election
 from evote.verify import Progress
 from evote.wizard import QuitSession
-from voting_site.desk.display_names import with_names
 from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.ids_to_titles_in_messages import with_names
 
 Shape = Literal["text", "list", "digest", "command", "failure", "right", "wrong"]
 Answer = Mapping[str, Any]

@@ -18,13 +18,13 @@ from evote.phrases import printable
 from evote.record import KeyShareFile
 from evote.storage import read_bounded
 from evote.wizard import run_ceremony, run_tally, run_trustee_session
-from voting_site.desk import local_test_site, transfer_file, voter_import
+from voting_site.desk import encrypted_election_transfer, local_test_site, voter_import
 from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.form_validation import translated
 from voting_site.desk.rehearsal import count_rehearsal, rehearse
-from voting_site.desk.status import ElectionStatus
+from voting_site.desk.rendering_and_error_handling import download, election_view, render_page
 from voting_site.desk.usb_drives import mounted_drives
-from voting_site.desk.view_support import download, election_view, render_page
 from voting_site.desk.wizard_thread import WizardThread, running_wizard, wizards
 from voting_site.desk.wizard_ui import WebWizardUI
 from voting_site.result_files import publish
@@ -110,7 +110,7 @@ def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> Htt
             return redirect(desk_election.url)
         if action == "hand-over":
             local_test_site.stop(desk_election)
-            transfer_file.mark_transferred(desk_election)
+            encrypted_election_transfer.mark_transferred(desk_election)
             return redirect(f"{desk_election.url}?download")
         title, session = _SESSIONS[action]
         wizards[desk_election] = wizard = WizardThread(desk_election, language(), title, status.election)

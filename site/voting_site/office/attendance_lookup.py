@@ -21,9 +21,9 @@ from voting_site.accounts.forms import NO_AUTOCOMPLETE
 from voting_site.accounts.identifier_normalisation import number_field
 from voting_site.accounts.models import read_number
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_LOOKUPS, within_limit
-from voting_site.ballot_boxes import served_elections
 from voting_site.models import AttendanceLookup
 from voting_site.office.officer_sign_in import bureau_only
+from voting_site.served_election_registry import served_elections
 
 VOTING_PHASES = (Phase.OPEN, Phase.GRACE, Phase.CLOSING)
 PAGE_SIZE = 50

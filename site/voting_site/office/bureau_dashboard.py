@@ -21,13 +21,13 @@ from django.views.decorators.http import require_http_methods
 from evote.box import Phase
 from evote.record import Closing, MinutesAct, Opening, paths
 from voting_site.accounts.models import SignInCode
-from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.office import integrity_scheduler, turnout
-from voting_site.office.alerts import run_in_background
+from voting_site.office.integrity_alert_emails import run_in_background
 from voting_site.office.integrity_worker import NOTICE, UNCHECKED
 from voting_site.office.officer_sign_in import bureau_only
 from voting_site.page_context import vote_status_of
+from voting_site.served_election_registry import ServedElection, served_elections
 from voting_site.time_formatting import day_and_time, from_timestamp, language
 
 CHECK_WAIT_SECONDS = 25

@@ -20,9 +20,9 @@ from evote.errors import ParameterError
 from voting_site.accounts.forms import NumberForm
 from voting_site.accounts.messaging import send_identifier
 from voting_site.accounts.models import Account, accounts_with, sign_out_everywhere
-from voting_site.ballot_boxes import served_elections
 from voting_site.models import HelpDeskAction
 from voting_site.office.officer_sign_in import help_desk_only
+from voting_site.served_election_registry import served_elections
 
 
 class ShortCodeForm(forms.Form):

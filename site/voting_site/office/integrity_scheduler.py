@@ -20,10 +20,10 @@ from django.utils.translation import override
 
 from evote.box import Phase
 from evote.storage import try_lock
-from voting_site.ballot_boxes import ServedElection, served_elections
 from voting_site.models import IntegrityReport
-from voting_site.office.alerts import file_report, mail_overdue, run_in_background
+from voting_site.office.integrity_alert_emails import file_report, mail_overdue, run_in_background
 from voting_site.office.integrity_worker import UNCHECKED, Finding
+from voting_site.served_election_registry import ServedElection, served_elections
 
 SCHEDULED_ACTOR = "service"
 """The actor name recorded for scheduled checks."""

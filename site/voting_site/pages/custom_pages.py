@@ -21,7 +21,7 @@ from markdown_it import MarkdownIt
 from evote.encoding import decode_text
 from evote.errors import EvoteError
 from evote.storage import read_bounded
-from voting_site import colours
+from voting_site import theme_colour_contrast
 from voting_site.asset_digests import PACKAGE, static_file
 from voting_site.security_headers import CSP_HEADER, content_policy
 from voting_site.time_formatting import language
@@ -100,7 +100,7 @@ def emblem_file() -> tuple[bytes, str]:
         with suppress(OSError):
             return settings.EMBLEM.read_bytes(), mimetypes.guess_type(settings.EMBLEM)[0] or ""
     ours = static_file("site/emblem.svg").read_text(encoding="utf-8")
-    return ours.replace(colours.DEFAULT, settings.ACCENT).encode(), "image/svg+xml"
+    return ours.replace(theme_colour_contrast.DEFAULT, settings.ACCENT).encode(), "image/svg+xml"
 
 
 @require_GET

@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 
 from evote.ballot.choice import Choice
 from evote.ballot.encrypt import EncryptedBallot, encrypt_ballot
-from evote.crypto.fixed_base import base_table
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.ballot.qr import verify_site_host
+    from evote.ballot.receipt_qr_code import verify_site_host
     from evote.protocol.ballot_verification import verify_ballot
     from evote.record.ballot_reference import SignedReference, sign_receipt, verify_reference
 

@@ -10,16 +10,16 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from evote.ballot.choice import Choice
-from evote.crypto.fixed_base import PowerOfBase, signed_power
-from evote.crypto.integers import random_bits
+from evote.crypto.big_integer_arithmetic import random_bits
+from evote.crypto.fixed_base_exponentiation import PowerOfBase, signed_power
 from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError, verify_type
 from evote.proofs.ballot_validity import SelectionWitness, encrypt_selection, exponent_bits, prove_selection
 from evote.protocol.roll_inclusion_check import verify_slot
 from evote.record.ballot import Ballot, Slot
 from evote.record.ballot_reference import Receipt, short_code, verify_reference
-from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
+from evote.record.sealed_election_data import PublicElection
 
 
 @dataclass(frozen=True)

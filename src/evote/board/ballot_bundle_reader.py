@@ -14,8 +14,8 @@ from urllib.request import urlopen
 
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, EvoteError, WrongFile
 from evote.record.log_tiles import BALLOT_LENGTH_BYTES, MAX_BALLOT_BYTES, ballots_path
+from evote.storage.file_location_type import Location, as_location
 from evote.storage.files import open_plain
-from evote.storage.location import Location, as_location
 
 _TIMEOUT_SECONDS: Final = 60  # timeout for a silent web server
 

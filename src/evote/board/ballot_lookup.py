@@ -35,9 +35,9 @@ from evote.record.ballot_reference import (
     short_code,
     verify_reference,
 )
-from evote.record.election import PublicElection
-from evote.record.events import Event
 from evote.record.log_entry import Entry, Kind
+from evote.record.operations_audit_log import Event
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import read_bounded
 
 Presence = Literal["found", "pending", "missing", "unknown"]

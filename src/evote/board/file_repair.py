@@ -13,7 +13,7 @@ from typing import Final
 
 from evote.board.ballot_bundle_reader import read_ballots
 from evote.board.log_reader import LogReader
-from evote.board.log_state import LOG_KEY
+from evote.board.log_writer_state import LOG_KEY
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, RecordFolder
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
@@ -32,9 +32,9 @@ from evote.record.log_tiles import (
     unpack_entries,
 )
 from evote.record.signed_acts import End, Seal
+from evote.storage.file_location_type import Location, name_below
 from evote.storage.files import file_info, read_bounded, walk_files, write_durably
-from evote.storage.key_files import load_key
-from evote.storage.location import Location, name_below
+from evote.storage.signing_key_files import load_key
 
 EVIDENCE: Final = "evidence"
 """Folder under `private` that keeps the contents of damaged files."""

@@ -44,8 +44,8 @@ from evote.record.log_tiles import (
     unpack_entries,
 )
 from evote.record.signed_acts import BallotsHead
+from evote.storage.file_location_type import Location, LocationLike, RecordSource, as_location, name_below
 from evote.storage.files import FolderEntry, exists, is_file, is_folder, is_link, read_bounded, walk_files
-from evote.storage.location import Location, LocationLike, RecordSource, as_location, name_below
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,7 +17,7 @@ from typing import LiteralString, Self
 
 from evote.board.file_repair import read_intact_bundles
 from evote.board.log_reader import read_checkpoint
-from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, writer_lock
+from evote.board.log_writer_state import LOG_KEY, STATE_FILE, LogState, writer_lock
 from evote.board.record_folder import ElectionFolder
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
@@ -26,6 +26,7 @@ from evote.phrases import Phrase
 from evote.record import log_tiles
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import BALLOT_LINE, Entry, Kind, LogPhase, phase_after
+from evote.storage.file_location_type import Location, LocationLike, as_location, name_below
 from evote.storage.files import (
     checkpoint_lock,
     exists,
@@ -37,8 +38,7 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.key_files import load_key
-from evote.storage.location import Location, LocationLike, as_location, name_below
+from evote.storage.signing_key_files import load_key
 
 LogLine = tuple[Entry, bytes]
 """An entry and, for a ballot, its bytes; b"" for every other entry."""

@@ -15,8 +15,8 @@ from evote.errors import EncodingError, StateError, WrongFile
 from evote.languages import display_zone, utc_offset_warning
 from evote.manifest import Draft, Manifest, verify_election
 from evote.phrases import Phrase, printable
+from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import is_file, read_bounded, write_durably
-from evote.storage.location import Location, LocationLike, as_location
 
 DRAFT_FILE: Final = "manifest.json"
 """The name of the draft's file in an election folder."""

@@ -17,8 +17,9 @@ from typing import TYPE_CHECKING, Final
 from evote.board.record_folder import RecordFolder
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
 from evote.record import paths
-from evote.record.events import MINUTE, ChainHead, Event, Operation
 from evote.record.log_entry import Entry, Kind, LogPhase
+from evote.record.operations_audit_log import MINUTE, ChainHead, Event, Operation
+from evote.storage.file_location_type import Location
 from evote.storage.files import (
     entries_of,
     hold_lock,
@@ -27,7 +28,6 @@ from evote.storage.files import (
     remove_temporary_files,
     write_durably,
 )
-from evote.storage.location import Location
 
 if TYPE_CHECKING:  # a verifier does not load the writer
     from evote.board.log_writer import LogWriter

@@ -32,9 +32,10 @@ from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase, printable
 from evote.record import Amendment, Seal, paths
 from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import CHECKPOINT, entries_path, is_log_path, is_tile_path, tile_path, tile_widths
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location, RecordSource, as_location, name_below
 from evote.storage.files import (
     AnyDocument,
     exists,
@@ -45,7 +46,6 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.location import Location, RecordSource, as_location, name_below
 
 MAX_FILE_BYTES = 64 << 20
 _ATTEMPTS, _PAUSE_SECONDS = 4, 0.05

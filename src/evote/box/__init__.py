@@ -6,12 +6,12 @@ Spec: BOX
 
 from __future__ import annotations
 
-from evote.box.alerts import Alert, AlertKind, IntegrityReport, log_alert
-from evote.box.attendance import VoterStatus
+from evote.box.attendance_and_turnout import VoterStatus
 from evote.box.election_phase import Phase
-from evote.box.proof_pool import ProofProcesses
+from evote.box.integrity_problem_types import Alert, AlertKind, IntegrityReport, log_alert
+from evote.box.proof_verification_pool import ProofProcesses
 from evote.box.service import BallotBox
-from evote.box.stores.operator_log import log_for_operator
+from evote.box.stores.throttled_problem_logging import log_for_operator
 
 __all__ = [
     "Alert", "AlertKind", "BallotBox", "IntegrityReport", "Phase", "ProofProcesses", "VoterStatus", "log_alert",

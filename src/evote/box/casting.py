@@ -11,13 +11,13 @@ from contextlib import suppress
 from typing import Final
 
 from evote.box import locks
-from evote.box.alerts import AlertKind, make_alert
-from evote.box.context import BoxContext
 from evote.box.election_phase import Phase
-from evote.box.proof_pool import verify_proof
-from evote.box.publication import publication_slot
+from evote.box.integrity_problem_types import AlertKind, make_alert
+from evote.box.proof_verification_pool import verify_proof
 from evote.box.roll_proofs import slot_with_proof
+from evote.box.scheduled_ballot_publishing import publication_slot
 from evote.box.service_keys import REFERENCE_KEY
+from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.interfaces import Attendance, Entitlement
 from evote.errors import (
     REFUSALS,
@@ -34,7 +34,7 @@ from evote.errors import (
 from evote.protocol.ballot_verification import invalid_ballot
 from evote.record.ballot import Ballot, Slot
 from evote.record.ballot_reference import Receipt, make_receipt
-from evote.record.incidents import suspensions
+from evote.record.reseal_and_amendment_incidents import suspensions
 
 _ATTEMPTS: Final = 3
 _MINUTE: Final = 60

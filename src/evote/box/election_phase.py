@@ -6,13 +6,13 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
-from evote.board.log_state import STATE_FILE, LogState
-from evote.board.pending_acts import CLOSE, ActsFolder
+from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder
+from evote.board.log_writer_state import STATE_FILE, LogState
 from evote.board.record_folder import ElectionFolder
 from evote.record import paths
 from evote.record.log_entry import LogPhase
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, read_document
-from evote.storage.location import Location
 
 
 class Phase(StrEnum):

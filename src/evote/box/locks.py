@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from typing import Final
 
+from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, lock_file
-from evote.storage.location import Location
 
 _GATE: Final = "gate.lock"
 _SEQUENCER: Final = "sequencer.lock"

@@ -18,7 +18,7 @@ from evote.board.file_repair import (
     repair_acts,
     restore_signed_file,
 )
-from evote.board.log_state import STATE_FILE, LogState
+from evote.board.log_writer_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box.stores.encrypted_ballot_store import SealedBallots
@@ -27,8 +27,8 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
 from evote.record import log_tiles, paths
 from evote.record.log_entry import LogPhase
+from evote.storage.file_location_type import Location
 from evote.storage.files import checkpoint_lock, exists, read_bounded, read_document, remove_file
-from evote.storage.location import Location
 
 
 def repair_last_bundles(log: LogWriter, ballots: SealedBallots) -> None:

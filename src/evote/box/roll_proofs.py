@@ -16,8 +16,8 @@ from dataclasses import replace
 from itertools import accumulate
 from typing import BinaryIO, Final, NamedTuple, Self, TypeVar
 
-from evote.box.context import BoxContext
 from evote.box.election_phase import Phase
+from evote.box.shared_box_resources import BoxContext
 from evote.crypto.merkle import HASH_BYTES, fold_level, leaf_hash, tree_inclusion, tree_root, verify_inclusion
 from evote.encoding import encode_base64url
 from evote.errors import (
@@ -34,6 +34,7 @@ from evote.record.attendance import UnitTrees, roll_entry, unit_trees
 from evote.record.ballot import Slot
 from evote.record.log_tiles import split_hashes
 from evote.record.roll import voter_salt
+from evote.storage.file_location_type import Location
 from evote.storage.files import (
     entries_of,
     hold_lock,
@@ -43,7 +44,6 @@ from evote.storage.files import (
     storing,
     write_durably,
 )
-from evote.storage.location import Location
 
 Found = TypeVar("Found")
 _LOCK: Final = "trees.lock"

@@ -15,13 +15,19 @@ from typing import TYPE_CHECKING, Self
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
 from evote.board.log_cache import LogCache
 from evote.board.witness.client import CosignResult
-from evote.box import attendance, casting, locks, open_close, publication
-from evote.box.alerts import Alert, IntegrityReport, log_alert
-from evote.box.attendance import VoterStatus, turnout_by_contest, turnout_by_hour
-from evote.box.context import BoxContext
+from evote.box import (
+    attendance_and_turnout,
+    casting,
+    locks,
+    scheduled_ballot_publishing,
+    vote_opening_and_closing,
+)
+from evote.box.attendance_and_turnout import VoterStatus, turnout_by_contest, turnout_by_hour
+from evote.box.election_integrity_check import check_integrity
 from evote.box.election_phase import Phase
-from evote.box.integrity import check_integrity
+from evote.box.integrity_problem_types import Alert, IntegrityReport, log_alert
 from evote.box.roll_proofs import cache_missing_trees
+from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import verify_at_start
 from evote.box.stores.database_locations import StoreLocations
 from evote.box.stores.encrypted_ballot_store import short_gil_interval
@@ -31,9 +37,9 @@ from evote.errors import EvoteError, StateError, verify_type
 from evote.record.attendance import AttendanceProof
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import Receipt, Reference
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening
-from evote.storage.location import LocationLike, as_location
+from evote.storage.file_location_type import LocationLike, as_location
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -218,14 +224,14 @@ class BallotBox:
         Raises:
             NotEligible: On no roll (BOX-7).
         """
-        return attendance.voter_status(self._context, voter)
+        return attendance_and_turnout.voter_status(self._context, voter)
 
     def without_candidates(self, voter: str) -> tuple[str, ...]:
         """Return the ids of the contests that have this voter on their roll, but no candidates and so no vote.
 
         Spec: BOX-7
         """
-        return attendance.contests_without_candidates(self._context, voter)
+        return attendance_and_turnout.contests_without_candidates(self._context, voter)
 
     def attendance_note(self, voter: str, contest: str) -> bytes:
         """Return a note, signed by the voter register, stating that a voter has voted.
@@ -239,7 +245,7 @@ class BallotBox:
 
         Spec: ATT-12
         """
-        return attendance.sign_attendance_note(self._context, voter, contest)
+        return attendance_and_turnout.sign_attendance_note(self._context, voter, contest)
 
     def attendance_proof(self, voter: str, contest: str) -> bytes:
         """Return a signed note that a voter has voted; the former name of `attendance_note`.
@@ -313,7 +319,7 @@ class BallotBox:
 
         Spec: BOX-9
         """
-        return publication.publish_due(self._context, forced=forced)
+        return scheduled_ballot_publishing.publish_due(self._context, forced=forced)
 
     def check_integrity(self, *, actor: str = "service", reason: str = "") -> IntegrityReport:
         """Cross-check register, ballot store, log, public record, software and witnesses, and report any alerts.
@@ -341,7 +347,7 @@ class BallotBox:
 
         Spec: ATT-4 to ATT-6, ATT-11
         """
-        return attendance.prove_attendance(self._context, voter, contest)
+        return attendance_and_turnout.prove_attendance(self._context, voter, contest)
 
     def export_attendance(self, *, actor: str, reason: str) -> bytes:
         """Return the whole roll as CSV, with who voted and when. It is secret; `actor` and `reason` are published.
@@ -353,7 +359,7 @@ class BallotBox:
 
         Spec: ATT-7, ATT-11
         """
-        return attendance.export_attendance(self._context, actor=actor, reason=reason)
+        return attendance_and_turnout.export_attendance(self._context, actor=actor, reason=reason)
 
     def assert_empty(self) -> None:
         """Check that nobody has connected or voted and that the box holds no ballot.
@@ -363,7 +369,7 @@ class BallotBox:
 
         Spec: ACT-2
         """
-        open_close.verify_empty(self._context)
+        vote_opening_and_closing.verify_empty(self._context)
 
     def open_vote(self, *, actor: str = "service", signed: bool = False) -> Opening:
         """Open the vote, and return the signed opening act, which is published as `open.json`.
@@ -383,7 +389,7 @@ class BallotBox:
 
         Spec: ACT-2, ACT-8
         """
-        return open_close.open_vote(self._context, actor=actor, signed=signed)
+        return vote_opening_and_closing.open_vote(self._context, actor=actor, signed=signed)
 
     def propose_opening(self) -> Opening:
         """Propose the act that opens the vote for the bureau to sign, and return it with its signatures so far.
@@ -394,7 +400,7 @@ class BallotBox:
 
         Spec: ACT-2, ACT-8
         """
-        return open_close.propose_opening(self._context)
+        return vote_opening_and_closing.propose_opening(self._context)
 
     def close_vote(self, *, actor: str = "service", signed: bool = False) -> Closing:
         """Close the vote, and return the signed closing act, which is published as `close.json`.
@@ -415,7 +421,7 @@ class BallotBox:
 
         Spec: ACT-3 to ACT-5, ACT-8
         """
-        return open_close.close_vote(self._context, actor=actor, signed=signed)
+        return vote_opening_and_closing.close_vote(self._context, actor=actor, signed=signed)
 
     def propose_closing(self) -> Closing:
         """Stop accepting ballots, and propose the act that closes the vote for the bureau to sign.
@@ -427,4 +433,4 @@ class BallotBox:
 
         Spec: ACT-3, ACT-8
         """
-        return open_close.propose_closing(self._context)
+        return vote_opening_and_closing.propose_closing(self._context)

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote.board.log_state import LOG_KEY
+from evote.board.log_writer_state import LOG_KEY
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
-from evote.protocol.sealing import ServiceKeys
+from evote.protocol.manifest_and_seal_building import ServiceKeys
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, make_folder, move, remove_file, storing
-from evote.storage.key_files import load_key, save_key
-from evote.storage.location import Location
+from evote.storage.signing_key_files import load_key, save_key
 
 REFERENCE_KEY: Final = "reference.key"
 REGISTER_KEY: Final = "register.key"

@@ -15,24 +15,24 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 
 from evote.board import Kind, LogWriter
-from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.box import locks
-from evote.box.context import BoxContext
 from evote.box.election_phase import log_phase
 from evote.box.rollback_detection import rollback_error, verify_not_fewer
+from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.interfaces import CopiedStore, SnapshotStore
 from evote.errors import StateError
 from evote.manifest import Draft, Manifest, complete_draft
 from evote.manifest.small_unit_merging import keeps_plan
 from evote.phrases import printable
-from evote.plurals import ballots_in_words, marks_in_words
-from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
+from evote.record.sealed_election_data import PublicElection
 from evote.software import software
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
-from evote.storage.location import Location
+from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 
 
 class BallotScan:

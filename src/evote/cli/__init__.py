@@ -15,7 +15,7 @@ from typing import Any, Final
 
 import click
 
-from evote.cli.terminal.exit_status import converting_errors, running_command
+from evote.cli.terminal.error_to_exit_status import converting_errors, running_command
 from evote.cli.terminal.i18n import command_language, localised, translated
 from evote.phrases import Phrase
 

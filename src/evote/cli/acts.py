@@ -8,7 +8,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.pending_acts import SEAL, ActsFolder
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.cli.key_share import unlock_share
 from evote.cli.terminal import options
@@ -16,13 +16,13 @@ from evote.cli.terminal.console import say, verify_not_a_record
 from evote.errors import CouldNotCheck, StateError
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
-from evote.office.count.remarks import Remarks
-from evote.office.office import Office
-from evote.office.trustee import Proposal, Trustee
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.organiser_api import Office
+from evote.office.trustee_api import Proposal, Trustee
 from evote.phrases import Phrase
 from evote.record.quorum_text import describe_need, role_name
+from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
-from evote.storage.location import local_path
 from evote.wizard.share_operations import show_pending_act
 
 

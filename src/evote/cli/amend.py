@@ -16,7 +16,7 @@ from evote.cli.terminal.options import OrderedGroup, actor_option, folder_argume
 from evote.documents.signed_act_text import describe_act, local_and_utc_time, name_contests
 from evote.languages import display_zone, utc_offset_warning
 from evote.notices import notice
-from evote.office.office import Office
+from evote.office.organiser_api import Office
 from evote.record.amendments import (
     Amendment,
     Cause,
@@ -27,7 +27,7 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.wizard.prompts import show_lines
 
 reason_option = click.option("--reason", required=True, help="What happened (will be published).")

@@ -30,7 +30,7 @@ from evote.office.archive.purge import (
     verify_due,
 )
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
-from evote.office.office import Office
+from evote.office.organiser_api import Office
 from evote.phrases import Phrase, printable
 from evote.record.archive import Purge
 from evote.storage.files import is_file, is_folder

@@ -9,8 +9,8 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.context import BoxContext
+from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
+from evote.box.shared_box_resources import BoxContext
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.i18n import Misuse
@@ -18,7 +18,6 @@ from evote.errors import REFUSALS, TooEarly
 from evote.manifest import Manifest, verify_manifest
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.phrases import Phrase, printable
-from evote.plurals import voters_in_words
 from evote.record import paths
 from evote.record.attendance import (
     ATTENDANCE_NOTE_HEADER,
@@ -28,8 +27,9 @@ from evote.record.attendance import (
     AttendanceProof,
     read_attendance_list,
 )
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import read_bounded, write_durably
+from evote.translatable_count_phrases import voters_in_words
 from evote.verify.claims.attendance import (
     read_closing,
     verify_attendance,

@@ -14,9 +14,9 @@ from rich.table import Table
 from evote.cli.terminal.console import console, progress_bar, say, say_json
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import json_option
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import product
-from evote.demo.timings import (
+from evote.crypto.big_integer_arithmetic import product
+from evote.crypto.fixed_base_exponentiation import base_table
+from evote.demo.crypto_benchmarks import (
     Bench,
     Progress,
     Task,

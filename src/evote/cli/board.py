@@ -11,15 +11,15 @@ from evote.board.checkpoint_monitor import record_fetcher, sealed_log_key, watch
 from evote.board.record_folder import ElectionFolder
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures
 from evote.cli.terminal.console import say, say_digest, verify_not_a_record
-from evote.cli.terminal.exit_status import converting_errors
+from evote.cli.terminal.error_to_exit_status import converting_errors
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
 from evote.phrases import Joined
-from evote.plurals import entries_in_words
 from evote.record import paths
 from evote.storage.files import read_bounded
+from evote.translatable_count_phrases import entries_in_words
 
 
 class MonitorFailure(Refusal):

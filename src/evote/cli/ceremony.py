@@ -9,35 +9,35 @@ from pathlib import Path
 
 import click
 
-from evote.board.ceremony_folder import is_dealt_anew, read_keys
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
+from evote.board.unsealed_key_record_reader import is_dealt_anew, read_keys
 from evote.cli.key_share import check_share, unlock_share
 from evote.cli.terminal import options
 from evote.cli.terminal.console import say, spinner
 from evote.cli.terminal.i18n import Refusal
-from evote.cli.terminal.keyboard import is_interactive
 from evote.cli.terminal.prompts import ask_new_code
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.documents.bureau_members_text import describe_member
 from evote.keys.activation_codes import random_code
-from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.offline_trustee import AbsentTrusteeFile
 from evote.keys.dkg.participant import DkgParticipant
+from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Draft
 from evote.notices import notice
-from evote.office.ceremony.dealing import dealing_lock, read_verified_keys, verify_trustee_code
+from evote.office.ceremony.dealer_key_generation import dealing_lock, read_verified_keys, verify_trustee_code
 from evote.office.ceremony.dkg_runner import await_invitation, read_opened_attempt
 from evote.office.ceremony.dkg_transport import RelayClient, UsbTransport
-from evote.office.ceremony.drill import read_drill_progress
+from evote.office.ceremony.quorum_decryption_drill import read_drill_progress
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
-from evote.office.office import Office
+from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 from evote.record import KeyShareFile, paths
 from evote.record.quorum_text import names_at
 from evote.storage.files import make_folder, read_document
-from evote.wizard import dkg, dkg_steps
+from evote.wizard import dkg_menus, dkg_steps
 from evote.wizard.prompts import confirm
 
 
@@ -206,11 +206,11 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
         say("Written for {who}: {path}", who=file.header.name, path=path)
         return path
 
-    agree = str if yes else dkg.confirm_attempt_fingerprint
+    agree = str if yes else dkg_menus.confirm_attempt_fingerprint
     finished = dkg_steps.join_dkg(
         directory, transport, DkgParticipant(invitation, me), code, agree=agree, save=save
     )
-    dkg.show_generated_key(finished.keys)
+    dkg_menus.show_generated_key(finished.keys)
 
 
 def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:

@@ -24,10 +24,10 @@ from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, Reference, parse_code
-from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import read_document, write_durably
-from evote.verify.claims.dispute import SENTENCES, settle_dispute
+from evote.verify.claims.missing_ballot_dispute import SENTENCES, settle_dispute
 from evote.wizard.prompts import ask
 
 _MAX_RECEIPT_BYTES = 1 << 20

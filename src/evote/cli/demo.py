@@ -17,8 +17,8 @@ from typing import Final, LiteralString
 
 import click
 
-from evote.board.ceremony_folder import read_keys
 from evote.board.manifest_draft_file import DRAFT_FILE
+from evote.board.unsealed_key_record_reader import read_keys
 from evote.box import BallotBox
 from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
 from evote.cli.terminal.i18n import Unchecked, language_in_use, translated
@@ -30,11 +30,11 @@ from evote.documents.outcome_text import describe_verdict
 from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
 from evote.documents.record_reader import read_record
 from evote.documents.render import render_minutes
-from evote.documents.works_council import describe_double_mandates, describe_passed_over
+from evote.documents.works_council_results_text import describe_double_mandates, describe_passed_over
 from evote.errors import StateError, TallyMismatch
 from evote.manifest import AnyContest, Draft, Manifest, Question
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.june_2024_figures import COLLEGES, College
+from evote.manifest.sample_election_figures import COLLEGES, College
 from evote.manifest.templates import (
     QUESTION_TEMPLATES,
     demonstration_draft,
@@ -43,7 +43,7 @@ from evote.manifest.templates import (
     works_council,
 )
 from evote.office.count.pipeline import Outcome
-from evote.office.office import Office
+from evote.office.organiser_api import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
 from evote.record.tally import QuestionOutcome

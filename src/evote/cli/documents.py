@@ -16,7 +16,6 @@ from evote.cli.terminal.i18n import language_chosen, translated
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, workers_option
 from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
-from evote.documents.cerfa import cerfa_csv
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import minutes_printout
 from evote.documents.missing_font_check import missing_fonts
@@ -25,6 +24,7 @@ from evote.documents.render import as_unverified, find_record, read_verified, re
 from evote.documents.render import render_documents as all_documents  # noqa: F401 - released here
 from evote.documents.results_export import results_csv, results_json, results_table
 from evote.documents.template_context import LayoutData, compose
+from evote.documents.works_council_form_figures import cerfa_csv
 from evote.languages import DEFAULT_ZONE, Language, zone_by_name
 from evote.storage.files import paths_in, write_durably
 

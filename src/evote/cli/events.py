@@ -16,7 +16,7 @@ from evote.cli.terminal.options import FOLDER_PATH, json_option
 from evote.errors import StateError
 from evote.phrases import Phrase, printable
 from evote.record import paths
-from evote.record.events import Event, translate_event_detail
+from evote.record.operations_audit_log import Event, translate_event_detail
 from evote.storage.files import is_file
 
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import click
 
-from evote.board.ceremony_folder import is_dealt_anew
 from evote.board.record_folder import ElectionFolder
+from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.prompts import ask_new_code
@@ -25,7 +25,7 @@ from evote.office.ceremony.share_files import (
     recode_share_file,
     staged_statement_path,
 )
-from evote.office.trustee import Trustee
+from evote.office.trustee_api import Trustee
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import click
 
+from evote.board.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.manifest_draft_file import odd_hours, read_draft
-from evote.board.pending_acts import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
 from evote.cli.operator_commands import say_cosigned
@@ -23,15 +23,15 @@ from evote.documents.question_text import seats_in_words
 from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum, describe_warnings
 from evote.errors import StateError
 from evote.manifest import roll_digest
-from evote.manifest.anonymity_sets import ballots_to_cast, describe_turnout_risks
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
 from evote.manifest.templates import QUESTION_TEMPLATES, cspm_2024, small_list_election
-from evote.office.office import Office
-from evote.office.setup.checklist import candidate_warnings
-from evote.office.setup.folder import create_from_rehearsal
+from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
+from evote.office.organiser_api import Office
+from evote.office.setup.election_folder_creation import create_from_rehearsal
+from evote.office.setup.pre_sealing_checklist import candidate_warnings
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
-from evote.plurals import ballots_in_words
+from evote.translatable_count_phrases import ballots_in_words
 from evote.wizard.prompts import confirm, show_lines
 from evote.wizard.sealing import show_check_list
 

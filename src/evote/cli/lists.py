@@ -10,10 +10,10 @@ import click
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.keyboard import is_interactive
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
 from evote.cli.terminal.prompts import confirm
-from evote.office.office import Office
+from evote.cli.terminal.raw_keyboard_input import is_interactive
+from evote.office.organiser_api import Office
 from evote.office.setup.list_import import Removing
 from evote.phrases import Phrase
 

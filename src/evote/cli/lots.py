@@ -9,18 +9,18 @@ import click
 
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal, language_in_use
-from evote.cli.terminal.keyboard import is_interactive
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup, actor_option, folder_argument
 from evote.cli.terminal.prompts import confirm
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_phrase
 from evote.errors import ParameterError, StateError
 from evote.manifest import Drawing
-from evote.manifest.lots import announcements_digest, tidy_name
+from evote.manifest.lot_drawing_model import announcements_digest, tidy_name
 from evote.office.lots.commit_reveal import DrawingTable, next_step
-from evote.office.lots.corrections import correct_drawing
-from evote.office.lots.files import Announcement, Revelation, parse_step
+from evote.office.lots.in_progress_drawing_files import Announcement, Revelation, parse_step
+from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.lots.same_order_across_contests import copy_drawn_order
-from evote.office.setup.candidate_lists import apply_drawing, drawing_tables
+from evote.office.setup.candidate_list_editing import apply_drawing, drawing_tables
 from evote.storage.files import read_bounded
 from evote.wizard.manual_lots import confirm_order
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 
 from evote.box import BallotBox, Phase
-from evote.box.stores.operator_log import ClockJumpDetector
+from evote.box.stores.throttled_problem_logging import ClockJumpDetector
 from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election

@@ -7,16 +7,16 @@ from pathlib import Path
 
 import click
 
-from evote.board.ceremony_folder import is_key_dealt
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
+from evote.board.unsealed_key_record_reader import is_key_dealt
 from evote.cli.terminal.console import say, say_digest, say_json
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
 from evote.manifest import roll_digest
-from evote.manifest.anonymity_sets import ballots_to_cast
-from evote.office.office import Office
-from evote.office.setup.folder import roll_commitments
-from evote.plurals import ballots_in_words, voters_in_words
+from evote.manifest.voter_anonymity_check import ballots_to_cast
+from evote.office.organiser_api import Office
+from evote.office.setup.election_folder_creation import roll_commitments
+from evote.translatable_count_phrases import ballots_in_words, voters_in_words
 
 
 @click.group(cls=OrderedGroup)

@@ -10,12 +10,12 @@ from typing import Any
 
 import click
 
-from evote.board.ceremony_folder import is_dealt_anew, is_key_dealt
-from evote.board.log_state import STATE_FILE
 from evote.board.log_writer import open_log
+from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.unsealed_key_record_reader import is_dealt_anew, is_key_dealt
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import BallotBox, Phase, locks
 from evote.box.stores.database_locations import private_folder
@@ -25,15 +25,15 @@ from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Election
 from evote.office.ceremony.share_handover import unclaimed_share_files
-from evote.office.office import Office
-from evote.office.setup.folder import count_roll
+from evote.office.organiser_api import Office
+from evote.office.setup.election_folder_creation import count_roll
 from evote.office.status_and_next_step import Agenda, lacks_log_state
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record import Closing, paths
 from evote.storage.files import is_file
-from evote.verify.claims.share_availability import Availability
-from evote.wizard.dealing import remind_of_handover
+from evote.verify.claims.remaining_key_shares_check import Availability
+from evote.wizard.dealer_key_generation_steps import remind_of_handover
 
 _PHASE_TEXTS = {
     Phase.DRAFT: Phrase("The election is being set up; nothing is sealed yet."),

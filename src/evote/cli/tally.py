@@ -26,9 +26,9 @@ from evote.errors import StateError
 from evote.notices import notice
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.decryption_shares import machine_in_use, posted_trustees
-from evote.office.count.remarks import Remarks
-from evote.office.office import Office
-from evote.office.trustee import read_verified_closing
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.organiser_api import Office
+from evote.office.trustee_api import read_verified_closing
 from evote.phrases import Phrase, printable
 from evote.protocol.sum_verification import needs_opening
 from evote.record import paths

@@ -12,7 +12,7 @@ from pathlib import Path
 import click
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.ballot.qr import draw_qr, verify_qr_options
+from evote.ballot.receipt_qr_code import draw_qr, verify_qr_options
 from evote.box import BallotBox, Phase
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
@@ -21,12 +21,12 @@ from evote.cli.terminal.secret_input import ask_without_echo
 from evote.documents.question_text import how_to_vote, option_label
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
 from evote.manifest import Answer, AnyContest, Contest, QuestionContest
-from evote.manifest.anonymity_sets import FEW
+from evote.manifest.voter_anonymity_check import FEW
 from evote.phrases import Phrase
 from evote.protocol.roll_inclusion_check import verify_slot
 from evote.record.ballot import Ballot, Slot
 from evote.record.ballot_reference import Receipt
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import exists, read_document, write_durably
 
 

@@ -13,17 +13,17 @@ from evote.board.record_folder import ElectionFolder
 from evote.box.election_phase import Phase, log_phase
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, translated
-from evote.cli.terminal.keyboard import keyboard, signal_handler
 from evote.cli.terminal.prompts import show_command, tell
+from evote.cli.terminal.raw_keyboard_input import keyboard, signal_handler
 from evote.errors import StateError
-from evote.office.office import Office
+from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
-from evote.wizard.ceremony import run_ceremony
+from evote.wizard.election_setup_session import run_ceremony
 from evote.wizard.runner import PROGRESS_SAVED, QuitSession, quit_session
 from evote.wizard.sealing import show_election_id
 from evote.wizard.tally import run_tally
-from evote.wizard.trustee import run_trustee_session
+from evote.wizard.trustee_machine_session import run_trustee_session
 from evote.wizard.ui import current_ui
 
 

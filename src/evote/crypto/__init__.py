@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.crypto.fixed_base import PowerOfBase, plain_power, signed_power
-    from evote.crypto.integers import random_bits
+    from evote.crypto.big_integer_arithmetic import random_bits
+    from evote.crypto.fixed_base_exponentiation import PowerOfBase, plain_power, signed_power
     from evote.crypto.merkle import leaf_hash
     from evote.crypto.modular_multiplication import PlainResidues, Residues, SquareResidues
     from evote.crypto.multi_exponentiation import ProductPlan, multi_power, plan_product

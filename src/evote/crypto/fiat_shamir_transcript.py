@@ -9,7 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable
 
-from evote.crypto.integers import gcd, mpz
+from evote.crypto.big_integer_arithmetic import gcd, mpz
 
 _SLACK_BYTES = 16
 

@@ -15,7 +15,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from typing import Generic, TypeVar
 
-from evote.crypto.integers import fma, inverse, mpz
+from evote.crypto.big_integer_arithmetic import fma, inverse, mpz
 
 Element = TypeVar("Element")
 BaseNDigits = tuple[mpz, mpz]

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
 
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.modular_multiplication import Element, Residues
 
 _MAX_BUCKET_WIDTH: Final = 16

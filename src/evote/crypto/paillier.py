@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from phe.paillier import PaillierPrivateKey, PaillierPublicKey
 
-from evote.crypto.integers import is_unit, mpz
+from evote.crypto.big_integer_arithmetic import is_unit, mpz
 from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import ParameterError
 

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from math import factorial
 
+from evote.crypto.big_integer_arithmetic import decode_number, encode_number, mpz, power
 from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.integers import decode_number, encode_number, mpz, power
 from evote.params import ParameterSet
 
 

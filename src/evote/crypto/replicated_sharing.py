@@ -20,9 +20,9 @@ from itertools import combinations, islice
 from math import prod
 from typing import Final
 
+from evote.crypto.big_integer_arithmetic import gcd, inverse, mpz, primorial
 from evote.crypto.fiat_shamir_transcript import frame, u32
-from evote.crypto.integers import gcd, inverse, mpz, primorial
-from evote.crypto.primes import small_primes
+from evote.crypto.safe_prime_generation import small_primes
 
 ToleratedSet = tuple[int, ...]
 """The indices, in ascending order, of a largest coalition that must learn nothing."""

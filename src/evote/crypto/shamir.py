@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from evote.crypto.integers import gcd, inverse, is_unit, mpz, power, random_below
+from evote.crypto.big_integer_arithmetic import gcd, inverse, is_unit, mpz, power, random_below
 from evote.errors import ParameterError
 
 

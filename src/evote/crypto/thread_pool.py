@@ -13,7 +13,7 @@ from contextvars import ContextVar
 from typing import Final, TypeVar
 
 from evote.cpu_count import free_cores
-from evote.crypto.integers import release_gil
+from evote.crypto.big_integer_arithmetic import release_gil
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")

@@ -8,9 +8,7 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.demo.scripted_bureau import QUORUM, RandomSource, hold_ceremony, hold_tally, plan_answers
-    from evote.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
-    from evote.demo.timings import (
+    from evote.demo.crypto_benchmarks import (
         Bench,
         NaiveMethod,
         TimingComparison,
@@ -18,7 +16,9 @@ if TYPE_CHECKING:
         table_memory,
         time_interleaved,
     )
-    from evote.manifest.june_2024_figures import Turnout, apportion, turnout_2024
+    from evote.demo.scripted_bureau import QUORUM, RandomSource, hold_ceremony, hold_tally, plan_answers
+    from evote.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
+    from evote.manifest.sample_election_figures import Turnout, apportion, turnout_2024
     from evote.manifest.templates import (
         demonstration_draft,
         invent_candidates,

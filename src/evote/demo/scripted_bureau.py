@@ -6,13 +6,13 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final, Protocol
 
-from evote.board.ceremony_folder import read_keys
+from evote.board.unsealed_key_record_reader import read_keys
 from evote.demo.synthetic_voters import FIRST_VOTER, VotingPlan
 from evote.manifest import AnyContest, Contest, Draft, Question
-from evote.office.ceremony.dealing import RandomCodes
+from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.count.pipeline import Outcome
-from evote.office.office import Office
-from evote.office.trustee import Trustee
+from evote.office.organiser_api import Office
+from evote.office.trustee_api import Trustee
 from evote.record.keys import KeyRecord
 from evote.storage.files import write_durably
 from evote.verify.log_audit import Progress

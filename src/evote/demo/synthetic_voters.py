@@ -15,7 +15,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.manifest import Answer, AnyContest, Draft, Question
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.june_2024_figures import VOTERS, Turnout, turnout_2024
+from evote.manifest.sample_election_figures import VOTERS, Turnout, turnout_2024
 from evote.verify import Engine, Progress
 
 FIRST_VOTER = 1_000_000_000

@@ -38,9 +38,13 @@ if TYPE_CHECKING:
     )
     from evote.documents.record_reader import ContestResult, QuestionResult, read_contest_result
     from evote.documents.render import render_candidate_lists, render_documents
-    from evote.documents.seat_chart import MAX_CHART_SEATS, SeatLayout, lay_out_seats
-    from evote.documents.works_council import audience_title, describe_audience_basis, describe_mandates
-    from evote.record.events import translate_event_detail
+    from evote.documents.seat_chart_geometry import MAX_CHART_SEATS, SeatLayout, lay_out_seats
+    from evote.documents.works_council_results_text import (
+        audience_title,
+        describe_audience_basis,
+        describe_mandates,
+    )
+    from evote.record.operations_audit_log import translate_event_detail
     from evote.record.quorum_text import role_name
 
 

@@ -39,7 +39,7 @@ from evote.documents.question_text import (
 )
 from evote.manifest import AnyContest, Contest, Option, Question, is_proportional
 from evote.phrases import Phrase
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 
 
 def lists_printout(election: PublicElection, contests: Sequence[str] | None = None) -> Printout:

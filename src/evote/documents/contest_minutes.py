@@ -24,14 +24,14 @@ from evote.documents.building_blocks import (
     fingerprint_table,
     prose,
 )
-from evote.documents.labels import MACHINES, ROLES, display_name
+from evote.documents.identifier_display_names import MACHINES, ROLES, display_name
 from evote.documents.list_vote_minutes import list_sections
 from evote.documents.operations_minutes import incident_blocks, observation_blocks, signature_blocks
 from evote.documents.outcome_text import decision_thresholds, describe_verdict
 from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, join_sentences
 from evote.documents.record_reader import ContestResult, RecordContents
-from evote.documents.works_council import describe_double_mandates, describe_passed_over
+from evote.documents.works_council_results_text import describe_double_mandates, describe_passed_over
 from evote.manifest import QuestionContest, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatsRecord

@@ -30,7 +30,13 @@ from evote.documents.building_blocks import (
     number_columns,
     prose,
 )
-from evote.documents.labels import DECISIONS, METHOD_NAMES, STRIKE_OUT_RULES, comma_separated, display_name
+from evote.documents.identifier_display_names import (
+    DECISIONS,
+    METHOD_NAMES,
+    STRIKE_OUT_RULES,
+    comma_separated,
+    display_name,
+)
 from evote.documents.outcome_text import describe_vacancies
 from evote.documents.question_text import describe_joint_list, join_sentences, seats_in_words
 from evote.documents.record_reader import QuestionResult
@@ -39,7 +45,7 @@ from evote.manifest import Drawing, SeatsRule
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
 from evote.seats.elected_candidates import is_demoted
-from evote.seats.union_votes import union_parts, votes_of_unions
+from evote.seats.trade_union_vote_shares import union_parts, votes_of_unions
 
 
 def list_sections(result: QuestionResult, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:

@@ -38,7 +38,7 @@ from evote.documents.outcome_text import (
 )
 from evote.documents.question_text import contest_name, describe_seats, describe_second_round, elects_pairs
 from evote.documents.record_reader import ContestResult, RecordContents
-from evote.documents.works_council import (
+from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
     describe_double_mandates,
@@ -46,7 +46,7 @@ from evote.documents.works_council import (
 )
 from evote.manifest import Question
 from evote.phrases import Phrase
-from evote.seats.union_votes import UnionAudience, union_audience
+from evote.seats.trade_union_vote_shares import UnionAudience, union_audience
 
 
 def minutes_printout(

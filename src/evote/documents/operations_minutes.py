@@ -26,11 +26,18 @@ from evote.documents.building_blocks import (
     fingerprint_table,
     prose,
 )
-from evote.documents.labels import CHANGES, DESTRUCTIONS, OPERATIONS, ROLES, comma_separated, display_name
+from evote.documents.identifier_display_names import (
+    CHANGES,
+    DESTRUCTIONS,
+    OPERATIONS,
+    ROLES,
+    comma_separated,
+    display_name,
+)
 from evote.documents.record_reader import RecordContents
 from evote.phrases import Phrase
-from evote.record.events import Event, translate_event_detail
-from evote.record.incidents import Incident, incidents, incidents_of
+from evote.record.operations_audit_log import Event, translate_event_detail
+from evote.record.reseal_and_amendment_incidents import Incident, incidents, incidents_of
 
 
 def operations_chapter(reading: RecordContents) -> Chapter:

@@ -12,12 +12,12 @@ from collections.abc import Iterator
 from fractions import Fraction
 from math import ceil
 
-from evote.documents.labels import DECISIONS, display_name
+from evote.documents.identifier_display_names import DECISIONS, display_name
 from evote.documents.question_text import describe_seats, elects_pairs, seats_in_words
 from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule, abstention_options
 from evote.phrases import Joined, Phrase
 from evote.record.tally import QuestionOutcome
-from evote.seats.majority import MotionResult, abstention_votes, majority_of, motion_result
+from evote.seats.majority_and_motion_results import MotionResult, abstention_votes, majority_of, motion_result
 
 
 def decision_thresholds(question: Question) -> tuple[Fraction, ...]:

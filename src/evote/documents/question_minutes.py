@@ -26,7 +26,7 @@ from evote.documents.building_blocks import (
     Table,
     prose,
 )
-from evote.documents.labels import comma_separated
+from evote.documents.identifier_display_names import comma_separated
 from evote.documents.list_vote_minutes import lots_blocks
 from evote.documents.outcome_text import (
     decision_thresholds,
@@ -41,7 +41,7 @@ from evote.documents.record_reader import QuestionResult
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.seats.majority import abstention_votes, majority_of
+from evote.seats.majority_and_motion_results import abstention_votes, majority_of
 
 _OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
 

@@ -11,7 +11,7 @@ from fractions import Fraction
 from typing import Final
 
 from evote.documents.formatting import rounded_percent
-from evote.documents.labels import STRIKE_OUT_RULES
+from evote.documents.identifier_display_names import STRIKE_OUT_RULES
 from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule, is_second_round
 from evote.manifest.questions import HALF
 from evote.phrases import Joined, Phrase

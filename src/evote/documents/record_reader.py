@@ -16,12 +16,12 @@ from evote.errors import StateError
 from evote.manifest import AnyContest, Drawing, Option, Question, SeatsRule
 from evote.record import AnyOutcome, Closing, ListOutcome, MinutesAct, Opening, QuestionOutcome, paths
 from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection
-from evote.record.events import Event
 from evote.record.key_share import ShareDestruction
 from evote.record.minutes import AnyMinutes, minutes_kind
+from evote.record.operations_audit_log import Event
+from evote.record.sealed_election_data import PublicElection
 from evote.seats.elected_candidates import elected_places, order_names
-from evote.storage.location import Location
+from evote.storage.file_location_type import Location
 from evote.verify import Progress, Report, VerifyOptions, audit_record
 from evote.verify.audit import audit_count, run_audit
 from evote.verify.file_inventory import verify_entries

@@ -15,7 +15,6 @@ from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from evote.board.record_folder import ElectionFolder
 from evote.documents.candidate_lists import lists_printout
-from evote.documents.cerfa import cerfa_csv
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import minutes_printout
 from evote.documents.missing_font_check import missing_fonts
@@ -23,13 +22,14 @@ from evote.documents.pdf import render_pdf, render_png
 from evote.documents.record_reader import RecordContents, read_record, verify_so_far
 from evote.documents.results_export import results_csv, results_json, results_table
 from evote.documents.template_context import LayoutData, compose
+from evote.documents.works_council_form_figures import cerfa_csv
 from evote.errors import ParameterError, StateError
 from evote.languages import Language, display_zone
 from evote.phrases import printable
 from evote.record import paths
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location, RecordSource, as_location, suffix_of
 from evote.storage.files import exists, is_file, write_durably
-from evote.storage.location import Location, RecordSource, as_location, suffix_of
 from evote.verify.local_workers import local_engine
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions

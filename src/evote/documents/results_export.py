@@ -24,7 +24,7 @@ from evote.documents.outcome_text import (
 )
 from evote.documents.question_text import describe_second_round, join_sentences
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
-from evote.documents.works_council import (
+from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
     describe_mandates,
@@ -33,8 +33,8 @@ from evote.documents.works_council import (
 from evote.languages import Language, translate
 from evote.manifest import Contest
 from evote.phrases import Joined, Phrase
-from evote.seats.majority import motion_result
-from evote.seats.union_votes import union_audience
+from evote.seats.majority_and_motion_results import motion_result
+from evote.seats.trade_union_vote_shares import union_audience
 from evote.tables import write_table
 
 COLUMNS: Final = (

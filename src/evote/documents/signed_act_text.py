@@ -16,13 +16,12 @@ from evote.documents.question_text import (
     seats_in_words,
 )
 from evote.documents.record_reader import ContestResult, read_contest_result
-from evote.documents.works_council import describe_mandates
+from evote.documents.works_council_results_text import describe_mandates
 from evote.languages import hour_in_words
 from evote.manifest import AnyContest, CandidateList, Contest, Manifest, QuestionContest, namesake_warnings
-from evote.manifest.anonymity_sets import describe_exposed_voters
+from evote.manifest.voter_anonymity_check import describe_exposed_voters
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
-from evote.plurals import ballots_in_words
 from evote.record.amendments import (
     Amendment,
     Change,
@@ -33,13 +32,14 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import SignedAct
 from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.record.tally import SeatsRecord
 from evote.software import software
-from evote.verify.dkg import describe_circle
+from evote.translatable_count_phrases import ballots_in_words
+from evote.verify.dkg_statement_check import describe_circle
 from evote.verify.lot_drawing_summary import describe_drawings
 
 Lines = Iterator[Phrase | bytes]

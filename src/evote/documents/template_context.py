@@ -12,7 +12,13 @@ from typing import Any, Final
 
 from evote.documents import building_blocks
 from evote.documents.formatting import LocaleFormatter
-from evote.documents.seat_chart import MAX_CHART_SEATS, MAX_WEDGES, WIDTH, lay_out_seats, lay_out_wedges
+from evote.documents.seat_chart_geometry import (
+    MAX_CHART_SEATS,
+    MAX_WEDGES,
+    WIDTH,
+    lay_out_seats,
+    lay_out_wedges,
+)
 from evote.phrases import Joined, Phrase
 
 _ACCENT, _INK, _WHITE = "#0b4a63", "#1a1a1a", "#ffffff"

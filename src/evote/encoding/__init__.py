@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from pydantic import Field
 
 from evote.encoding.base64url import decode_base64url, encode_base64url
-from evote.encoding.document import Document, Part, canonical_json
+from evote.encoding.canonical_document_base import Document, Part, canonical_json
 from evote.encoding.fields import (
     Bytes,
     Count,

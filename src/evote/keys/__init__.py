@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 from evote.keys.dealer import Deal, deal_keys
 from evote.keys.draft_sealing import SealedElection, seal_draft
-from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.share_encryption import decrypt_share, encrypt_share
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.lazy_imports import lazy_exports
 from evote.record.key_share import KeyShare
 

@@ -10,10 +10,17 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from evote.crypto.integers import encode_number, inverse, mpz, random_below, random_bits, secret_power
+from evote.crypto.big_integer_arithmetic import (
+    encode_number,
+    inverse,
+    mpz,
+    random_below,
+    random_bits,
+    secret_power,
+)
 from evote.crypto.paillier import decrypt_integer
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
-from evote.crypto.primes import safe_prime_pair
+from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
 from evote.errors import StateError, verify_type

@@ -6,7 +6,7 @@ Spec: KEY-5, KEY-9
 
 from __future__ import annotations
 
-from evote.crypto.integers import encode_number, secret_power
+from evote.crypto.big_integer_arithmetic import encode_number, secret_power
 from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import (
     STANDARD_COST,

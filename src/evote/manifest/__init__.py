@@ -31,9 +31,8 @@ if TYPE_CHECKING:
         Profession,
     )
     from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
-    from evote.manifest.implied_rules import complete_draft
-    from evote.manifest.key_policy import Group, KeyPolicy, Member
-    from evote.manifest.lots import (
+    from evote.manifest.explicit_rule_defaults import complete_draft
+    from evote.manifest.lot_drawing_model import (
         Attempt,
         Drawing,
         DrawingSubject,
@@ -74,7 +73,7 @@ if TYPE_CHECKING:
         roll_digest,
     )
     from evote.manifest.small_unit_merging import merge_small_units
-    from evote.manifest.substitute_pairs import (
+    from evote.manifest.substitute_contest_pairing import (
         candidates_in_both,
         is_proportional,
         is_titled_substitutes,
@@ -86,6 +85,7 @@ if TYPE_CHECKING:
         small_list_election,
         toy_draft,
     )
+    from evote.manifest.trustee_threshold_policy import Group, KeyPolicy, Member
     from evote.manifest.validation import check_capacity, verify_drawn, verify_election, verify_manifest
     from evote.params import DEFAULT_PARAMETERS, MAX_GROUP_SIZE, ParameterSet
 

@@ -13,16 +13,16 @@ from typing import Annotated, Any, ClassVar, Literal, Self
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
-from evote.encoding.document import discriminated_by, tagged
+from evote.encoding.canonical_document_base import discriminated_by, tagged
 from evote.errors import ParameterError
 from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.candidate_lists import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
-from evote.manifest.key_policy import KeyPolicy
-from evote.manifest.lots import Drawing, Origin
+from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question
 from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.substitute_pairs import find_pairs
+from evote.manifest.substitute_contest_pairing import find_pairs
+from evote.manifest.trustee_threshold_policy import KeyPolicy
 from evote.params import ParameterSet, parameter_set
 
 MAX_GRACE = 30 * 60

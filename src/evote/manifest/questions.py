@@ -13,10 +13,10 @@ from fractions import Fraction
 from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
-from evote.encoding.document import discriminated_by, tagged
+from evote.encoding.canonical_document_base import discriminated_by, tagged
 from evote.errors import ParameterError, verify_type
 from evote.manifest.candidate_lists import Option, Profession
-from evote.manifest.lots import Drawing, DrawingSubject
+from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.params import MAX_OPTIONS
 
 Method = Literal["highest-average", "largest-remainder"]

@@ -15,7 +15,6 @@ from evote.encoding.text_decoding import plain_words
 from evote.errors import verify_type
 from evote.manifest.candidate_lists import Candidate, CandidateList, Option, Partner
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
-from evote.manifest.key_policy import Group, KeyPolicy, Member, ShapeRule
 from evote.manifest.model import Draft, Publication, Timetable
 from evote.manifest.questions import (
     HALF,
@@ -26,6 +25,7 @@ from evote.manifest.questions import (
     SeatsRule,
     Threshold,
 )
+from evote.manifest.trustee_threshold_policy import Group, KeyPolicy, Member, ShapeRule
 from evote.params import DEFAULT_PARAMETERS
 
 _DAY: Final = 86400

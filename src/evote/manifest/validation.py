@@ -13,14 +13,14 @@ from math import lcm
 from typing import Final, LiteralString
 
 from evote.errors import EncodingError, ParameterError
-from evote.manifest.anonymity_sets import verify_anonymity_sets
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
-from evote.manifest.key_policy import refuse, verify_policy
-from evote.manifest.lots import verify_drawing
+from evote.manifest.lot_drawing_model import verify_drawing
 from evote.manifest.model import MAX_GRACE, Election, Manifest, Unit
 from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
 from evote.manifest.questions import Question
-from evote.manifest.substitute_pairs import verify_pairs
+from evote.manifest.substitute_contest_pairing import verify_pairs
+from evote.manifest.trustee_threshold_policy import refuse, verify_policy
+from evote.manifest.voter_anonymity_check import verify_anonymity_sets
 from evote.phrases import Phrase
 
 _ADDRESS: Final = re.compile(

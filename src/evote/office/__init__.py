@@ -11,24 +11,24 @@ if TYPE_CHECKING:
     from evote.clock import Clock
     from evote.languages import Language
     from evote.office.count.pipeline import Outcome
-    from evote.office.count.remarks import publishable_remarks, tidy_remarks
-    from evote.office.file_exchange import Collected, Exported
+    from evote.office.count.remarks_for_minutes import publishable_remarks, tidy_remarks
     from evote.office.lots.commit_reveal import DrawingTable
-    from evote.office.office import Archived, Settings
-    from evote.office.setup.age_ranks import AgeColumn
-    from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES, in_drawn_order
-    from evote.office.setup.checklist import CheckItem, CheckList
+    from evote.office.organiser_api import Archived, Settings
+    from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
+    from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES, in_drawn_order
+    from evote.office.setup.election_folder_creation import Table, import_roll
     from evote.office.setup.first_round_winners import (
         follows_first_round,
         reelection_errors,
         reelection_warnings,
     )
-    from evote.office.setup.folder import Table, import_roll
     from evote.office.setup.list_import import LIST_COLUMNS, MAX_LISTS_BYTES, ImportedLists
+    from evote.office.setup.pre_sealing_checklist import CheckItem, CheckList
     from evote.office.setup.roll_import import ROLL_COLUMNS, id_from_cell, read_voter
     from evote.office.setup.sealing import seal_election
     from evote.office.status_and_next_step import Agenda, Wait
-    from evote.office.trustee import Duty, Proposal
+    from evote.office.trustee_api import Duty, Proposal
+    from evote.office.trustee_usb_file_exchange import Collected, Exported
 
 
 __all__ = [

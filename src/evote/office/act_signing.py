@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote.board.pending_acts import ActsFolder
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.errors import StateError, VerificationError
 from evote.phrases import utc
 from evote.record import Amendment, Closing, MinutesAct, Opening, paths
-from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import KeyRecord
 from evote.record.log_entry import Kind
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import ActSignature, SignedAct
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
@@ -24,7 +24,7 @@ from evote.verify.claims.proposed_acts import (
     verify_proposed_opening,
     verify_proposed_seal,
 )
-from evote.verify.dkg import verify_sealed_circle
+from evote.verify.dkg_statement_check import verify_sealed_circle
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions
 from evote.verify.report import no_progress

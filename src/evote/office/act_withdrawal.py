@@ -9,20 +9,20 @@ from __future__ import annotations
 import time
 from typing import Final
 
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
 from evote.board.operations_journal import SERVICE, Journal
-from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
-from evote.box.context import BoxContext
-from evote.box.open_close import is_pending_closing_valid
+from evote.box.shared_box_resources import BoxContext
+from evote.box.vote_opening_and_closing import is_pending_closing_valid
 from evote.errors import StateError
 from evote.office.amendments import is_appliable
 from evote.office.ceremony.share_check_and_destruction import read_destructions
-from evote.office.count.remarks import Remarks
+from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.setup.sealing import PROPOSED_KEYS
-from evote.record.events import withdrawal
+from evote.record.operations_audit_log import withdrawal
+from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
-from evote.storage.location import Location
 
 _COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally finish"}
 

@@ -14,10 +14,10 @@ from datetime import UTC, datetime
 from typing import Final
 
 from evote.board import ElectionFolder, Entry, Kind
+from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder, amendment_name
 from evote.board.file_repair import repair_acts
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, publish_events
-from evote.board.pending_acts import CLOSE, ActsFolder, amendment_name
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.service_keys import REFERENCE_KEY
@@ -38,11 +38,11 @@ from evote.record.amendments import (
     SuspendChange,
 )
 from evote.record.ballot_reference import current_reference_key
-from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, move, storing
-from evote.storage.key_files import load_key, save_key
-from evote.storage.location import Location
+from evote.storage.signing_key_files import load_key, save_key
 
 NEW_KEY_FILE: Final = "reference.key.new"
 _MAX_DETAIL: Final = 800  # characters of an event's detail

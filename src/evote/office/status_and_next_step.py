@@ -12,37 +12,45 @@ from dataclasses import dataclass, replace
 from typing import Final, Literal, get_args
 
 from evote.board import Kind
-from evote.board.ceremony_folder import is_key_dealt, read_keys
-from evote.board.log_state import STATE_FILE
+from evote.board.acts_awaiting_signatures import (
+    CLOSE,
+    MINUTES,
+    OPEN,
+    SEAL,
+    ActsFolder,
+    act_name,
+    amendment_number,
+)
+from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import read_draft
-from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
 from evote.board.record_folder import ElectionFolder, RecordFolder, fallback_count_folder
 from evote.board.trustee_inbox import inbox_folder, share_name
+from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.board.witness.quorum import count_cosignatures
 from evote.box.election_phase import Phase, phase_of
 from evote.box.store_consistency import verify_unchanged_since_sealing
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, StateError
 from evote.manifest.candidate_checks import awaiting_candidates
-from evote.manifest.lots import DrawingSubject
+from evote.manifest.lot_drawing_model import DrawingSubject
 from evote.manifest.model import Draft
 from evote.manifest.validation import undrawn
 from evote.office.act_withdrawal import office_command
-from evote.office.ceremony.dealing import describe_trustee_change, read_verified_keys
-from evote.office.ceremony.drill import is_drilled, position_of, read_drill_progress
-from evote.office.count.remarks import Remarks
-from evote.office.count.ties import open_ties
+from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_verified_keys
+from evote.office.ceremony.quorum_decryption_drill import is_drilled, position_of, read_drill_progress
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.count.tie_break_drawing_lookup import open_ties
 from evote.office.lots.commit_reveal import DrawingTable, next_step
-from evote.office.setup.folder import count_roll, roll_commitments
+from evote.office.setup.election_folder_creation import count_roll, roll_commitments
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import needs_opening
 from evote.record import DecryptionShare, Sum, paths
-from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.quorum_text import describe_need, names_at
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, paths_in, read_document
-from evote.storage.location import Location
 
 NextStep = Literal[
     "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",

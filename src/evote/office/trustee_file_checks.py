@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from evote.board.pending_acts import SEAL, ActsFolder, act_of_signature
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder, act_of_signature
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import (
     CHECKED,
@@ -23,17 +23,17 @@ from evote.board.trustee_inbox import (
 from evote.crypto.signing import verify_signature
 from evote.encoding import Document
 from evote.errors import REFUSALS, StateError, VerificationError
-from evote.office.ceremony.drill import position_of
+from evote.office.ceremony.quorum_decryption_drill import position_of
 from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill_shares
 from evote.protocol.sum_verification import find_invalid_shares
 from evote.record import DecryptionShare, Sum, paths
-from evote.record.election import PublicElection
 from evote.record.key_share import ShareCheck, ShareDestruction, verify_statement
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import ActSignature
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, read_document
-from evote.storage.location import Location
-from evote.verify.claims.share_availability import Availability, share_availability
+from evote.verify.claims.remaining_key_shares_check import Availability, share_availability
 
 DEALT_KEYS: Final = "ceremony/keys.json"
 _TYPE_BY_FILE_NAME: Final[Mapping[str, type[Document]]] = {

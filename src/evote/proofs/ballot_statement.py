@@ -12,7 +12,7 @@ from functools import cached_property
 from itertools import accumulate, pairwise
 from typing import Final, Self
 
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
 
 Form = Mapping[int, int]
 """A linear combination of ciphertexts: ciphertext number -> coefficient. Number 0 is g, which encrypts 1."""

@@ -17,15 +17,24 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from evote.crypto.big_integer_arithmetic import (
+    RandomBits,
+    fma,
+    gcd,
+    inverses,
+    mpz,
+    power,
+    product,
+    random_bits,
+)
 from evote.crypto.fiat_shamir_transcript import challenge, u32, u64
-from evote.crypto.fixed_base import PowerOfBase, plain_power
-from evote.crypto.integers import RandomBits, fma, gcd, inverses, mpz, power, product, random_bits
+from evote.crypto.fixed_base_exponentiation import PowerOfBase, plain_power
 from evote.crypto.modular_multiplication import SquareResidues
 from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof, ParameterError
 from evote.proofs.ballot_statement import Clauses, Form, evaluate
-from evote.proofs.batch_verification import find_invalid, is_equal_up_to_small_order
+from evote.proofs.batch_verification_helpers import find_invalid, is_equal_up_to_small_order
 
 _DOMAIN = "evote/v1/selection"
 

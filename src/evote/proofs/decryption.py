@@ -17,13 +17,13 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from evote.crypto.big_integer_arithmetic import RandomBits, is_unit, mpz, power, random_bits, secret_power
 from evote.crypto.fiat_shamir_transcript import challenge, u32, u64
-from evote.crypto.integers import RandomBits, is_unit, mpz, power, random_bits, secret_power
 from evote.crypto.modular_multiplication import PlainResidues
 from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.paillier_public_key import PublicKey, verification_base
 from evote.errors import InvalidProof
-from evote.proofs.batch_verification import find_invalid, is_equal_up_to_small_order
+from evote.proofs.batch_verification_helpers import find_invalid, is_equal_up_to_small_order
 
 _DOMAIN = "evote/v1/decryption"
 _DRILL_DOMAIN = "evote/v1/drill"

@@ -17,8 +17,18 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import count, islice
 
+from evote.crypto.big_integer_arithmetic import (
+    gcd,
+    inverse,
+    is_power,
+    is_unit,
+    jacobi,
+    mpz,
+    power,
+    primorial,
+    secret_power,
+)
 from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.integers import gcd, inverse, is_power, is_unit, jacobi, mpz, power, primorial, secret_power
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
 from evote.crypto.thread_pool import parallel_map
 from evote.errors import InvalidProof

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final
 
-from evote.crypto.fixed_base import PowerOfBase
-from evote.crypto.integers import mpz, power
+from evote.crypto.big_integer_arithmetic import mpz, power
+from evote.crypto.fixed_base_exponentiation import PowerOfBase
 from evote.errors import REFUSALS, EvoteError, InvalidBallot, verify_type
 from evote.phrases import Phrase
 from evote.proofs.ballot_validity import (
@@ -22,9 +22,9 @@ from evote.proofs.ballot_validity import (
     find_invalid_selections,
     verify_selections,
 )
-from evote.protocol.unit_tally import UnitTally, empty_tallies
+from evote.protocol.encrypted_unit_totals import UnitTally, empty_tallies
 from evote.record.ballot import Ballot
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 
 _BATCH_BYTES: Final = 80 << 20  # 5,000 ballots of 11 options at 3072 bits
 _INDEX_BYTES: Final = 8

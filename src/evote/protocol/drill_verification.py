@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import product
 
+from evote.crypto.big_integer_arithmetic import is_unit, mpz, power
 from evote.crypto.fiat_shamir_transcript import framed_digest, hash_to_unit
-from evote.crypto.integers import is_unit, mpz, power
 from evote.crypto.shamir import combine_shares
 from evote.crypto.thread_pool import parallel_map
 from evote.errors import InvalidProof, VerificationError

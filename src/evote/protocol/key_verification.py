@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 
-from evote.crypto.integers import is_unit, power, product
+from evote.crypto.big_integer_arithmetic import is_unit, power, product
 from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.signing import is_public_key, verify_signature
 from evote.errors import InvalidProof, VerificationError
-from evote.manifest.key_policy import KeyPlan
+from evote.manifest.trustee_threshold_policy import KeyPlan
 from evote.proofs.modulus_certificate import verify_modulus
 from evote.record.keys import CircleRecord, KeyRecord
 

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 
 from evote.manifest.contests import AnyContest
 from evote.protocol.sum_verification import ClosingPoint
-from evote.record.election import PublicElection
-from evote.record.incidents import incidents_of
 from evote.record.minutes import AnyMinutes, IncidentEntry, KeyHolder, ListShare, Ratio, minutes_kind
+from evote.record.reseal_and_amendment_incidents import incidents_of
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening
 from evote.record.tally import AnyOutcome, DecryptionShare, Machine, SeatsRecord
 

@@ -23,7 +23,7 @@ from evote.manifest import (
 )
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.protocol.sum_verification import ContestCount
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.record.tally import (
     SHARED_FIELDS,
     AnyOutcome,
@@ -37,8 +37,14 @@ from evote.record.tally import (
 )
 from evote.seats import Allocation, ListTally, allocate_seats, votes_of_unions
 from evote.seats.elected_candidates import elected_names, order_names
-from evote.seats.majority import abstention_votes, majority_under, median_grade, most_votes, winning_answer
-from evote.seats.union_votes import union_parts
+from evote.seats.majority_and_motion_results import (
+    abstention_votes,
+    majority_under,
+    median_grade,
+    most_votes,
+    winning_answer,
+)
+from evote.seats.trade_union_vote_shares import union_parts
 
 
 class _OutcomeContext(NamedTuple):

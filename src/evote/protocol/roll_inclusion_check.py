@@ -13,7 +13,7 @@ from evote.encoding import decode_base64url
 from evote.errors import REFUSALS, VerificationError
 from evote.record.attendance import roll_entry
 from evote.record.ballot import Slot
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 
 
 def verify_slot(election: PublicElection, slot: Slot) -> None:

@@ -14,10 +14,10 @@ from evote.crypto.signing import verify_signature
 from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError, concerning
 from evote.manifest import AnyContest, Manifest, Unit, merge_small_units
 from evote.manifest.ballot_encoding_plan import BallotPlan, Label, QuestionCount
+from evote.proofs.decrypted_sum_verification import OpeningStatement, verify_opening
 from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
-from evote.proofs.sum_opening import OpeningStatement, verify_opening
-from evote.protocol.unit_tally import UnitTally
-from evote.record.election import PublicElection
+from evote.protocol.encrypted_unit_totals import UnitTally
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening
 from evote.record.tally import DecryptionShare, Result, Sum
 

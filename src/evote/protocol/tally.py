@@ -13,6 +13,7 @@ from types import MappingProxyType
 from evote.crypto.merkle import leaf_hash, root_of
 from evote.errors import TallyMismatch, verify_type
 from evote.protocol.ballot_verification import BallotAuditor, find_duplicates, invalid_ballot
+from evote.protocol.encrypted_unit_totals import verify_ballots_fit_roll
 from evote.protocol.sum_verification import (
     ClosingPoint,
     ContestCount,
@@ -24,9 +25,8 @@ from evote.protocol.sum_verification import (
     verify_quorum,
     verify_result,
 )
-from evote.protocol.unit_tally import verify_ballots_fit_roll
-from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
+from evote.record.sealed_election_data import PublicElection
 from evote.record.tally import DecryptionShare, Result, Sum
 
 

@@ -37,7 +37,7 @@ from evote.encoding import (
 from evote.errors import EncodingError, NotEligible, ParameterError, VerificationError
 from evote.manifest import Election
 from evote.phrases import Phrase
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 
 MAX_VOTER_ID_LENGTH = 100
 """Maximum number of characters of a voter id."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Annotated, ClassVar, Final, Literal, Self
 
-from evote.crypto.integers import decode_number, encode_number, mpz
+from evote.crypto.big_integer_arithmetic import decode_number, encode_number, mpz
 from evote.crypto.paillier_public_key import PublicKey
 from evote.encoding import Bytes, Digest, Document, Field, Identifier, Part
 from evote.errors import EncodingError

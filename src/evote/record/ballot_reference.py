@@ -20,8 +20,8 @@ from evote.encoding import Bytes, Digest, Document, Field, Text, decode_base64ur
 from evote.errors import EncodingError, ParameterError, VerificationError, verify_type
 from evote.record.amendments import ReferenceKey
 from evote.record.ballot import Ballot
-from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
+from evote.record.sealed_election_data import PublicElection
 
 _VERSION: Final = 1
 _FIELDS: Final = struct.Struct(">B4s8sH32sQ64s")  # the version, then the fields of `Reference` in order

@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass, field
 from typing import Annotated, ClassVar, Literal, Self, TypeVar
 
+from evote.crypto.big_integer_arithmetic import RandomBits, decode_number, mpz, random_bits
 from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.crypto.integers import RandomBits, decode_number, mpz, random_bits
 from evote.crypto.password_encryption import PasswordBox
 from evote.crypto.signing import SigningKey, verify_signature
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Text, Time

@@ -10,8 +10,8 @@ from collections.abc import Iterable
 from functools import cached_property
 from typing import Annotated, ClassVar, Literal
 
+from evote.crypto.big_integer_arithmetic import decode_number, encode_number, mpz, power
 from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.crypto.integers import decode_number, encode_number, mpz, power
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, delta
 from evote.encoding import (
     Bytes,

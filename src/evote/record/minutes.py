@@ -10,7 +10,7 @@ from typing import Annotated, ClassVar, Literal
 
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.manifest import AnyContest, Contest, Mode, Software
-from evote.manifest.key_policy import Role
+from evote.manifest.trustee_threshold_policy import Role
 from evote.params import MAX_AMENDMENTS
 from evote.record.amendments import What
 from evote.record.signed_acts import MAX_CELLS, TurnoutCell

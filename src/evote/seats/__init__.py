@@ -19,8 +19,8 @@ from evote.seats.allocation import (
     allocate_seats,
 )
 from evote.seats.elected_candidates import DoubleMandate, double_mandates, elected_places, passed_over_places
-from evote.seats.majority import Majority, MotionResult, majority_of, motion_result
-from evote.seats.union_votes import (
+from evote.seats.majority_and_motion_results import Majority, MotionResult, majority_of, motion_result
+from evote.seats.trade_union_vote_shares import (
     Audience,
     UnionAudience,
     audience_contests,

@@ -6,6 +6,7 @@ Spec: STO
 
 from __future__ import annotations
 
+from evote.storage.file_location_type import Location, LocationLike, RecordSource, StoragePath
 from evote.storage.file_lock import require_posix
 from evote.storage.files import (
     copy_files,
@@ -27,7 +28,6 @@ from evote.storage.files import (
 )
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
-from evote.storage.location import Location, LocationLike, RecordSource, StoragePath
 from evote.storage.memory import MemoryStorage
 
 __all__ = [

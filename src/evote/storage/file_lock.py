@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Final
 
 from evote.errors import CouldNotCheck
+from evote.storage.inherit_folder_owner import create_owned, open_owned
 from evote.storage.interface import AcquireLock
-from evote.storage.ownership import create_owned, open_owned
 
 try:
     import fcntl

@@ -21,8 +21,8 @@ from evote.encoding import Document
 from evote.errors import EncodingError, StorageError, WrongFile, concerning, is_about_the_file, storage_error
 from evote.notices import leave_alone
 from evote.phrases import printable
+from evote.storage.file_location_type import Location, LocationLike, as_location, locate, name_below
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
-from evote.storage.location import Location, LocationLike, as_location, locate, name_below
 
 _TEMPORARY: Final = re.compile(r"\.(?!_).*\.tmp")
 _SMALL_FILE: Final = 8192  # bytes

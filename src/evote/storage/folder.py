@@ -18,8 +18,8 @@ from pathlib import Path
 from typing import BinaryIO, Final
 
 from evote.storage.file_lock import lock_path
+from evote.storage.inherit_folder_owner import create_owned, make_owned_folder, open_owned
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
-from evote.storage.ownership import create_owned, make_owned_folder, open_owned
 
 _KINDS: Final[dict[int, FileKind]] = {stat.S_IFREG: "file", stat.S_IFDIR: "folder", stat.S_IFLNK: "link"}
 # Without O_NONBLOCK, opening a pipe that was planted in a record would wait for ever.

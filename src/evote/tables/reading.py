@@ -17,9 +17,9 @@ from typing import Final
 from evote.encoding.text_decoding import decode_text, encoding_of, plain_words
 from evote.notices import notice
 from evote.phrases import Phrase, printable
-from evote.tables.cells import clean_cell
+from evote.tables.cell_text_cleaning import clean_cell
 from evote.tables.row_errors import BadLine, Faults
-from evote.tables.workbook import UNREADABLE, Rows, read_sheets
+from evote.tables.xlsx_sheet_reader import UNREADABLE, Rows, read_sheets
 
 _SEPARATORS: Final = ",;\t|"
 _TITLE_LINES: Final = 100

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.shamir import Quorum, combine_shares, root_from_combination
 from evote.errors import InvalidProof, ProtocolError, StateError, verify_type
-from evote.proofs.sum_opening import decode_counts, open_with_root
+from evote.proofs.decrypted_sum_verification import decode_counts, open_with_root
 from evote.protocol.sum_verification import VerifiedClosing, needs_opening, opening_statement
 from evote.protocol.tally import TallyResult, VerifiedSums, verify_shares
-from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.quorum_text import describe_need
+from evote.record.sealed_election_data import PublicElection
 from evote.record.tally import DecryptionShare, Result, Sum
 
 

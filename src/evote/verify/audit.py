@@ -11,24 +11,24 @@ from __future__ import annotations
 from contextlib import nullcontext, suppress
 from dataclasses import replace
 
+from evote.board.acts_awaiting_signatures import MINUTES
 from evote.board.log_reader import LogReader
-from evote.board.pending_acts import MINUTES
 from evote.board.record_folder import RecordFolder
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, TooEarly, VerificationError, reason_of
 from evote.manifest import verify_manifest
 from evote.notices import collect_notices
 from evote.protocol.drill_verification import verify_drill
+from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
 from evote.protocol.key_verification import verify_key_record
 from evote.protocol.minutes_derivation import MinutesContext
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums
-from evote.protocol.unit_tally import empty_tallies, verify_ballots_fit_roll
 from evote.record import Closing, Drill, MinutesAct, Opening, Sum, paths
 from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection, election_id
 from evote.record.log_entry import Kind
-from evote.storage.location import RecordSource, StoragePath
-from evote.verify.dkg import audit_circle
-from evote.verify.event_chain import audit_events, verify_not_withdrawn
+from evote.record.sealed_election_data import PublicElection, election_id
+from evote.storage.file_location_type import RecordSource, StoragePath
+from evote.verify.dkg_statement_check import audit_circle
+from evote.verify.event_chain_check import audit_events, verify_not_withdrawn
 from evote.verify.file_inventory import (
     report_empty_files,
     verify_attachments,

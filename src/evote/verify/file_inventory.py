@@ -19,11 +19,11 @@ from evote.board.record_folder import RecordFolder
 from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.log_tiles import CHECKPOINT, is_tile_path
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import name_below
 from evote.storage.files import holds, is_link, walk_files
-from evote.storage.location import name_below
 from evote.verify.report import Finding, Report, Step
 
 _SINGLE_FILES = {

@@ -13,7 +13,7 @@ from pathlib import Path
 from evote.board.record_folder import RecordFolder
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.record.checkpoint import Checkpoint
-from evote.storage.location import RecordSource, as_location
+from evote.storage.file_location_type import RecordSource, as_location
 from evote.verify.audit import audit_record
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions

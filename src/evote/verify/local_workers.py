@@ -24,7 +24,7 @@ from typing import Any, Final, ParamSpec, TypeVar
 
 from evote.cpu_count import free_cores
 from evote.crypto.thread_pool import thread_limit
-from evote.storage.location import Location
+from evote.storage.file_location_type import Location
 from evote.verify.options_and_state import VerifyOptions
 from evote.verify.parallel.cache import VerificationCache
 from evote.verify.parallel.engine import Engine

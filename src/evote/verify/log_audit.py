@@ -16,10 +16,10 @@ from evote.board.log_reader import Bundle, LogPrefix, LogReader
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
 from evote.phrases import Phrase
 from evote.protocol.ballot_verification import BallotFinding, find_duplicates
-from evote.protocol.unit_tally import Tallies, empty_tallies
-from evote.record.election import PublicElection
+from evote.protocol.encrypted_unit_totals import Tallies, empty_tallies
 from evote.record.log_entry import Kind
-from evote.storage.location import StoragePath
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import StoragePath
 from evote.verify.parallel.cache import (
     Certificate,
     FileEntry,

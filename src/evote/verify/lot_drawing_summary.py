@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from evote.manifest import Drawing, DrawingSubject, Election
-from evote.manifest.lots import announcements_digest
+from evote.manifest.lot_drawing_model import announcements_digest
 from evote.phrases import Phrase
 
 SAME_ORDER: Final = "Même ordre que / same order as: "

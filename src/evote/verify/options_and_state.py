@@ -10,11 +10,11 @@ from dataclasses import dataclass, field
 
 from evote.board.record_folder import RecordFolder
 from evote.manifest import Drawing
+from evote.protocol.encrypted_unit_totals import Tallies
 from evote.protocol.sum_verification import ClosingPoint
-from evote.protocol.unit_tally import Tallies
 from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import BallotsHead, Closing, MinutesAct, Opening
 from evote.record.tally import AnyOutcome
 from evote.verify.parallel.cache import Certificate, VerificationCache

@@ -11,11 +11,11 @@ from itertools import pairwise
 from typing import Final
 
 from evote.manifest import Manifest, abstention_options
-from evote.manifest.anonymity_sets import FEW, describe_exposed_voters
+from evote.manifest.voter_anonymity_check import FEW, describe_exposed_voters
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable, utc
 from evote.record import AnyOutcome, Result, paths
-from evote.record.incidents import Incident, incidents
+from evote.record.reseal_and_amendment_incidents import Incident, incidents
 from evote.seats.elected_candidates import double_mandates
 from evote.verify.lot_drawing_summary import describe_drawings
 from evote.verify.options_and_state import AuditState

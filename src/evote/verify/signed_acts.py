@@ -17,16 +17,16 @@ from evote.crypto.signed_notes import NoteKey
 from evote.crypto.signing import verify_signature
 from evote.errors import BoardInconsistency, TallyMismatch, VerificationError
 from evote.manifest import Manifest, Timetable
-from evote.plurals import ballots_in_words, marks_in_words
+from evote.protocol.encrypted_unit_totals import UnitTally, verify_marks
 from evote.protocol.sum_verification import ClosingPoint
-from evote.protocol.unit_tally import UnitTally, verify_marks
 from evote.record import paths
 from evote.record.amendments import BEFORE_CLOSING, Amendment
-from evote.record.election import PublicElection
 from evote.record.log_entry import Kind
 from evote.record.log_tiles import CHECKPOINT
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import SignedAct, verify_signed_act
 from evote.record.signed_acts import BallotsHead, Closing, ContestTurnout, Opening, RegisterAct, turnout_span
+from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.verify.report import Report, Step
 
 

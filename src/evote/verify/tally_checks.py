@@ -23,10 +23,10 @@ from evote.protocol.sum_verification import (
     verify_result,
 )
 from evote.record import AnyOutcome, DecryptionShare, Result, Sum, paths
-from evote.record.election import PublicElection
 from evote.record.key_share import ShareDestruction, verify_statement
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.minutes import KeyHolder, minutes_kind
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
 from evote.verify.file_inventory import file_digest
 from evote.verify.report import Step

@@ -14,8 +14,8 @@ except ModuleNotFoundError as error:
     ) from None
 
 from evote.web.app import SILENT, create_app
+from evote.web.background_ballot_publisher import publishing
 from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
-from evote.web.publisher import publishing
 from evote.web.route_dependencies import Hook, verify_same_voter
 
 __all__ = [

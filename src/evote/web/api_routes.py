@@ -18,7 +18,7 @@ from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response, StreamingResponse
 from starlette.types import Receive, Scope, Send
 
-from evote.ballot.qr import reference_url
+from evote.ballot.receipt_qr_code import reference_url
 from evote.board.record_folder import RecordFolder
 from evote.encoding import Document, encode_base64url
 from evote.errors import WrongFile

@@ -17,13 +17,14 @@ from starlette.datastructures import Headers, MutableHeaders
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from evote.ballot.qr import verify_site_host
+from evote.ballot.receipt_qr_code import verify_site_host
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.record.ballot import Ballot
-from evote.storage.location import LocationLike
+from evote.storage.file_location_type import LocationLike
 from evote.web import api_routes
+from evote.web.background_ballot_publisher import publishing
 from evote.web.errors import (
     BodyTooLarge,
     BodyTooSlow,
@@ -32,7 +33,6 @@ from evote.web.errors import (
     error_response,
     handle_error,
 )
-from evote.web.publisher import publishing
 from evote.web.route_dependencies import Hook, Service
 
 if TYPE_CHECKING:

@@ -22,7 +22,7 @@ from starlette.requests import Request
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase, log_for_operator
 from evote.errors import EncodingError, EvoteError, StateError, StorageError, VerificationError
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.web.errors import (
     VOTING_ERRORS,
     AnotherVoter,

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.wizard.ceremony import run_ceremony
+    from evote.wizard.election_setup_session import run_ceremony
     from evote.wizard.runner import QuitSession
     from evote.wizard.tally import run_tally
-    from evote.wizard.trustee import run_trustee_session
+    from evote.wizard.trustee_machine_session import run_trustee_session
     from evote.wizard.ui import GoBack, PathPurpose, RemarksDraft, ShareFinder, WizardUI
 
 

@@ -9,18 +9,18 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.board.ceremony_folder import SENT_FILE, ceremony_folder, is_key_dealt
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
+from evote.board.unsealed_key_record_reader import SENT_FILE, ceremony_folder, is_key_dealt
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST, PasswordCost
 from evote.errors import ParameterError, ProtocolError, StateError
-from evote.keys.dkg.blame import OpenedAttempt, assign_blame
-from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation
+from evote.keys.dkg.cheater_identification import OpenedAttempt, assign_blame
 from evote.keys.dkg.offline_trustee import AbsentTrusteeFile, fetch_share, generate_absent_keys
 from evote.keys.dkg.participant import DealMessages, DkgParticipant, DkgResult, TranscriptVerifier
+from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft, ParameterSet
-from evote.office.ceremony.dealing import read_circle, read_verified_keys, save_deal
+from evote.office.ceremony.dealer_key_generation import read_circle, read_verified_keys, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serve_relay
 from evote.office.ceremony.dkg_runner import AttemptAborted, RoundRunner, WaitCallback
 from evote.office.ceremony.dkg_transport import Transport, TransportUnavailable, UsbTransport, attempt_name
@@ -30,7 +30,7 @@ from evote.phrases import Phrase, printable
 from evote.record import KeyShareFile, paths
 from evote.record.keys import KeyRecord
 from evote.storage.files import exists, is_file, paths_in, read_document, write_durably
-from evote.verify.dkg import describe_circle
+from evote.verify.dkg_statement_check import describe_circle
 from evote.wizard.prompts import show_fingerprint, tell, tell_each, waiting
 from evote.wizard.runner import QuitSession
 from evote.wizard.ui import current_ui

@@ -11,8 +11,8 @@ from evote.board.trustee_inbox import INBOX
 from evote.errors import StateError
 from evote.languages import describe_error
 from evote.office.ceremony.share_handover import read_share_files
-from evote.office.file_exchange import Collected
-from evote.office.office import Office
+from evote.office.organiser_api import Office
+from evote.office.trustee_usb_file_exchange import Collected
 from evote.phrases import Phrase
 from evote.wizard.prompts import BACK, ask_folder, choose, confirm, tell, tell_in_terminal
 from evote.wizard.ui import GoBack, current_ui

@@ -14,9 +14,9 @@ from pathlib import Path
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.manifest import Drawing, DrawingSubject, Election
-from evote.manifest.lots import tidy_name
+from evote.manifest.lot_drawing_model import tidy_name
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.lots.corrections import correct_drawing
+from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.phrases import Phrase, printable
 from evote.verify.lot_drawing_summary import drawing_title, is_copied_drawing, list_names
 from evote.wizard.prompts import BACK, MenuEntry, ask, choose, confirm, tell, tell_each

@@ -8,21 +8,21 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
-from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.documents.bureau_members_text import describe_members
 from evote.errors import StateError
 from evote.languages import translate
 from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.pipeline import Outcome
-from evote.office.count.remarks import Remarks
-from evote.office.count.ties import open_ties, tie_subjects
-from evote.office.office import Office
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.count.tie_break_drawing_lookup import open_ties, tie_subjects
+from evote.office.organiser_api import Office
 from evote.phrases import Phrase
-from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import is_file
-from evote.wizard.lots import run_drawings
+from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, tell
 from evote.wizard.results_summary import show_results

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from evote.documents.outcome_text import describe_outcome
 from evote.documents.question_text import seats_in_words
-from evote.documents.works_council import audience_title, describe_audience, describe_mandates
+from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.manifest import AnyContest, Manifest
 from evote.office.count.pipeline import Outcome
 from evote.office.setup.first_round_winners import NO_FURTHER_ROUND, follows_first_round

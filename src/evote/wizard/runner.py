@@ -12,7 +12,7 @@ from evote.documents.bureau_members_text import describe_bureau
 from evote.errors import EvoteError
 from evote.manifest.model import Election
 from evote.notices import collect_notices, leave_alone
-from evote.office.office import Office
+from evote.office.organiser_api import Office
 from evote.office.status_and_next_step import Agenda
 from evote.phrases import Phrase
 from evote.wizard.prompts import MenuEntry, choose, show_failure, tell, tell_in_terminal

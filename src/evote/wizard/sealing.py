@@ -8,16 +8,16 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from evote.board.pending_acts import SEAL, ActsFolder
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.box.election_phase import Phase
 from evote.documents.signed_act_text import describe_warnings
 from evote.languages import hour_in_words
 from evote.manifest import Draft
-from evote.office.office import Office
-from evote.office.setup.checklist import CheckItem
+from evote.office.organiser_api import Office
+from evote.office.setup.pre_sealing_checklist import CheckItem
 from evote.office.status_and_next_step import Agenda
 from evote.phrases import Phrase
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.wizard.prompts import (
     BACK,
     MenuEntry,

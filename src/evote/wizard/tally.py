@@ -17,15 +17,15 @@ from evote.documents.bureau_members_text import describe_member
 from evote.errors import StateError
 from evote.languages import hour_in_words
 from evote.office.count.decryption_shares import trustees_with_valid_shares
-from evote.office.office import Office
+from evote.office.organiser_api import Office
 from evote.office.status_and_next_step import Agenda
 from evote.phrases import Phrase
-from evote.plurals import ballots_in_words, marks_in_words
 from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
-from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum_text import advances_quorum, describe_need, describe_replacements
+from evote.record.sealed_election_data import PublicElection
+from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.verify import VerifiedClosing
 from evote.wizard.prompts import (
     BACK,

@@ -7,7 +7,7 @@ import pytest
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board import Entry, Kind
-from evote.crypto.fixed_base import plain_power
+from evote.crypto.fixed_base_exponentiation import plain_power
 from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError
 from evote.record.ballot import Ballot, Slot

@@ -12,7 +12,14 @@ import pytest
 import zxingcpp
 from PIL import Image
 
-from evote.ballot.qr import draw_qr, qr_png, qr_svg, reference_url, verify_qr_options, verify_site_host
+from evote.ballot.receipt_qr_code import (
+    draw_qr,
+    qr_png,
+    qr_svg,
+    reference_url,
+    verify_qr_options,
+    verify_site_host,
+)
 from evote.errors import ParameterError, StateError
 from evote.record.ballot_reference import Reference
 
@@ -131,7 +138,7 @@ def test_file_extension_selects_qr_image_format() -> None:
 
 def test_qr_code_without_segno_raises_error_with_install_hint(monkeypatch) -> None:
     monkeypatch.setitem(sys.modules, "segno", None)
-    spec = find_spec("evote.ballot.qr")
+    spec = find_spec("evote.ballot.receipt_qr_code")
     spec.loader.exec_module(fresh := module_from_spec(spec))  # importing it must work, too
     with pytest.raises(StateError, match="pip install segno") as caught:
         fresh.verify_qr_options("code.svg", HOST)

@@ -9,8 +9,8 @@ from evote.board import Entry, Kind, LogWriter
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.storage import Location
+from evote.storage.file_location_type import name_below
 from evote.storage.files import walk_files
-from evote.storage.location import name_below
 from support.simulator import in_memory, read_bytes
 
 LOG = NoteSigner("vote.example/2024", SigningKey.from_seed(bytes(range(32))))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-from evote.board.pending_acts import CLOSE, MINUTES, ActsFolder
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, ActsFolder
 from evote.record.signed_acts import (
     BallotsHead,
     Closing,

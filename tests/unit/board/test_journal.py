@@ -11,7 +11,7 @@ from evote.board import Kind
 from evote.board.operations_journal import Journal, read_chain
 from evote.errors import EncodingError, StateError
 from evote.record import paths
-from evote.record.events import Event
+from evote.record.operations_audit_log import Event
 from evote.storage.files import (
     write_durably,
 )

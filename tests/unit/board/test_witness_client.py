@@ -36,7 +36,7 @@ from evote.errors import (
 from evote.manifest import Manifest
 from evote.record import paths
 from evote.storage.files import write_durably
-from evote.storage.key_files import load_key
+from evote.storage.signing_key_files import load_key
 from evote.verify import audit_record
 from support.local_web import LocalWeb
 from support.ports import reserved_port

@@ -15,7 +15,7 @@ from evote.board import Entry, Kind, LogReader, LogWriter, Phase, log_writer
 from evote.board.log_writer import LogLine
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, EvoteError, InvalidSignature, ParameterError, StateError, StorageError
-from evote.storage.key_files import save_key
+from evote.storage.signing_key_files import save_key
 from support.simulator import in_memory
 
 IN_MEMORY = pytest.mark.parametrize("place", ["memory"], indirect=True)
@@ -208,7 +208,7 @@ def test_killed_log_writer_releases_lock_and_leaves_usable_log(place) -> None:
         "from evote.board import log_writer as writer, Entry, Kind\n"
         "from evote.crypto.signed_notes import NoteSigner\n"
         "private = pathlib.Path(sys.argv[2])\n"
-        "from evote.storage.key_files import load_key\n"
+        "from evote.storage.signing_key_files import load_key\n"
         "log = writer.LogWriter(pathlib.Path(sys.argv[1]), private, load_key(private / 'log.key', NoteSigner))\n"
         "writer.LogWriter._publish = lambda self: os._exit(9)\n"
         "log.append([(Entry.of(Kind.BALLOT, b'x'), b'x')])\n"

@@ -12,14 +12,14 @@ import pytest
 from evote.board import Entry, Kind
 from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, Phase, open_close
+from evote.box import BallotBox, Phase, vote_opening_and_closing
 from evote.box.casting import floor_to_minute
-from evote.box.publication import publish_rest
 from evote.box.roll_proofs import build_unit_trees
+from evote.box.scheduled_ballot_publishing import publish_rest
 from evote.box.stores.interfaces import PublishedBallot
 from evote.crypto.signed_notes import NoteKey, open_note
 from evote.errors import EvoteError, NotOpen, StateError, StorageError
-from evote.office.setup import folder
+from evote.office.setup import election_folder_creation
 from evote.office.setup.sealing import seal_election
 from evote.record import paths
 from evote.record.signed_acts import Closing, Opening
@@ -112,7 +112,7 @@ def test_election_can_be_resealed_after_failed_vote_opening(
         disk.setattr(RecordFolder, "write", _full)
         with pytest.raises(StorageError):
             world.enter().open_vote()
-    folder.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
+    election_folder_creation.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
     seal_election(world.directory, reason="A name was misspelt.")
     box = world.enter()
     box.open_vote()
@@ -140,7 +140,7 @@ def test_vote_does_not_open_if_roll_was_reimported_after_sealing(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
-    folder.import_roll(world.directory, ROLL.encode())
+    election_folder_creation.import_roll(world.directory, ROLL.encode())
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
@@ -264,14 +264,14 @@ def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) 
     if steps > 1:
         publish_rest(context)
     if steps > 2:
-        act = open_close._make_closing(context, build_unit_trees(context), context.clock())
+        act = vote_opening_and_closing._make_closing(context, build_unit_trees(context), context.clock())
         context.record.write(paths.CLOSE, act)
         assert box.phase == Phase.CLOSED
     if steps > 3 and act:
         with context.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
     if steps > 4 and act:
-        open_close._log_closing(context, act, "service")
+        vote_opening_and_closing._log_closing(context, act, "service")
         context.ballots.store.rebuild()
     world.clock.now += 60
     closed = world.enter().close_vote()
@@ -404,8 +404,8 @@ def test_vote_does_not_close_if_logged_ballot_was_replaced_in_database(world: Wo
 def test_proposed_closing_becomes_invalid_when_register_changes(world: World) -> None:
     world.enter().propose_closing()
     context = world.context()
-    assert open_close.is_pending_closing_valid(context)
+    assert vote_opening_and_closing.is_pending_closing_valid(context)
     with refused(StateError, "ATT-11"):
         world.enter().export_attendance(actor="anne", reason="too early")
     context.register.reserve("dan", "council", b"t", OPENS)
-    assert not open_close.is_pending_closing_valid(context)
+    assert not vote_opening_and_closing.is_pending_closing_valid(context)

@@ -6,7 +6,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from evote.box.alerts import Alert, AlertKind, IntegrityReport
+from evote.box.integrity_problem_types import Alert, AlertKind, IntegrityReport
 from evote.phrases import Phrase
 
 PAGE = Path(__file__).parents[3] / "docs" / "spec" / "box.md"

@@ -11,10 +11,10 @@ import pytest
 
 from evote.board.operations_journal import Journal
 from evote.box import BallotBox
-from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.context import BoxContext
+from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
+from evote.box.shared_box_resources import BoxContext
 from evote.errors import EvoteError, NotEligible, ParameterError, StateError, VerificationError
-from evote.office.setup import folder
+from evote.office.setup import election_folder_creation
 from evote.office.setup.roll_import import parse_roll
 from evote.record.attendance import read_attendance_list
 from evote.record.signed_acts import Closing
@@ -137,7 +137,7 @@ def test_attendance_export_before_opening_is_roll_without_marks(
     lines = read_attendance_list(export_attendance(context, **REASON))
     verify_roll(context.manifest, lines)
     assert not any(line.voted for line in lines)
-    folder.import_roll(world.directory, ROLL.encode())  # a new salt
+    election_folder_creation.import_roll(world.directory, ROLL.encode())  # a new salt
     _refused(StateError, "ATT-3", lambda: export_attendance(context, **REASON))
 
 

@@ -340,7 +340,8 @@ def test_status_after_interrupted_cast_is_voted_only_if_ballot_was_stored(
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), steps)
     with monkeypatch.context() as patch:
         patch.setattr(
-            "evote.box.context.BoxContext.exclusive_lock", Mock(side_effect=StorageError("The box is down."))
+            "evote.box.shared_box_resources.BoxContext.exclusive_lock",
+            Mock(side_effect=StorageError("The box is down.")),
         )
         assert box.status("ada-lovelace")["board"] == "in progress"
     assert box.status("ada-lovelace")["board"] == status

@@ -7,9 +7,9 @@ import logging
 
 import pytest
 
-from evote.box.alerts import AlertKind
-from evote.box.stores import operator_log
-from evote.box.stores.operator_log import ClockJumpDetector
+from evote.box.integrity_problem_types import AlertKind
+from evote.box.stores import throttled_problem_logging
+from evote.box.stores.throttled_problem_logging import ClockJumpDetector
 from evote.errors import NotOpen
 from evote.verify import audit_record
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, encrypt
@@ -43,9 +43,9 @@ def test_server_clock_jumps_lose_no_ballot_and_voting_resumes(world_of, opened) 
 
 @pytest.mark.parametrize("leap", [3600.0, -3600.0])
 def test_server_clock_jump_is_logged_once(monkeypatch, caplog, leap: float) -> None:
-    monkeypatch.setattr(operator_log, "_logged_at", {})
+    monkeypatch.setattr(throttled_problem_logging, "_logged_at", {})
     now = [1_800_000_000.0]
-    monkeypatch.setattr(operator_log.time, "time", lambda: now[0])
+    monkeypatch.setattr(throttled_problem_logging.time, "time", lambda: now[0])
     watch = ClockJumpDetector()
     with caplog.at_level(logging.ERROR):
         watch.check()

@@ -16,9 +16,9 @@ from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness.server import Witness
 from evote.box import BallotBox
-from evote.box.alerts import Alert, AlertKind
-from evote.box.context import BoxContext
-from evote.box.integrity import _check_machine, check_integrity
+from evote.box.election_integrity_check import _check_machine, check_integrity
+from evote.box.integrity_problem_types import Alert, AlertKind
+from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import mark_spare
 from evote.box.stores.interfaces import PublishedBallot
 from evote.cli import main
@@ -227,10 +227,12 @@ def test_tampered_public_record_raises_alert(world: World) -> None:
 
 
 def test_changed_software_release_raises_alert(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    from evote.box import integrity
+    from evote.box import election_integrity_check
 
     box = world.enter()
-    monkeypatch.setattr(integrity, "software", lambda: box.public.manifest.software.replace(release="other"))
+    monkeypatch.setattr(
+        election_integrity_check, "software", lambda: box.public.manifest.software.replace(release="other")
+    )
     assert _kinds(box) == [AlertKind.SOFTWARE_CHANGED]
 
 
@@ -292,7 +294,7 @@ def test_world_readable_secrets_are_made_private_or_raise_alert(
     key.chmod(0o644)
     assert _found(box) == []
     assert key.stat().st_mode & 0o777 == 0o600
-    monkeypatch.setattr("evote.box.integrity.is_exposed", lambda _: True)
+    monkeypatch.setattr("evote.box.election_integrity_check.is_exposed", lambda _: True)
     assert _found(box) == [(AlertKind.SECRETS_EXPOSED, "private")]
 
 
@@ -318,7 +320,9 @@ def test_incomplete_integrity_check_raises_error_or_returns_alerts_found(
 ) -> None:
     box, journal = world.enter(), Journal(world.directory / "private")
     before = list(journal.events())
-    monkeypatch.setattr("evote.box.integrity.audit_record", Mock(side_effect=CouldNotCheck("Unreadable.")))
+    monkeypatch.setattr(
+        "evote.box.election_integrity_check.audit_record", Mock(side_effect=CouldNotCheck("Unreadable."))
+    )
     with pytest.raises(CouldNotCheck):
         box.check_integrity()
     assert list(journal.events()) == before

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from evote.box import Phase
-from evote.box.alerts import AlertKind
+from evote.box.integrity_problem_types import AlertKind
 from evote.errors import StateError
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.count.decryption_shares import post_decryption_shares
+from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.office.count.share_usage_log import FileShareUsageLog
 from evote.record.amendments import ResumeChange, SuspendChange
 from evote.verify import verify_closing
 from support.simulator import LAWFUL, dealt

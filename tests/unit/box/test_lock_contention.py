@@ -14,7 +14,7 @@ import pytest
 
 from evote.box import BallotBox, locks
 from evote.box.casting import floor_to_minute
-from evote.box.stores import sql_register
+from evote.box.stores import sql_voter_register
 from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.sql_box import SqlBox
@@ -105,7 +105,7 @@ def test_attendance_mark_totals_do_not_depend_on_batch_size(
 ) -> None:
     register = world.context().register
     at_once = register.marks()
-    monkeypatch.setattr(sql_register, "_RANGE_ROWS", stretch)
+    monkeypatch.setattr(sql_voter_register, "_RANGE_ROWS", stretch)
     assert register.marks() == at_once
     assert full.turnout() == {"council": 2, "board": 2}
 

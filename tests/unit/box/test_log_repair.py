@@ -11,7 +11,7 @@ import pytest
 
 from evote import Office
 from evote.box import BallotBox
-from evote.box.alerts import AlertKind
+from evote.box.integrity_problem_types import AlertKind
 from evote.errors import StateError
 from support.small_election import World, encrypt
 

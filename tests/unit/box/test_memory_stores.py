@@ -20,7 +20,7 @@ from evote.box import BallotBox
 from evote.box.stores import Places, StoreLocations
 from evote.box.stores.connect import memory_database
 from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import ParameterError, StorageError
 from evote.storage import FolderStorage, MemoryStorage, StoragePath, read_files
 from evote.testing import BoxStoreSuite, RegisterStoreSuite

@@ -7,14 +7,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.box.stores import operator_log
+from evote.box.stores import throttled_problem_logging
 
 
 def test_operator_log_repeats_each_message_at_most_once_a_minute(
     caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """BOX-20"""
-    monkeypatch.setattr(operator_log, "_logged_at", {})
+    monkeypatch.setattr(throttled_problem_logging, "_logged_at", {})
     told = []
     for now, cause in (
         (0, "disk"),
@@ -25,7 +25,7 @@ def test_operator_log_repeats_each_message_at_most_once_a_minute(
         (60, "database"),
     ):
         caplog.clear()
-        monkeypatch.setattr(operator_log, "time", SimpleNamespace(monotonic=lambda now=now: now))
-        operator_log.log_for_operator(cause)
+        monkeypatch.setattr(throttled_problem_logging, "time", SimpleNamespace(monotonic=lambda now=now: now))
+        throttled_problem_logging.log_for_operator(cause)
         told += [(now, record.name, record.message) for record in caplog.records]
     assert told == [(0, "evote.box", "disk"), (1, "evote.box", "database"), (60, "evote.box", "disk")]

@@ -14,9 +14,9 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, ProofProcesses, proof_pool
-from evote.box.proof_pool import verify_proof
-from evote.box.stores import operator_log
+from evote.box import BallotBox, ProofProcesses, proof_verification_pool
+from evote.box.proof_verification_pool import verify_proof
+from evote.box.stores import throttled_problem_logging
 from evote.errors import InvalidBallot, StorageError
 from support.small_election import World, encrypt
 from support.waiting import DEADLINE
@@ -93,7 +93,7 @@ def test_cast_succeeds_when_proof_worker_is_killed(
     world: World, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch, make
 ) -> None:
     """Between two casts and, stopped before it, amid one."""
-    monkeypatch.setattr(operator_log, "_logged_at", {})
+    monkeypatch.setattr(throttled_problem_logging, "_logged_at", {})
     others = active_children()
     with make() as proofs, BallotBox.open(world.directory, clock=world.clock, proofs=proofs) as box:
         ballots = {voter: encrypt(box, voter, "council") for voter in ("ada-lovelace", "bea", "cyd")}
@@ -159,8 +159,8 @@ def test_proof_worker_is_not_killed_during_startup(
     world: World, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No process starts within the time that it is given here for an answer."""
-    monkeypatch.setattr(operator_log, "_logged_at", {})
-    monkeypatch.setattr(proof_pool, "_TIMEOUT", 0.01)
+    monkeypatch.setattr(throttled_problem_logging, "_logged_at", {})
+    monkeypatch.setattr(proof_verification_pool, "_TIMEOUT", 0.01)
     with (
         ProofProcesses(1) as proofs,
         BallotBox.open(world.directory, clock=world.clock, proofs=proofs) as box,
@@ -174,9 +174,9 @@ def test_proof_worker_is_not_killed_during_startup(
 def test_proof_worker_startup_timeout_is_logged_and_fails_cast(
     world: World, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(operator_log, "_logged_at", {})
-    monkeypatch.setattr(proof_pool, "_TIMEOUT", 0.001)
-    monkeypatch.setattr(proof_pool, "_START_TIMEOUT", 0)
+    monkeypatch.setattr(throttled_problem_logging, "_logged_at", {})
+    monkeypatch.setattr(proof_verification_pool, "_TIMEOUT", 0.001)
+    monkeypatch.setattr(proof_verification_pool, "_START_TIMEOUT", 0)
     with (
         ProofProcesses(1) as proofs,
         BallotBox.open(world.directory, clock=world.clock, proofs=proofs) as box,

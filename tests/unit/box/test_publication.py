@@ -284,8 +284,10 @@ def test_missing_cosignatures_are_requested_again_once_a_minute(
     key = Witness.create(tmp_path / "witness", "witness.example/1").to_text()
     plan = office.two_contests(witnesses=(Named.make(key=key, url=local_web.nobody()),), witness_quorum=1)
     with office.enter(office.open_office(tmp_path / "election", plan)) as box:
-        monkeypatch.setattr("evote.box.context.time", SimpleNamespace(monotonic=(clock := office.Clock())))
-        monkeypatch.setattr("evote.box.context.cosign_published", ask := Mock())
+        monkeypatch.setattr(
+            "evote.box.shared_box_resources.time", SimpleNamespace(monotonic=(clock := office.Clock()))
+        )
+        monkeypatch.setattr("evote.box.shared_box_resources.cosign_published", ask := Mock())
         for clock.now, forced, asked in ((0, False, 1), (59, False, 1), (60, False, 2), (61, True, 3)):
             box.publish(forced=forced)
             assert ask.call_count == asked

@@ -14,11 +14,11 @@ from unittest.mock import MagicMock
 import pytest
 
 from evote.box import BallotBox
-from evote.box.context import BoxContext
 from evote.box.roll_proofs import CachedTree, cache_missing_trees, cache_tree, prove_roll_entry
+from evote.box.shared_box_resources import BoxContext
 from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of, verify_inclusion
 from evote.errors import BoardInconsistency, NotEligible, StateError, StorageError
-from evote.office.setup import folder
+from evote.office.setup import election_folder_creation
 from evote.office.setup.sealing import seal_election
 from evote.record.attendance import roll_entry
 from support.small_election import CLOSES, ROLL, World, encrypt
@@ -44,7 +44,7 @@ def _read_no_roll(monkeypatch: pytest.MonkeyPatch) -> None:
     def read(_: object) -> Iterator[object]:
         raise AssertionError("the whole roll was read for one voter")
 
-    monkeypatch.setattr("evote.box.stores.sql_register.SqlRegister.voters", read)
+    monkeypatch.setattr("evote.box.stores.sql_voter_register.SqlRegister.voters", read)
 
 
 @pytest.mark.parametrize("stage", ["sealed", "opened"])
@@ -139,7 +139,7 @@ def test_resealing_removes_cached_trees_of_previous_roll(
 ) -> None:
     world = world_of(sealed)
     before = set(_trees(world))
-    folder.import_roll(world.directory, ROLL.encode())  # a new salt
+    election_folder_creation.import_roll(world.directory, ROLL.encode())  # a new salt
     seal_election(world.directory, reason="another roll")
     assert not before & set(_trees(world))
     _verify(world.context(), "bea", "council")

@@ -14,9 +14,9 @@ from types import SimpleNamespace
 import pytest
 
 from evote.board import Entry, Kind
-from evote.box.alerts import AlertKind
+from evote.box.integrity_problem_types import AlertKind
 from evote.box.rollback_detection import HighWaterMark, RollbackDetector, verify_not_fewer
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import NotEligible, StateError, StorageError, WrongFile
 from support.forgery import refused
 from support.small_election import CLOSES, OPENS, Clock, encrypt

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.pending_acts import ActsFolder
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.box import Phase
 from evote.errors import NotOpen, ParameterError, StateError, StorageError

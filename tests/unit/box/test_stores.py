@@ -26,10 +26,10 @@ from evote.box.stores.connect import (
 )
 from evote.box.stores.database_locations import StoreLocations
 from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.box.stores.sqlite_replacement_check import create_private_file
 from evote.errors import ParameterError, StorageError
-from evote.office.setup import folder
+from evote.office.setup import election_folder_creation
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from support.honest_server import ROLL, two_contests
 from support.ports import reserved_port
@@ -156,13 +156,15 @@ def test_unreachable_database_raises_storage_error_without_password() -> None:
 def test_databases_of_another_election_are_rejected(tmp_path: Path) -> None:
     for name in ("a", "b"):
         (tmp_path / name).mkdir()
-        folder.create_election_folder(tmp_path / name, two_contests())
+        election_folder_creation.create_election_folder(tmp_path / name, two_contests())
     places = StoreLocations(f"sqlite:///{tmp_path}/register.db", f"sqlite:///{tmp_path}/box.db")
-    folder.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
-    folder.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
+    election_folder_creation.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
+    election_folder_creation.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
     for action in (
-        lambda: folder.configure_stores(tmp_path / "b", str(places.register), str(places.box), ""),
-        lambda: folder.import_roll(tmp_path / "b", ROLL.encode(), places=places),
+        lambda: election_folder_creation.configure_stores(
+            tmp_path / "b", str(places.register), str(places.box), ""
+        ),
+        lambda: election_folder_creation.import_roll(tmp_path / "b", ROLL.encode(), places=places),
     ):
         with pytest.raises(StorageError) as caught:
             action()

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from evote.box.attendance import Marks, marks_by_unit, turnout_by_contest, turnout_by_hour
+from evote.box.attendance_and_turnout import Marks, marks_by_unit, turnout_by_contest, turnout_by_hour
 from evote.box.stores.interfaces import MarkCount
 from support.small_election import FIRST, OPENS, SECOND, make_draft
 

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.context import BoxContext
+from evote.box.shared_box_resources import BoxContext
 from evote.manifest import Manifest
 from evote.office.setup import sealing
-from evote.office.setup.folder import roll_commitments
+from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.sealing import seal_election
 from evote.office.setup.validation import build_manifest
 from evote.verify import audit_record

@@ -22,7 +22,7 @@ from evote.crypto.cosignatures import (
 from evote.crypto.signed_notes import NoteKey, NoteSigner, encode_base64, open_note, sign_note
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError
-from evote.storage.key_files import load_key, save_key
+from evote.storage.signing_key_files import load_key, save_key
 
 SEED = bytes(range(32))
 NAME = "witness.example/w1"

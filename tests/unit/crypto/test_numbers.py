@@ -13,10 +13,8 @@ from hypothesis import strategies as st
 from phe.paillier import EncryptedNumber, PaillierPublicKey
 
 import evote
-from evote.crypto import fixed_base
-from evote.crypto.fiat_shamir_transcript import challenge, framed_digest, hash_to_unit
-from evote.crypto.fixed_base import FixedBase, SquareChain, base_table, chain_power, plain_power
-from evote.crypto.integers import (
+from evote.crypto import fixed_base_exponentiation
+from evote.crypto.big_integer_arithmetic import (
     decode_number,
     encode_number,
     inverse,
@@ -31,11 +29,19 @@ from evote.crypto.integers import (
     random_bits,
     secret_power,
 )
+from evote.crypto.fiat_shamir_transcript import challenge, framed_digest, hash_to_unit
+from evote.crypto.fixed_base_exponentiation import (
+    FixedBase,
+    SquareChain,
+    base_table,
+    chain_power,
+    plain_power,
+)
 from evote.crypto.modular_multiplication import PlainResidues, SquareResidues
 from evote.crypto.multi_exponentiation import multi_power, plan_product
 from evote.crypto.paillier import decrypt_integer, encrypt_integer
 from evote.crypto.paillier_public_key import delta, verification_base
-from evote.crypto.primes import safe_prime_pair, small_primes
+from evote.crypto.safe_prime_generation import safe_prime_pair, small_primes
 from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
 from evote.errors import EncodingError, ParameterError
 from evote.params import parameter_set
@@ -350,18 +356,20 @@ def test_a33_only_demo_imports_non_cryptographic_randomness() -> None:
 
 def test_service_builds_fixed_base_table_only_after_repeated_use(monkeypatch) -> None:
     key, built = factored_key()[0], []
-    monkeypatch.setattr(fixed_base, "base_table", lambda of: built.append(of) or plain_power(of))
-    fixed_base.adaptive_power.cache_clear()
-    powers = fixed_base.adaptive_power(key)
+    monkeypatch.setattr(
+        fixed_base_exponentiation, "base_table", lambda of: built.append(of) or plain_power(of)
+    )
+    fixed_base_exponentiation.adaptive_power.cache_clear()
+    powers = fixed_base_exponentiation.adaptive_power(key)
     expected = plain_power(key)(mpz(3))
-    for _ in range(fixed_base._PLAIN_POWERS):
+    for _ in range(fixed_base_exponentiation._PLAIN_POWERS):
         assert powers(mpz(3)) == expected
     assert built == []
     assert powers(mpz(3)) == expected
     assert powers(mpz(3)) == expected
     assert built == [key]  # asked for once, or threads would each build their own
-    assert 10 <= fixed_base._PLAIN_POWERS <= 100
-    fixed_base.adaptive_power.cache_clear()
+    assert 10 <= fixed_base_exponentiation._PLAIN_POWERS <= 100
+    fixed_base_exponentiation.adaptive_power.cache_clear()
 
 
 def test_primorial_multiplies_all_primes_up_to_bound() -> None:

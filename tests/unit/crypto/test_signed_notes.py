@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from evote.crypto.signed_notes import NoteKey, NoteSigner, encode_base64, open_note, sign_note
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, InvalidSignature, ParameterError
-from evote.storage.key_files import load_key, save_key
+from evote.storage.signing_key_files import load_key, save_key
 
 # The example of Go's package golang.org/x/mod/sumdb/note.
 PETER = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"

@@ -12,7 +12,7 @@ from evote.crypto import signing
 from evote.crypto.signed_notes import NoteSigner, decode_base64
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError
-from evote.storage.key_files import load_key, save_key
+from evote.storage.signing_key_files import load_key, save_key
 
 SEED = bytes(range(32))
 

@@ -9,8 +9,8 @@ from itertools import count
 import gmpy2
 import pytest
 
-from evote.crypto import fixed_base, primes, thread_pool
-from evote.crypto.integers import is_prime, mpz
+from evote.crypto import fixed_base_exponentiation, safe_prime_generation, thread_pool
+from evote.crypto.big_integer_arithmetic import is_prime, mpz
 from evote.crypto.thread_pool import parallel_map, thread_count, thread_limit
 from evote.verify.local_workers import local_engine
 from support.toy_keys import factored_key
@@ -103,35 +103,37 @@ def test_prime_search_stops_other_threads_once_one_finds_both_primes(monkeypatch
             return None
         return next(results)
 
-    monkeypatch.setattr(primes, "_search_window", search)
-    assert set(primes.safe_prime_pair(BITS // 2)) == {7, 11}
+    monkeypatch.setattr(safe_prime_generation, "_search_window", search)
+    assert set(safe_prime_generation.safe_prime_pair(BITS // 2)) == {7, 11}
 
 
 def test_interrupt_stops_prime_search_threads(monkeypatch) -> None:
     def interrupt(*_: object, **__: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(primes, "_candidates", lambda bits: (mpz(3) << (bits - 2) for _ in count()))
-    monkeypatch.setattr(primes, "wait", interrupt)
+    monkeypatch.setattr(
+        safe_prime_generation, "_candidates", lambda bits: (mpz(3) << (bits - 2) for _ in count())
+    )
+    monkeypatch.setattr(safe_prime_generation, "wait", interrupt)
     before = set(threading.enumerate())
     with pytest.raises(KeyboardInterrupt):
-        primes.safe_prime_pair(BITS // 2)
+        safe_prime_generation.safe_prime_pair(BITS // 2)
     assert set(threading.enumerate()) <= before
 
 
 def test_prime_sieve_keeps_exactly_candidates_without_small_factors(monkeypatch) -> None:
-    monkeypatch.setattr(primes.secrets, "randbits", lambda _: 123456789)
+    monkeypatch.setattr(safe_prime_generation.secrets, "randbits", lambda _: 123456789)
     start, window = 123456789 | 3 << 61, 64 * 64 // 4
-    sieved = gmpy2.primorial(primes.small_primes()[window // 3 - 1])
+    sieved = gmpy2.primorial(safe_prime_generation.small_primes()[window // 3 - 1])
     halves = range(start, start + 2 * window, 2)
     expected = [2 * half + 1 for half in halves if gmpy2.gcd(half * (2 * half + 1), sieved) == 1]
-    assert list(primes._candidates(64)) == expected
+    assert list(safe_prime_generation._candidates(64)) == expected
     first = next(p for p in expected if is_prime(p) and is_prime(p >> 1))
-    assert primes._search_window(64, threading.Event()) == first
+    assert safe_prime_generation._search_window(64, threading.Event()) == first
 
 
 def test_service_reuses_already_built_fixed_base_table(monkeypatch) -> None:
     key = factored_key()[0]
-    expected = fixed_base.base_table(key)(mpz(3))
-    monkeypatch.setattr(fixed_base, "plain_power", lambda _: pytest.fail)
-    assert fixed_base.adaptive_power.__wrapped__(key)(mpz(3)) == expected
+    expected = fixed_base_exponentiation.base_table(key)(mpz(3))
+    monkeypatch.setattr(fixed_base_exponentiation, "plain_power", lambda _: pytest.fail)
+    assert fixed_base_exponentiation.adaptive_power.__wrapped__(key)(mpz(3)) == expected

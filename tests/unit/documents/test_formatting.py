@@ -13,16 +13,24 @@ from hypothesis import strategies as st
 
 from evote.documents.building_blocks import Approximation, DateTime, Fingerprint, Fraction, Ratio, TimeRange
 from evote.documents.formatting import LocaleFormatter
-from evote.documents.labels import CHANGES, DECISIONS, DESTRUCTIONS, MACHINES, METHOD_NAMES, OPERATIONS, ROLES
+from evote.documents.identifier_display_names import (
+    CHANGES,
+    DECISIONS,
+    DESTRUCTIONS,
+    MACHINES,
+    METHOD_NAMES,
+    OPERATIONS,
+    ROLES,
+)
 from evote.errors import ParameterError
 from evote.languages import zone_by_name
 from evote.manifest import Method
-from evote.manifest.key_policy import Role
 from evote.manifest.questions import TieRule
+from evote.manifest.trustee_threshold_policy import Role
 from evote.phrases import Phrase
 from evote.record.amendments import What
-from evote.record.events import Operation
 from evote.record.key_share import ShareDestruction
+from evote.record.operations_audit_log import Operation
 from evote.record.tally import Machine
 from support.forgery import refused
 

@@ -7,7 +7,7 @@ from itertools import combinations
 
 import pytest
 
-from evote.documents.seat_chart import MAX_CHART_SEATS, WIDTH, lay_out_seats
+from evote.documents.seat_chart_geometry import MAX_CHART_SEATS, WIDTH, lay_out_seats
 
 
 @pytest.mark.parametrize("seats", range(1, MAX_CHART_SEATS + 1))

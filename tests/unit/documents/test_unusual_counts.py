@@ -12,7 +12,7 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.outcome_text import describe_outcome
 from evote.documents.results_export import results_table
 from evote.documents.signed_act_text import describe_minimum
-from evote.documents.works_council import describe_mandates
+from evote.documents.works_council_results_text import describe_mandates
 from evote.languages import translate
 from evote.manifest import MostVotesRule, Question, Threshold
 from evote.manifest.questions import NOTHING

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote.encoding.allowed_characters import HIDDEN, SPACES
-from evote.manifest.key_policy import Member, _person
+from evote.manifest.trustee_threshold_policy import Member, _person
 from support.second_verifier import SECOND
 
 ROOT = Path(__file__).parents[3]

@@ -8,8 +8,8 @@ import itertools
 
 import pytest
 
+from evote.crypto.big_integer_arithmetic import mpz, power, product
 from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.integers import mpz, power, product
 from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
@@ -21,8 +21,8 @@ from evote.errors import (
     StateError,
     VerificationError,
 )
-from evote.keys.drill import finish_drill, make_drill_shares
 from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
+from evote.keys.trial_decryption_drill import finish_drill, make_drill_shares
 from evote.proofs.decryption import compute_decryption_share
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.key_verification import verify_key_record

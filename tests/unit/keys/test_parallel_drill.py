@@ -8,7 +8,7 @@ import pytest
 from evote.crypto import thread_pool
 from evote.errors import FaultyTrustee, InvalidProof, VerificationError
 from evote.keys.dealer import deal_keys
-from evote.keys.drill import finish_drill, make_drill_shares
+from evote.keys.trial_decryption_drill import finish_drill, make_drill_shares
 from evote.protocol import drill_verification as drill_module
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.key_verification import verify_key_record

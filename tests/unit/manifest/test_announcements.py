@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import hashlib
 
-from evote.manifest.lots import announcements_digest
+from evote.manifest.lot_drawing_model import announcements_digest
 
 
 def test_drawing_announcements_are_hashed_together_only_when_several() -> None:

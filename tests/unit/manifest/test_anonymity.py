@@ -9,8 +9,8 @@ import pytest
 
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import CountingPlan, Manifest, Unit, WeightCount, verify_manifest
-from evote.manifest.anonymity_sets import describe_small_groups
 from evote.manifest.small_unit_merging import join_small_rolls, keeps_plan
+from evote.manifest.voter_anonymity_check import describe_small_groups
 from support.simulator import contest, draft, drawn, sealed_manifest
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from evote import Choice, Draft, KeyPolicy, ParameterError
 from evote.manifest import Question, QuestionContest, Timetable, verify_election
-from evote.manifest.implied_rules import complete_draft
+from evote.manifest.explicit_rule_defaults import complete_draft
 from evote.manifest.motion_answer_recognition import motion_answers
 
 

@@ -10,10 +10,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.shuffle import derived_order
+from evote.crypto.seeded_shuffle import derived_order
 from evote.errors import EncodingError, VerificationError
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
-from evote.manifest.lots import Attempt, DrawingSecret, Participant, tidy_name
+from evote.manifest.lot_drawing_model import Attempt, DrawingSecret, Participant, tidy_name
 from support.forgery import refused
 
 SUBJECT = DrawingSubject.make(

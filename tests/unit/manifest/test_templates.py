@@ -7,7 +7,7 @@ import pytest
 
 from evote.manifest import Draft, verify_election
 from evote.manifest.templates import cspm_2024, demonstration_draft, sample_key_policy, small_list_election
-from evote.office.setup.folder import create_election_folder
+from evote.office.setup.election_folder_creation import create_election_folder
 from evote.params import DEFAULT_PARAMETERS
 
 OPENS = 1_717_484_400  # 4 June 2024, 9:00 in Paris

@@ -9,7 +9,7 @@ from collections import Counter
 import pytest
 
 from evote.board.manifest_draft_file import read_draft, write_draft
-from evote.encoding.document import canonical_json
+from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
     AnswerRule,
@@ -21,7 +21,7 @@ from evote.manifest import (
     verify_election,
     verify_manifest,
 )
-from evote.manifest.implied_rules import complete_draft, format_version
+from evote.manifest.explicit_rule_defaults import complete_draft, format_version
 from evote.manifest.questions import HALF
 from support.forgery import refused
 from support.questions import contest, named, question

@@ -7,8 +7,8 @@ import pytest
 
 from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, Phase, integrity
-from evote.box.alerts import AlertKind
+from evote.box import BallotBox, Phase, election_integrity_check
+from evote.box.integrity_problem_types import AlertKind
 from evote.errors import AlreadyVoted, FaultyBoard, InvalidProposal, NotOpen, StateError, StorageError
 from evote.manifest import Software
 from evote.office.act_withdrawal import withdraw_act
@@ -310,7 +310,7 @@ def test_invalid_amendment_raises_invalid_proposal(world) -> None:
 def test_software_amendment_clears_software_changed_alert(world, monkeypatch) -> None:
     box = world.enter()
     other = Software.make(name="evote", release="next", digest=b"t" * 32)
-    monkeypatch.setattr(integrity, "software", lambda: other)
+    monkeypatch.setattr(election_integrity_check, "software", lambda: other)
     assert [one.kind for one in box.check_integrity().alerts] == [AlertKind.SOFTWARE_CHANGED]
     amend(world, SoftwareChange.make(software=other))
     assert box.check_integrity().sound

@@ -25,7 +25,7 @@ from evote import (
     verify_record,
 )
 from evote.manifest import Contest, Question, QuestionContest, Timetable, toy_draft
-from evote.office import office as office_module
+from evote.office import organiser_api as office_module
 from evote.office.archive import purge
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
 from evote.software import software

@@ -22,8 +22,8 @@ from evote.manifest.templates import (
     works_council,
 )
 from evote.notices import collect_notices
-from evote.office.setup import candidate_lists, list_import
-from evote.office.setup.folder import create_from_rehearsal
+from evote.office.setup import candidate_list_editing, list_import
+from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.storage import MemoryStorage
 from support.forgery import refused
 
@@ -224,7 +224,7 @@ def test_motion_attachment_is_bound_to_manifest_by_digest(tmp_path: Path) -> Non
     assert office.check_list()[0].failure.check == "REC-4"
     assert Office(tmp_path / "real").check_list()[0].right
     with refused(ParameterError, "MAN-1"):
-        candidate_lists.attach_text(
+        candidate_list_editing.attach_text(
             Office.create(tmp_path / "lists", small_list_election(OPENS)).folder, "comite", file
         )
 

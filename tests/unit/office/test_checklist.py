@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.ceremony_folder import read_keys
 from evote.board.manifest_draft_file import read_draft, write_draft
+from evote.board.unsealed_key_record_reader import read_keys
 from evote.errors import StateError, VerificationError
 from evote.manifest import Contest
-from evote.office.setup import folder as setup
-from evote.office.setup.checklist import check_set_up
-from evote.office.setup.folder import create_from_rehearsal
+from evote.office.setup import election_folder_creation as setup
+from evote.office.setup.election_folder_creation import create_from_rehearsal
+from evote.office.setup.pre_sealing_checklist import check_set_up
 from evote.office.setup.sealing import seal_election
 from evote.protocol.key_verification import verify_key_record
 from evote.storage import MemoryStorage, StoragePath, read_files

@@ -13,8 +13,8 @@ import pytest
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.manifest import Contest, Partner, drawn_by_hand
-from evote.office.setup import folder as setup
-from evote.office.setup.candidate_lists import bind_profession, put_in_drawn_order
+from evote.office.setup import election_folder_creation as setup
+from evote.office.setup.candidate_list_editing import bind_profession, put_in_drawn_order
 from evote.office.setup.list_import import import_lists
 from evote.storage import MemoryStorage, StoragePath, read_files
 from support.forgery import refused

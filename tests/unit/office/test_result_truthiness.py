@@ -15,8 +15,8 @@ from evote.board.witness.quorum import Cosigned
 from evote.errors import StateError
 from evote.office import Collected, Outcome
 from evote.storage.files import remove_tree, write_durably
-from evote.verify.claims.dispute import Settlement
-from evote.verify.claims.share_availability import share_availability
+from evote.verify.claims.missing_ballot_dispute import Settlement
+from evote.verify.claims.remaining_key_shares_check import share_availability
 from support.small_election import World, encrypt
 
 

@@ -9,15 +9,15 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.ceremony_folder import ceremony_folder
 from evote.board.manifest_draft_file import read_draft, write_draft
+from evote.board.unsealed_key_record_reader import ceremony_folder
 from evote.box import Phase
 from evote.box.service_keys import create_service_keys, load_service_keys
 from evote.box.stores.interfaces import PublishedBallot
 from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, VerificationError
 from evote.manifest import Draft, Manifest, Profession
-from evote.office.setup import folder, sealing
+from evote.office.setup import election_folder_creation, sealing
 from evote.office.setup.sealing import seal_election
 from evote.software import software_digest
 from evote.storage.files import remove_file, write_durably
@@ -56,7 +56,7 @@ def test_draft_too_large_to_seal_is_rejected_on_write_and_read(tmp_path: Path) -
     assert Manifest.max_bytes < len(large.to_bytes()) < Draft.max_bytes
     for call in (
         lambda: write_draft(tmp_path, large),
-        lambda: folder.create_election_folder(tmp_path, large),
+        lambda: election_folder_creation.create_election_folder(tmp_path, large),
     ):
         with pytest.raises(EncodingError) as caught:
             call()
@@ -68,7 +68,7 @@ def test_draft_too_large_to_seal_is_rejected_on_write_and_read(tmp_path: Path) -
 
 
 def test_election_folder_is_created_with_service_keys_only_once(tmp_path: Path) -> None:
-    folder.create_election_folder(tmp_path, make_draft())
+    election_folder_creation.create_election_folder(tmp_path, make_draft())
     keys = load_service_keys(tmp_path / "private", "vote.example/box")
     assert [key.name for key in (keys.log, keys.reference, keys.register)] == [
         "vote.example/box",
@@ -77,7 +77,7 @@ def test_election_folder_is_created_with_service_keys_only_once(tmp_path: Path) 
     ]
     assert (tmp_path / "private" / "log.key").stat().st_mode & 0o777 == 0o600
     with pytest.raises(StateError) as caught:
-        folder.create_election_folder(tmp_path, make_draft())
+        election_folder_creation.create_election_folder(tmp_path, make_draft())
     assert caught.value.check == "BOX-12"
 
 
@@ -92,7 +92,7 @@ def test_service_keys_are_renamed_when_origin_changes(tmp_path: Path) -> None:
 
 def test_roll_import_into_non_election_folder_raises_state_error(tmp_path: Path) -> None:
     with pytest.raises(StateError) as caught:
-        folder.import_roll(tmp_path, ROLL.encode())
+        election_folder_creation.import_roll(tmp_path, ROLL.encode())
     assert caught.value.check == "BOX-12"
 
 
@@ -190,7 +190,7 @@ def test_resealing_requires_reason_and_starts_new_log(
 ) -> None:
     world = world_of(sealed)
     old = world.enter().public
-    folder.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
+    election_folder_creation.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
     _seal_refused(world, StateError, "ACT-1")
     new = seal_election(world.directory, reason="A name was misspelt.")
     assert (new.seal.supersedes, new.seal.reason) == ((old.id,), "A name was misspelt.")
@@ -202,7 +202,7 @@ def test_resealing_requires_reason_and_starts_new_log(
     box.open_vote()
     _seal_refused(world, StateError, "ACT-1", reason="Too late.")
     with pytest.raises(StateError) as caught:
-        folder.import_roll(world.directory, ROLL.encode())
+        election_folder_creation.import_roll(world.directory, ROLL.encode())
     assert caught.value.check == "ACT-1"
 
 
@@ -212,7 +212,7 @@ def test_resealing_resumes_after_crash(world_of: Callable[[Path], World], sealed
     world = world_of(sealed)
     private = world.directory / "private"
     old = world.enter().public
-    folder.import_roll(world.directory, ROLL.encode())
+    election_folder_creation.import_roll(world.directory, ROLL.encode())
     marker = sealing.Resealing.make(election=old.id, reason="Again.")
     (private / "resealing.json").write_bytes(marker.to_bytes())
     if steps == 1:

@@ -15,14 +15,14 @@ from evote import (
     encrypt_ballot,
     verify_record,
 )
-from evote.board.ceremony_folder import is_key_dealt, read_keys
+from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.manifest import KeyPolicy
-from evote.office.ceremony import dealing
+from evote.office.ceremony import dealer_key_generation
 from evote.office.ceremony.share_files import read_share_file, recode_share_file
 from evote.office.ceremony.share_handover import hand_over, unclaimed_share_files, write_share
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.file_location_type import is_within
 from evote.storage.files import write_durably
-from evote.storage.location import is_within
 from support.simulator import OPENS, PROFESSION, contest, dealt, draft
 
 POLICY = KeyPolicy.of({"ada": "Ada", "bea": "Bea"}, threshold=2)
@@ -31,7 +31,7 @@ CODES = {"ada": "hidden words number one", "bea": "hidden words number two"}
 
 @pytest.fixture
 def office(monkeypatch) -> Office:
-    monkeypatch.setattr(dealing, "deal_keys", lambda _: dealt("toy-512", POLICY, "TEST")[0])
+    monkeypatch.setattr(dealer_key_generation, "deal_keys", lambda _: dealt("toy-512", POLICY, "TEST")[0])
     plan = draft((contest("one").replace(accept_small=True),), policy=POLICY)
     return Office.create(MemoryStorage(), plan, workers=2, clock=lambda: OPENS)
 
@@ -89,7 +89,7 @@ def test_deal_keys_removes_share_files_of_key_that_was_not_saved(office, monkeyp
         raise KeyboardInterrupt
 
     drive = MemoryStorage()
-    monkeypatch.setattr(dealing, "record_key_operation", interrupted)
+    monkeypatch.setattr(dealer_key_generation, "record_key_operation", interrupted)
     with pytest.raises(KeyboardInterrupt):
         office.deal_keys(CODES, drive)
     assert read_files(drive) == {}

@@ -8,8 +8,8 @@ from functools import lru_cache
 
 import pytest
 
+from evote.crypto.big_integer_arithmetic import mpz, random_bits
 from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.integers import mpz, random_bits
 from evote.errors import InvalidProof
 from evote.proofs import decryption
 from evote.proofs.decryption import (

@@ -10,7 +10,7 @@ from functools import lru_cache
 import gmpy2
 import pytest
 
-from evote.crypto.integers import is_prime, jacobi, mpz
+from evote.crypto.big_integer_arithmetic import is_prime, jacobi, mpz
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
 from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES

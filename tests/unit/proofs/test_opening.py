@@ -11,13 +11,18 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.fixed_base import plain_power
-from evote.crypto.integers import is_prime, mpz, power, random_below, random_bits
+from evote.crypto.big_integer_arithmetic import is_prime, mpz, power, random_below, random_bits
+from evote.crypto.fixed_base_exponentiation import plain_power
 from evote.crypto.paillier import decrypt_integer
 from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof
 from evote.proofs.ballot_validity import SelectionProof, encrypt_option, selection_challenge, verify_selection
-from evote.proofs.sum_opening import OpeningStatement, decode_counts, open_with_root, verify_opening
+from evote.proofs.decrypted_sum_verification import (
+    OpeningStatement,
+    decode_counts,
+    open_with_root,
+    verify_opening,
+)
 from support.toy_keys import BITS, OPTIONS, TOY, factored_key, statement_of
 
 

@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from evote.crypto.big_integer_arithmetic import mpz, power, random_bits
 from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.fixed_base import base_table
-from evote.crypto.integers import mpz, power, random_bits
+from evote.crypto.fixed_base_exponentiation import base_table
 from evote.errors import InvalidProof, ParameterError
 from evote.proofs import ballot_validity
 from evote.proofs.ballot_validity import (

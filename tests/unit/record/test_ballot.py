@@ -12,7 +12,7 @@ from evote.errors import EncodingError, VerificationError
 from evote.params import MAX_OPTIONS
 from evote.proofs.ballot_validity import verify_selection
 from evote.record.ballot import Ballot, BallotProof, proof_bytes
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from support.forgery import opened, refused, written
 from support.simulator import World, contest, draft, sealed_manifest
 

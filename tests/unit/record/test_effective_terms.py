@@ -10,8 +10,8 @@ import pytest
 from evote.errors import EncodingError, VerificationError
 from evote.manifest import Software
 from evote.record.amendments import Amendment, HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.record.election import PublicElection
-from evote.record.incidents import incidents, incidents_of, suspensions
+from evote.record.reseal_and_amendment_incidents import incidents, incidents_of, suspensions
+from evote.record.sealed_election_data import PublicElection
 from support.forgery import refused
 from support.simulator import CLOSES, OPENS, World, small_world
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 
 import pytest
 
-from evote.box.alerts import AlertKind
+from evote.box.integrity_problem_types import AlertKind
 from evote.languages import translate
 from evote.phrases import Phrase
-from evote.record.events import translate_event_detail
+from evote.record.operations_audit_log import translate_event_detail
 
 DETAILS = {
     "1 voters, 1 ballots to cast.": "1 électeur, 1 bulletin à déposer.",

@@ -8,7 +8,7 @@ import pytest
 from evote.errors import EncodingError, VerificationError
 from evote.params import MAX_AMENDMENTS
 from evote.record import paths
-from evote.record.events import ChainHead, Event
+from evote.record.operations_audit_log import ChainHead, Event
 from support.forgery import refused
 
 FIRST = Event.make(

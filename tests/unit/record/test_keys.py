@@ -7,7 +7,7 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.integers import mpz, power
+from evote.crypto.big_integer_arithmetic import mpz, power
 from evote.crypto.paillier_public_key import delta, verification_base
 from evote.errors import EncodingError, ParameterError
 from evote.proofs.decryption import verify_decryption

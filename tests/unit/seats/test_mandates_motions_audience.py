@@ -18,8 +18,8 @@ from evote.manifest.questions import HALF, NOTHING
 from evote.protocol.outcome_derivation import counting_order, derive_outcome
 from evote.protocol.sum_verification import ContestCount
 from evote.seats.elected_candidates import double_mandates, elected_places, passed_over_places
-from evote.seats.majority import majority_of, motion_result
-from evote.seats.union_votes import union_audience
+from evote.seats.majority_and_motion_results import majority_of, motion_result
+from evote.seats.trade_union_vote_shares import union_audience
 from evote.verify.report_notes import outdated_rule_notes
 from support.forgery import refused
 from support.questions import contest, named, question

@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import StateError
-from evote.office.count.share_usage_log import FileShareUsageLog
+from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.protocol.sum_verification import find_invalid_shares
 from evote.record.amendments import Amendment, HoursChange
-from evote.record.election import PublicElection
+from evote.record.sealed_election_data import PublicElection
 from evote.tally.decrypt import decrypt_sums
 from evote.verify import VerifiedClosing, verify_closing
 from support.simulator import CLOSES, LAWFUL, World, signed_by, small_world

@@ -7,7 +7,7 @@ import pytest
 
 from evote.board import Kind
 from evote.errors import CouldNotCheck, VerificationError
-from evote.protocol.unit_tally import UnitTally
+from evote.protocol.encrypted_unit_totals import UnitTally
 from evote.record import paths
 from evote.record.amendments import HoursChange
 from evote.record.signed_acts import Closing, Opening

@@ -7,7 +7,7 @@ import pytest
 
 from evote.board import Entry, Kind
 from evote.record import paths
-from evote.record.events import Event
+from evote.record.operations_audit_log import Event
 from evote.storage.files import (
     move,
     remove_file,

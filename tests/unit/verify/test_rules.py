@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote.errors import ParameterError
-from evote.verify.rule_lookup import rule_text
+from evote.verify.specification_rule_lookup import rule_text
 
 SOURCES = Path(__file__).parents[3] / "src" / "evote"
 

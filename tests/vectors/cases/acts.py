@@ -18,7 +18,7 @@ from evote.record.amendments import (
 )
 from evote.record.attendance import unit_trees, write_attendance_list
 from evote.record.ballot import Slot
-from evote.record.events import Event
+from evote.record.operations_audit_log import Event
 from evote.record.signed_acts import ContestMinutes, MinutesAct
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, ROLL_SALT, TOY
 from vectors.cases.file import VectorFile

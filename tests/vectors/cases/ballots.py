@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from itertools import count
 from typing import Any
 
-from evote.crypto.fixed_base import plain_power
-from evote.crypto.integers import encode_number, mpz, power
+from evote.crypto.big_integer_arithmetic import encode_number, mpz, power
+from evote.crypto.fixed_base_exponentiation import plain_power
 from evote.crypto.paillier_public_key import PublicKey
 from evote.params import parameter_set
 from evote.proofs.ballot_statement import Clauses

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Group, KeyPolicy, Member
 from support.dkg import absentee, bureau_of, invited, seeded
 from vectors.cases.file import VectorFile

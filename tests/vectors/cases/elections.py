@@ -13,19 +13,19 @@ from typing import Any, Final
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board import Entry, Kind, LogWriter
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.keys.dealer import Deal, deal_keys
-from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import Draft, Manifest, RollCommitment, Software
 from evote.record.attendance import AttendanceLine, unit_trees
 from evote.record.ballot import Slot
-from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill
 from evote.record.roll import voter_salt
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import SignedAct, TrusteeSignature
 from evote.record.signed_acts import (
     Closing,

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from evote.crypto.integers import is_prime, mpz
+from evote.crypto.big_integer_arithmetic import is_prime, mpz
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
 from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.signed_notes import NoteKey

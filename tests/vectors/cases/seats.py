@@ -8,7 +8,7 @@ from itertools import count
 from typing import Any
 
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
-from evote.manifest.lots import Attempt, DrawingSecret, Participant
+from evote.manifest.lot_drawing_model import Attempt, DrawingSecret, Participant
 from vectors.cases.elections import ORIGIN, TOY
 from vectors.cases.file import VectorFile
 from vectors.library_outputs import plain, text_of

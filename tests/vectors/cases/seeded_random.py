@@ -9,7 +9,7 @@ from typing import Final, Self
 
 from evote.ballot import encrypt
 from evote.crypto import thread_pool
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.signing import SigningKey
 from evote.keys import dealer
 

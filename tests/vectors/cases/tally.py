@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any
 
-from evote.crypto.fixed_base import chain_power
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
+from evote.crypto.fixed_base_exponentiation import chain_power
 from evote.proofs import ballot_validity
 from evote.record.ballot import proof_bytes
 from evote.record.tally import DecryptionShare

@@ -8,14 +8,14 @@ import secrets
 from pathlib import Path
 
 from evote.languages import display_zone
-from voting_site import colours
-from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
+from voting_site import theme_colour_contrast
+from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parents[2]
 DESK = Path(os.environ["EVOTE_DESK"])
 DESK_IS_LOCAL = True
 USB_DRIVES_FOLDER = Path(_drives_folder) if (_drives_folder := os.environ.get("EVOTE_STICKS")) else None
-ACCENT = colours.DEFAULT
+ACCENT = theme_colour_contrast.DEFAULT
 
 SECRET_KEY = secrets.token_hex(32)
 ALLOWED_HOSTS = ["127.0.0.1"]
@@ -37,9 +37,9 @@ TEMPLATES = [
                 "voting_site.asset_tags",
                 "voting_site.time_formatting",
                 "voting_site.number_tags",
-                "voting_site.language_filters",
+                "voting_site.lang_and_elision_filters",
             ],
-            "libraries": {"desk": "voting_site.desk.view_support"},
+            "libraries": {"desk": "voting_site.desk.rendering_and_error_handling"},
         },
     }
 ]

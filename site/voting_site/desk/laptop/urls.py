@@ -8,8 +8,8 @@ from django.urls import include, path
 from django.utils.translation import gettext as _
 
 from voting_site.desk import views, wizard_views
+from voting_site.desk.rendering_and_error_handling import render_page
 from voting_site.desk.urls import COMMON_ROUTES
-from voting_site.desk.view_support import render_page
 
 _LAPTOP_ROUTES = [
     ("elections/<slug:name>/do/<slug:action>/", wizard_views.run_action, "do"),

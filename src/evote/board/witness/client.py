@@ -28,10 +28,10 @@ from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EvoteError
 from evote.manifest import Witness
 from evote.phrases import Joined, Phrase, printable
 from evote.record.checkpoint import Checkpoint
-from evote.record.election import PublicElection
 from evote.record.log_tiles import CHECKPOINT
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, read_bounded
-from evote.storage.location import Location
 
 _ATTEMPTS: Final = 3  # another process may be asking the same witness
 _SIZE: Final = re.compile(rb"(0|[1-9][0-9]{0,15})\n?")

@@ -16,12 +16,12 @@ from evote.encoding.text_decoding import decode_text
 from evote.errors import EncodingError, InvalidSignature, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
-from evote.plurals import entries_in_words
 from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT
+from evote.storage.file_location_type import Location
 from evote.storage.files import checkpoint_lock, write_durably
-from evote.storage.location import Location
+from evote.translatable_count_phrases import entries_in_words
 
 
 @dataclass(frozen=True, slots=True)

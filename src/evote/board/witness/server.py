@@ -50,7 +50,7 @@ from evote.storage.files import (
     storing,
     write_durably,
 )
-from evote.storage.key_files import load_key, save_key
+from evote.storage.signing_key_files import load_key, save_key
 
 ADD_CHECKPOINT: Final = "/add-checkpoint"
 SIZE_TYPE: Final = "text/x.tlog.size"

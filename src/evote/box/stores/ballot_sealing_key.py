@@ -22,6 +22,7 @@ from evote.box.stores.interfaces import SealedBallot, SealedHead
 from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import CouldNotCheck, StateError, WrongFile
 from evote.phrases import printable
+from evote.storage.file_location_type import Location
 from evote.storage.files import (
     exists,
     is_file,
@@ -32,7 +33,6 @@ from evote.storage.files import (
     remove_file,
     write_durably,
 )
-from evote.storage.location import Location
 
 FILE: Final = "slot.key"
 _NEXT: Final = "slot.key.next"

@@ -23,12 +23,12 @@ from evote.box.stores.database import Database
 from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import CouldNotCheck, ParameterError
 from evote.phrases import printable
+from evote.storage.file_location_type import Location, locate
 from evote.storage.files import is_file, read_document, write_durably
 from evote.storage.interface import Storage
-from evote.storage.location import Location, locate
 from evote.storage.memory import MemoryStorage
 
 _Sql = TypeVar("_Sql", bound=Database)

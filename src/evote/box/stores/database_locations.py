@@ -22,9 +22,9 @@ from evote.encoding import Document, Field
 from evote.errors import StateError
 from evote.notices import notice
 from evote.phrases import printable
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, is_file, is_folder, read_bounded, write_durably
-from evote.storage.location import Location
-from evote.storage.permissions import protect
+from evote.storage.private_folder_permissions import protect
 
 if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
     from sqlalchemy import Engine

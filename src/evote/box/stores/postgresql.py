@@ -16,7 +16,7 @@ from typing import Any, Final
 import sqlalchemy as sa
 from sqlalchemy.exc import SQLAlchemyError
 
-from evote.box.stores.operator_log import log_if_slow
+from evote.box.stores.throttled_problem_logging import log_if_slow
 from evote.errors import ParameterError
 
 POOL_SIZE_VARIABLE: Final = "EVOTE_CONNECTIONS"

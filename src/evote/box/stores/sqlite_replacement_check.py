@@ -15,7 +15,7 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DisconnectionError
 
 from evote.storage.files import is_file
-from evote.storage.ownership import open_owned
+from evote.storage.inherit_folder_owner import open_owned
 
 SESSION: Final = (
     "PRAGMA busy_timeout=60000",

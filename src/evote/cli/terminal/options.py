@@ -17,7 +17,7 @@ import click
 
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.cli.terminal.i18n import Misuse
-from evote.cli.terminal.keyboard import keyboard
+from evote.cli.terminal.raw_keyboard_input import keyboard
 from evote.errors import NoRecord, StateError, TooEarly
 from evote.phrases import printable
 from evote.record import paths

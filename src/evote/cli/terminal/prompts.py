@@ -22,7 +22,7 @@ from rich.text import Text
 
 from evote.cli.terminal.console import console, say
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.keyboard import Echo, keyboard, signal_handler
+from evote.cli.terminal.raw_keyboard_input import Echo, keyboard, signal_handler
 from evote.errors import REFUSALS, StorageError
 from evote.keys.activation_codes import random_code
 from evote.phrases import Phrase, printable

@@ -10,7 +10,7 @@ from pathlib import Path
 import click
 
 from evote.cli.terminal.i18n import Refusal, translated
-from evote.cli.terminal.keyboard import keyboard
+from evote.cli.terminal.raw_keyboard_input import keyboard
 from evote.encoding.text_decoding import decode_text_file
 from evote.errors import ParameterError
 from evote.phrases import Phrase, printable

@@ -17,7 +17,7 @@ from evote.wizard.ui import PathPurpose, RemarksDraft, ShareFinder, WizardUI
 
 if TYPE_CHECKING:  # every command loads this module
     from evote.manifest import Mode
-    from evote.office.count.remarks import Remarks
+    from evote.office.count.remarks_for_minutes import Remarks
     from evote.verify.report import Report
 
 
@@ -80,7 +80,7 @@ class TerminalUI(WizardUI):
         return prompts.ask_line(translated(question))
 
     def ask_remarks(self, remarks: RemarksDraft) -> str:
-        from evote.cli.terminal.remarks_prompt import write_observations
+        from evote.cli.terminal.minutes_remarks_prompt import write_observations
 
         return write_observations(cast("Remarks", remarks))  # it also offers the file to an editor
 

@@ -27,9 +27,9 @@ from evote.notices import notice
 from evote.phrases import Phrase, printable
 from evote.verify import Engine, VerificationCache, VerifyOptions, audit_record, audit_since, local_engine
 from evote.verify.audit import run_audit
-from evote.verify.equation_examples import equation_values
 from evote.verify.report import STAGES, Report, Stage
-from evote.verify.rule_lookup import rule_text
+from evote.verify.specification_rule_lookup import rule_text
+from evote.verify.worked_equation_examples import equation_values
 
 ELECTION_ID_BYTES = 32
 _SHOWN_DIGITS = 24

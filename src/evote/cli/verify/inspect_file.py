@@ -19,7 +19,6 @@ from evote.crypto.signed_notes import parse_signature, split_note
 from evote.encoding import decode_base64url
 from evote.errors import EncodingError, ParameterError
 from evote.phrases import Phrase
-from evote.plurals import entries_in_words
 from evote.record.log_entry import Entry
 from evote.record.log_tiles import (
     BALLOT_LENGTH_BYTES,
@@ -31,6 +30,7 @@ from evote.record.log_tiles import (
     unpack_entries,
 )
 from evote.storage.files import read_bounded
+from evote.translatable_count_phrases import entries_in_words
 
 _KINDS: Final = {
     "evote/seal": Phrase("The seal: what was fixed before the vote. Its SHA-256 is the election id (ACT-1)."),

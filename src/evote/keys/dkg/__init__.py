@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.keys.dkg.invitation import AbsentTrusteeKeys, Invitation, InvitedParticipant
     from evote.keys.dkg.participant import DealMessages, DkgParticipant, DkgResult, TranscriptVerifier
+    from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation, InvitedParticipant
 
 __all__ = [
     "AbsentTrusteeKeys", "DealMessages", "DkgParticipant", "DkgResult", "Invitation", "InvitedParticipant",

@@ -17,7 +17,7 @@ from typing import Final, NamedTuple
 from evote.crypto.fiat_shamir_transcript import framed_digest, u32
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey, is_public_key, verify_signature
 from evote.errors import InvalidSignature, ProtocolError
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.session_parameters import Invitation
 
 Items = list[bytes]
 """The fields of one message: numbers, keys, digests or ciphertexts."""

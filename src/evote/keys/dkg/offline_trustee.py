@@ -9,15 +9,14 @@ from __future__ import annotations
 import secrets
 from typing import ClassVar, Literal
 
+from evote.crypto.big_integer_arithmetic import encode_number, mpz, power, product, secret_power
 from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.integers import encode_number, mpz, power, product, secret_power
 from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.password_encryption import PasswordCost, decrypt_with_password, encrypt_with_password
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
 from evote.encoding import Document
 from evote.errors import FaultyTrustee, StateError, VerificationError
 from evote.keys.dkg.broadcast_rounds import item_to_number
-from evote.keys.dkg.invitation import AbsentTrusteeKeys
 from evote.keys.dkg.messages import (
     RoundItems,
     Transcript,
@@ -28,6 +27,7 @@ from evote.keys.dkg.messages import (
 )
 from evote.keys.dkg.participant import DealMessages
 from evote.keys.dkg.protocol import DEAL, decrypt_subshares
+from evote.keys.dkg.session_parameters import AbsentTrusteeKeys
 from evote.params import MOD_ROOTS
 from evote.record.key_share import KeyShareSecret, SealedSecret
 from evote.record.keys import CircleRecord, KeyRecord

@@ -11,13 +11,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Annotated, ClassVar, Literal
 
-from evote.crypto.integers import encode_number
+from evote.crypto.big_integer_arithmetic import encode_number
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
 from evote.encoding import Bytes, Count, Digest, Document, Field
 from evote.errors import InvalidSignature, ProtocolError, StateError
-from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING_ROUND, RoundItems, Transcript, encode_body, sign_message
 from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, DkgOutput, participant_steps
+from evote.keys.dkg.session_parameters import Invitation
 from evote.protocol.key_verification import verify_circle, verify_key_record
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import CircleRecord, KeyRecord

@@ -13,9 +13,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
+from evote.crypto.big_integer_arithmetic import encode_number, mpz, power, product, secret_power
 from evote.crypto.fiat_shamir_transcript import framed_digest, u32
 from evote.crypto.hybrid_encryption import TAG_BYTES, EncryptionKey, is_encryption_key
-from evote.crypto.integers import encode_number, mpz, power, product, secret_power
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.replicated_sharing import ReplicatedShares, ToleratedSet, draw
 from evote.errors import REFUSALS, ProtocolError
@@ -27,9 +27,9 @@ from evote.keys.dkg.broadcast_rounds import (
     item_to_number,
     numbers_at,
 )
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.joint_modulus_generation import certify_and_invert, find_modulus
 from evote.keys.dkg.messages import RoundItems, encode_body, next_chain
-from evote.keys.dkg.modulus import certify_and_invert, find_modulus
+from evote.keys.dkg.session_parameters import Invitation
 from evote.params import MOD_ROOTS
 from evote.proofs.modulus_certificate import root_challenges
 from evote.protocol.key_verification import verify_key_record

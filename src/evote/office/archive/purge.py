@@ -22,6 +22,7 @@ from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
 from evote.record import Closing, Seal, paths
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
+from evote.storage.file_location_type import Location, name_below
 from evote.storage.files import (
     entries_of,
     is_file,
@@ -34,7 +35,6 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.location import Location, name_below
 from evote.verify.parallel.cache import certificates_folder
 
 YEARS: Final = 2

@@ -21,8 +21,8 @@ from evote.phrases import printable
 from evote.record import Seal, paths
 from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
 from evote.record.attendance import MAX_LIST_BYTES
+from evote.storage.file_location_type import Location, name_below
 from evote.storage.files import is_folder, is_leftover, open_plain, unreadable, walk_files
-from evote.storage.location import Location, name_below
 
 PURGE_FILE: Final = "purge.json"
 _CHUNK: Final = 1 << 20

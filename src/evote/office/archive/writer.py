@@ -17,15 +17,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evote.board.ceremony_folder import CEREMONY_FILES
-from evote.board.log_state import LOG_KEY
+from evote.board.log_writer_state import LOG_KEY
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED
-from evote.box.attendance import export_attendance
-from evote.box.context import BoxContext
+from evote.board.unsealed_key_record_reader import CEREMONY_FILES
+from evote.box.attendance_and_turnout import export_attendance
 from evote.box.election_phase import Phase
 from evote.box.service_keys import REGISTER_KEY, load_service_key
+from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations
 from evote.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
 from evote.crypto.signed_notes import NoteSigner
@@ -44,6 +44,7 @@ from evote.record.archive import (
     SealedRoll,
 )
 from evote.record.key_share import SealedSecret
+from evote.storage.file_location_type import Location, local_path, name_below, suffix_of
 from evote.storage.files import (
     exists,
     is_file,
@@ -57,7 +58,6 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.location import Location, local_path, name_below, suffix_of
 
 _KEY_BYTES: Final = 32
 _README: Final = """\

@@ -19,8 +19,8 @@ from socketserver import TCPServer
 from typing import Any, Final
 
 from evote.errors import ProtocolError, StateError, storage_error
-from evote.keys.dkg.invitation import Invitation
 from evote.keys.dkg.messages import OPENING_ROUND, Transcript, max_message_bytes, max_rounds
+from evote.keys.dkg.session_parameters import Invitation
 from evote.office.ceremony.dkg_transport import (
     Transport,
     attempt_name,

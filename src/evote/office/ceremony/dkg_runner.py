@@ -12,10 +12,10 @@ from contextlib import suppress
 from typing import Final
 
 from evote.errors import ProtocolError, StateError
-from evote.keys.dkg.blame import OpenedAttempt, read_opening
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.cheater_identification import OpenedAttempt, read_opening
 from evote.keys.dkg.messages import OPENING_ROUND, max_message_bytes, max_rounds, round_limit_error
 from evote.keys.dkg.participant import DkgParticipant, DkgResult, TranscriptVerifier
+from evote.keys.dkg.session_parameters import Invitation
 from evote.office.ceremony.dkg_transport import Transport, TransportUnavailable, attempt_name
 from evote.phrases import Phrase
 

@@ -18,8 +18,9 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from evote.errors import ParameterError, ProtocolError, StateError, StorageError, WrongFile
-from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.session_parameters import Invitation
 from evote.phrases import printable
+from evote.storage.file_location_type import Location
 from evote.storage.files import (
     exists,
     file_info,
@@ -31,7 +32,6 @@ from evote.storage.files import (
     remove_tree,
     write_durably,
 )
-from evote.storage.location import Location
 
 RELAY_PORT: Final = 8642
 _TIMEOUT_SECONDS: Final = 30

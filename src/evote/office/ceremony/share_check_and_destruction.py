@@ -10,13 +10,12 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Literal
 
-from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.errors import REFUSALS, StateError
 from evote.phrases import Phrase
 from evote.record import MinutesAct, paths
-from evote.record.election import PublicElection
 from evote.record.key_share import (
     KeyShare,
     ShareCheck,
@@ -25,9 +24,10 @@ from evote.record.key_share import (
     verify_own_share,
     verify_statement,
 )
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import verify_trustee_signature
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
-from evote.storage.location import Location
 from evote.verify.audit import audit_record
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions

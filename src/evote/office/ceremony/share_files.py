@@ -29,6 +29,7 @@ from evote.errors import (
 from evote.notices import notice
 from evote.phrases import printable
 from evote.record.key_share import KeyShareFile, SealedSecret, ShareDestruction
+from evote.storage.file_location_type import Location
 from evote.storage.files import (
     exists,
     is_file,
@@ -42,7 +43,6 @@ from evote.storage.files import (
     write_durably,
 )
 from evote.storage.folder import create_file, sync_folder
-from evote.storage.location import Location
 
 _DESTROYED: Final = ".destroyed"
 _TEMPORARY: Final = ".tmp"

@@ -9,13 +9,14 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final, cast
 
-from evote.board.ceremony_folder import ceremony_folder, is_key_dealt, read_keys
+from evote.board.unsealed_key_record_reader import ceremony_folder, is_key_dealt, read_keys
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
 from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.ceremony.share_files import create_share_file, destroy_share_file
 from evote.phrases import printable
 from evote.record.key_share import KeyShareFile
+from evote.storage.file_location_type import Location, is_within
 from evote.storage.files import (
     AnyLocation,
     exists,
@@ -28,7 +29,6 @@ from evote.storage.files import (
     remove_file,
     write_durably,
 )
-from evote.storage.location import Location, is_within
 
 _FOLDER_LIST: Final = "shares-folders"
 _MAX_LIST_BYTES: Final = 1 << 20

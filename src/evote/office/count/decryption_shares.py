@@ -18,8 +18,8 @@ from evote.protocol.sum_verification import VerifiedClosing, find_invalid_shares
 from evote.record import DecryptionShare, Machine, paths
 from evote.record.key_share import KeyShare
 from evote.record.quorum_text import describe_need
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, is_file, read_document
-from evote.storage.location import Location
 from evote.tally.decrypt import ShareUsageLog, decrypt_sums
 
 PostedShares = tuple[list[DecryptionShare], list[Phrase]]

@@ -15,8 +15,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Generic
 
+from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.board.operations_journal import SERVICE, election_detail
-from evote.board.pending_acts import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.witness.client import cosign_published
 from evote.clock import Clock, system_clock
@@ -24,15 +24,15 @@ from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
 from evote.notices import notice
 from evote.office.ceremony.share_check_and_destruction import read_destructions
+from evote.office.count.count_stage_publishing import CountLog, UnwritableLog, recovered_log
 from evote.office.count.decryption_shares import (
     PostedShares,
     logged_shares,
     read_posted_shares,
     verify_quorum,
 )
-from evote.office.count.log_appends import CountLog, UnwritableLog, recovered_log
-from evote.office.count.remarks import Remarks
-from evote.office.count.ties import decide_contests
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.count.tie_break_drawing_lookup import decide_contests
 from evote.phrases import Phrase
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.sum_verification import VerifiedClosing
@@ -40,9 +40,9 @@ from evote.record import paths
 from evote.record.log_entry import Kind
 from evote.record.signed_acts import End, MinutesAct
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
+from evote.storage.file_location_type import Location, LocationT_co
 from evote.storage.files import checkpoint_lock, is_folder, write_durably
-from evote.storage.location import Location, LocationT_co
-from evote.storage.permissions import protect
+from evote.storage.private_folder_permissions import protect
 from evote.tally.combine import open_sum, open_with_verified_shares
 from evote.verify.audit import verify_closing
 from evote.verify.log_audit import Progress

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 
 from evote.errors import ParameterError, StateError
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
-from evote.manifest.lots import (
+from evote.manifest.lot_drawing_model import (
     MAX_ATTEMPTS,
     MAX_PARTICIPANTS,
     SALT_BYTES,
@@ -22,7 +22,7 @@ from evote.manifest.lots import (
     Participant,
     tidy_name,
 )
-from evote.office.lots.files import (
+from evote.office.lots.in_progress_drawing_files import (
     Announcement,
     AttemptStatus,
     Commitment,
@@ -32,7 +32,7 @@ from evote.office.lots.files import (
     parse_step,
 )
 from evote.phrases import Phrase
-from evote.storage.location import Location
+from evote.storage.file_location_type import Location
 
 
 class DrawingTable:

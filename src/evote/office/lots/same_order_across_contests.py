@@ -11,8 +11,8 @@ from collections.abc import Iterable, Sequence
 from evote.board.manifest_draft_file import read_draft
 from evote.manifest import Drawing, DrawingSubject, Election
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.setup.candidate_lists import apply_drawing, lists_to_draw
-from evote.storage.location import Location
+from evote.office.setup.candidate_list_editing import apply_drawing, lists_to_draw
+from evote.storage.file_location_type import Location
 from evote.verify.lot_drawing_summary import SAME_ORDER
 
 

@@ -13,8 +13,8 @@ from evote.encoding import Document, Part, Text, name_key, plain_words
 from evote.errors import ParameterError
 from evote.manifest import Election, is_second_round
 from evote.phrases import Joined, Phrase
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
-from evote.storage.location import Location
 
 FIRST_ROUND_FILE: Final = "first-round.json"
 NO_FURTHER_ROUND: Final = Phrase(

@@ -37,14 +37,14 @@ from evote.manifest.candidate_checks import (
 )
 from evote.manifest.candidate_lists import MAX_UNION_PARTS
 from evote.notices import notice
-from evote.office.setup.age_ranks import AgeColumn, rank_together
-from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_editable
+from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
+from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.roll_import import id_from_cell
 from evote.phrases import Joined, Phrase
-from evote.storage.location import Location, LocationLike, as_location
+from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_rows, whole_number
-from evote.tables.dates import contains_date, parse_birth_date
+from evote.tables.birth_date_parsing import contains_date, parse_birth_date
 
 MAX_LISTS_BYTES: Final = 16 << 20
 """The size limit of a table of candidates."""

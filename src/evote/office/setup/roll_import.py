@@ -19,7 +19,7 @@ from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
-from evote.tables.cells import Verbatim
+from evote.tables.cell_text_cleaning import Verbatim
 
 MAX_ROLL_BYTES: Final = 256 << 20
 MAX_WEIGHT: Final = 10**6

@@ -13,22 +13,22 @@ from dataclasses import dataclass
 from typing import Final, Literal, cast
 
 from evote.board import Entry, Kind, LogWriter, write_durably
-from evote.board.log_state import STATE_FILE
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
+from evote.board.log_writer_state import STATE_FILE
 from evote.board.operations_journal import SERVICE, Journal, election_detail, publish_events
-from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box import locks
-from evote.box.context import BoxContext
 from evote.box.election_phase import log_phase
 from evote.box.roll_proofs import cache_missing_trees
 from evote.box.service_keys import KEY_FILES, create_service_keys
+from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.encoding import Digest, Document, Text
 from evote.errors import StateError, StorageError, storage_error
 from evote.manifest import Manifest
 from evote.office.amendments import NEW_KEY_FILE
-from evote.office.ceremony.dealing import read_circle, verify_same_trustees
+from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
 from evote.office.setup.validation import (
     build_manifest,
     read_attachments,
@@ -39,11 +39,12 @@ from evote.office.setup.validation import (
 )
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.key_verification import verify_key_record
-from evote.protocol.sealing import ServiceKeys, make_seal
+from evote.protocol.manifest_and_seal_building import ServiceKeys, make_seal
 from evote.record import Seal, paths
-from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.log_entry import LogPhase
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import (
     exists,
     is_folder,
@@ -53,7 +54,6 @@ from evote.storage.files import (
     remove_empty_folder,
     remove_file,
 )
-from evote.storage.location import Location, LocationLike, as_location
 
 RESEALING_FILE: Final = "resealing.json"
 PROPOSED_KEYS: Final = "proposed"

@@ -14,7 +14,7 @@ from typing import Final
 
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.box.context import BoxContext
+from evote.box.shared_box_resources import BoxContext
 from evote.documents.record_reader import read_record, verify_so_far
 from evote.encoding.text_decoding import name_key
 from evote.errors import StateError
@@ -35,7 +35,8 @@ from evote.manifest import (
 from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, SECOND_ROUND_SUFFIX, with_options
 from evote.manifest.questions import NOTHING
 from evote.notices import notice
-from evote.office.setup.candidate_lists import profession_files
+from evote.office.setup.candidate_list_editing import profession_files
+from evote.office.setup.election_folder_creation import count_roll, create_election_folder, import_roll
 from evote.office.setup.first_round_winners import (
     FIRST_ROUND_FILE,
     NO_FURTHER_ROUND,
@@ -44,12 +45,11 @@ from evote.office.setup.first_round_winners import (
     follows_first_round,
     standing_again,
 )
-from evote.office.setup.folder import count_roll, create_election_folder, import_roll
 from evote.phrases import Joined, Phrase, printable
 from evote.record.tally import AnyOutcome, QuestionOutcome
 from evote.seats.elected_candidates import double_mandates, elected_names, order_names
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, write_durably
-from evote.storage.location import Location
 from evote.verify.options_and_state import VerifyOptions
 from evote.verify.parallel.cache import VerificationCache
 from evote.verify.report import no_progress, raise_first_finding

@@ -9,20 +9,20 @@ from __future__ import annotations
 import hashlib
 
 from evote.board import ElectionFolder, read_bounded
-from evote.board.ceremony_folder import ceremony_folder
 from evote.board.manifest_draft_file import read_draft
-from evote.box.context import BoxContext
+from evote.board.unsealed_key_record_reader import ceremony_folder
+from evote.box.shared_box_resources import BoxContext
 from evote.encoding import encode_base64url
 from evote.errors import StateError
 from evote.manifest import Draft, Election, Manifest, RollCommitment, complete_draft
 from evote.manifest.candidate_checks import verify_candidates
-from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
+from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES
 from evote.office.setup.first_round_winners import verify_none_barred
-from evote.protocol.sealing import commit_to_roll, make_manifest
+from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
 from evote.record import paths
 from evote.software import software
+from evote.storage.file_location_type import Location
 from evote.storage.files import AnyDocument, is_file, read_document
-from evote.storage.location import Location
 
 
 def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Manifest:

@@ -18,7 +18,6 @@ from evote.errors import BoardInconsistency, ParameterError, VerificationError
 from evote.manifest import Manifest, UnitCommitment, verify_manifest
 from evote.manifest.roll_commitment import total_weight
 from evote.phrases import Phrase
-from evote.plurals import voters_in_words
 from evote.record import Closing, paths
 from evote.record.attendance import (
     AttendanceLine,
@@ -28,8 +27,9 @@ from evote.record.attendance import (
     roll_entry,
     unit_trees,
 )
-from evote.record.election import PublicElection
 from evote.record.log_entry import Entry, Kind
+from evote.record.sealed_election_data import PublicElection
+from evote.translatable_count_phrases import voters_in_words
 from evote.verify.signed_acts import verify_closing_form, verify_seal
 
 _REFUSALS: Final = {

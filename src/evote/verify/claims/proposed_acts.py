@@ -11,13 +11,13 @@ from evote.manifest import verify_manifest
 from evote.notices import notice
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.key_verification import verify_key_record
-from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill
 from evote.record.log_entry import Kind
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, MinutesAct, Opening
-from evote.storage.location import RecordSource
+from evote.storage.file_location_type import RecordSource
 from evote.verify.audit import audit_count, run_audit
-from evote.verify.dkg import verify_sealed_circle
+from evote.verify.dkg_statement_check import verify_sealed_circle
 from evote.verify.file_inventory import verify_entries
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import AuditState, VerifyOptions

@@ -22,12 +22,12 @@ from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, NamedTuple, TypeVar
 
 from evote.board.log_reader import LogPrefix, LogReader
-from evote.crypto.integers import encode_number, mpz
+from evote.crypto.big_integer_arithmetic import encode_number, mpz
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part
 from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EncodingError, WrongFile, storage_error
 from evote.manifest.roll_commitment import Weights, count_weights, weight_counter
-from evote.protocol.unit_tally import Tallies, UnitTally
+from evote.protocol.encrypted_unit_totals import Tallies, UnitTally
 from evote.record.log_entry import Kind, LogPhase
 from evote.software import software_digest
 from evote.storage.files import (

@@ -17,19 +17,19 @@ from functools import cache, lru_cache
 from typing import Final
 
 from evote.board.ballot_bundle_reader import open_file, read_ballots
-from evote.crypto.integers import mpz
+from evote.crypto.big_integer_arithmetic import mpz
 from evote.errors import REFUSALS, EvoteError, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.protocol.ballot_verification import BallotAuditor, BallotFinding
-from evote.protocol.unit_tally import Tallies, UnitTally
+from evote.protocol.encrypted_unit_totals import Tallies, UnitTally
 from evote.record import Seal, paths
-from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import TILE_WIDTH
+from evote.record.sealed_election_data import PublicElection
 from evote.software import software_digest
+from evote.storage.file_location_type import StoragePath
 from evote.storage.files import AnyDocument
-from evote.storage.location import StoragePath
 
 _MAX_BUNDLES: Final = 16  # per part; bounds a worker's memory
 _QUEUED_PER_WORKER: Final = 2

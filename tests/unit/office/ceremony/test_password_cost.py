@@ -19,7 +19,7 @@ STANDARD = replace(TOY_COST, passes=2)  # stands in for the standard cost, which
 
 def create_office(folder, monkeypatch, mode: str) -> Office:
     monkeypatch.setitem(params._SETS, "toy-512", replace(params.parameter_set("toy-512"), toy=False))
-    monkeypatch.setattr("evote.office.ceremony.dealing.STANDARD_COST", STANDARD)
+    monkeypatch.setattr("evote.office.ceremony.dealer_key_generation.STANDARD_COST", STANDARD)
     return Office.create(folder, demonstration_draft(1_800_000_000, "toy-512", 3).replace(mode=mode))
 
 

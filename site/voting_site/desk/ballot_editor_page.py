@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk's page for editing ballots and candidates."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from functools import partial
+from typing import Any
+
+from django.http import HttpRequest
+from django.utils.translation import gettext as _
+
+from evote.documents import missing_fonts
+from evote.encoding import name_key
+from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
+    AnyContest,
+    Candidate,
+    Draft,
+    Option,
+    is_invented,
+    verify_election,
+)
+from evote.office import MAX_LISTS_BYTES, MAX_PROFESSION_BYTES
+from voting_site.desk import ballot_form, majority_quorum_fields, voter_import
+from voting_site.desk.ballot_form_to_draft import with_ballots
+from voting_site.desk.ballot_option_parsing import SpecialNames, people_of_list
+from voting_site.desk.candidates_table import fill_from_table, sample_names
+from voting_site.desk.draft_pdf_attachments import is_stored, save_pdf
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
+from voting_site.desk.election_templates import TEMPLATES, titles_of
+from voting_site.desk.form_validation import FormError, collect_errors, read_upload
+from voting_site.desk.optimistic_locking import digest_of, verify_current
+from voting_site.desk.setup_step_decorator import setup_step
+
+
+def _has_template_ballots(status: ElectionStatus) -> bool:
+    return "ballots" in status.notes.to_do and status.notes.example in TEMPLATES
+
+
+def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
+    """Return the ballot-editing form before any edit: from the template for a new election, else from its draft."""
+    draft = status.desk_election.office.draft
+    if _has_template_ballots(status):
+        return ballot_form.from_template(draft, TEMPLATES[status.notes.example])
+    return ballot_form.from_draft(draft)
+
+
+@setup_step
+def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Handle the page for editing ballots and candidates; return whether the election draft was saved.
+
+    It takes file uploads, the editing buttons and the save button.
+    """
+    desk_election, draft, form = status.desk_election, status.desk_election.office.draft, request.POST
+    ballots = ballot_form.assign_keys(ballot_form.from_form(form) if form else initial_form(status))
+    people = [candidate for option in draft.options for candidate in option.candidates]
+    invented = (
+        set()
+        if _has_template_ballots(status)
+        else {candidate.name for candidate in people if is_invented(candidate)}
+    )
+    names = SpecialNames(
+        invented | sample_names() if draft.mode == "REAL" else (),
+        {candidate.name for candidate in people} if desk_election.is_second_round else (),
+    )
+    try:
+        collect_errors(
+            *(
+                partial(_attach, request, desk_election, part)
+                for part in ballot_form.attachable_parts(ballots)
+            )
+        )
+        if "table" in request.FILES or form.get("do") == "read":
+            table = read_upload(request.FILES.get("table"), MAX_LISTS_BYTES, "table")
+            context["filled"] = filled = fill_from_table(ballots, table, invented)
+            context["fonts"] = missing_fonts(filled.names)
+            _verify_imported_lists(ballot_form.assign_keys(ballots), names)
+        elif form.get("do"):
+            context["focus"] = ballot_form.rearrange(ballots, form["do"])
+        elif form:
+            *_files, changed = collect_errors(
+                *(
+                    partial(_verify_file, desk_election, part)
+                    for part in ballot_form.attachable_parts(ballots)
+                ),
+                partial(with_ballots, desk_election.folder, draft, ballots, names),
+            )
+            if changed != draft:
+                verify_current(request, desk_election, "ballots")
+            removed = [] if _has_template_ballots(status) else _removed_candidates(draft, changed)
+            if removed and form.get("agreed") != digest_of(removed):
+                context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
+                return False
+            _save(desk_election, draft, changed)
+            return True
+        return False
+    finally:
+        context |= _context(status, draft, ballot_form.assign_keys(ballots))
+
+
+def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.BallotForm]) -> dict[str, Any]:
+    questions = [question_form for ballot in ballots for question_form in ballot.parts]
+    files = {part.statement for part in ballot_form.attachable_parts(ballots) if part.statement}
+    alone = (
+        option
+        for question in draft.questions.values()
+        if ballot_form.question_kind(question) == "names"
+        for option in question.options
+    )
+    return {
+        "ballots": ballots,
+        "has_people": any(question_form.has_people for question_form in questions),
+        "has_motions": not all(question_form.has_people for question_form in questions),
+        "of_lists": {contest.id for contest in draft.contests if contest.ballot == "list"},
+        "pairs": status.notes.example == "order" or any(len(option.candidates) > 1 for option in alone),
+        "lost": {file_name for file_name in files if not is_stored(status.desk_election.folder, file_name)},
+        "fractions": majority_quorum_fields.COMMON_FRACTIONS,
+        "bases": majority_quorum_fields.BASES,
+        "second_round": status.desk_election.is_second_round,
+    }
+
+
+def _attach(
+    request: HttpRequest, desk_election: DeskElection, part: ballot_form.QuestionForm | ballot_form.OptionForm
+) -> None:
+    """Store the PDF that was uploaded for a question, list or candidate of the ballot-editing form, if any.
+
+    It is stored at once, because browsers clear file inputs when the form is shown again.
+    """
+    if file := request.FILES.get(field_id := f"{part.key}-file"):
+        part.statement = save_pdf(
+            desk_election.folder, read_upload(file, MAX_PROFESSION_BYTES, field_id), field_id
+        )
+
+
+def _verify_file(
+    desk_election: DeskElection, part: ballot_form.QuestionForm | ballot_form.OptionForm
+) -> None:
+    if part.statement and not is_stored(desk_election.folder, part.statement):
+        raise FormError(_("This file is not here. Add it again, or remove it."), f"{part.key}-file")
+
+
+def _verify_imported_lists(ballots: list[ballot_form.BallotForm], names: SpecialNames) -> None:
+    """Raise a FormError if candidate lists imported from a spreadsheet are invalid and could not be saved."""
+    lists = [
+        (question_form, entry)
+        for ballot in ballots
+        for question_form in ballot.parts
+        for entry in question_form.parts
+        if entry.people
+    ]
+    collect_errors(*(partial(people_of_list, question_form, entry, names) for question_form, entry in lists))
+
+
+def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
+    """Yield each candidate of a contest with the name of their list, or "" if they stand individually.
+
+    An option that names no candidates is yielded itself, as the candidate.
+    """
+    for question in (question for question in contest.questions if question.seats):
+        for option in (option for option in question.options if option.id != PLACEHOLDER_OPTION_ID):
+            party = option.name if ballot_form.question_kind(question) == "lists" else ""
+            yield from ((candidate, party) for candidate in option.candidates or (option,))
+
+
+def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
+    """Return the candidates whom an edit would remove from the election draft, as pairs of contest title and names.
+
+    The sample candidates of a template are ignored.
+    """
+    staying = Counter(
+        (contest.id, name_key(candidate.name))
+        for contest in new.contests
+        for candidate, _list in _candidates_of(contest)
+    )
+    found: dict[str, list[str]] = {}
+    titles = titles_of(old)
+    for contest in old.contests:
+        for candidate, party in _candidates_of(contest):
+            staying[key := (contest.id, name_key(candidate.name))] -= 1
+            if staying[key] < 0 and not (isinstance(candidate, Candidate) and is_invented(candidate)):
+                found.setdefault(titles[contest.id], []).append(
+                    f"{candidate.name} ({party})" if party else candidate.name
+                )
+    return list(found.items())
+
+
+def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
+    """Save the edited election draft, and import the voters again if a contest's id, title or college has changed."""
+    others = [(contest.id, contest.title, contest.college) for contest in old.contests] != [
+        (contest.id, contest.title, contest.college) for contest in new.contests
+    ]
+    table = others and (
+        voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
+    )
+    verify_election(new)
+    if table:
+        desk_election.mark_step("electors", done=False)
+    desk_election.office.revise(new)
+    if table:
+        voter_import.import_table(desk_election, table)

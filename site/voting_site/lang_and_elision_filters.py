@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Template filters for untranslated titles and names: their `lang` attribute, and French elision."""
+
+from __future__ import annotations
+
+from django import template
+from django.conf import settings
+from django.utils.html import conditional_escape, format_html
+
+from voting_site.time_formatting import language
+
+register = template.Library()
+
+
+@register.filter
+def as_written(title: str) -> str:
+    """Wrap an untranslated title in `<span lang>` for screen readers if the election's language is not the page's."""
+    if not title or not getattr(settings, "ELECTIONS", None):  # the desk shows ballots without an election
+        return title
+    from voting_site.served_election_registry import (
+        served_elections,  # needs the site's database, which a laptop lacks
+    )
+
+    written_in = served_elections()[0].box.public.manifest.languages[0]
+    return title if written_in == language() else format_html('<span lang="{}">{}</span>', written_in, title)
+
+
+@register.filter(is_safe=True)
+def elided(sentence: str, name: str | None) -> str:
+    """Write the French «de» as «d’» before a name that begins with a vowel; `sentence` is HTML."""
+    written = conditional_escape(name or "")
+    if language() != "fr" or not written.startswith(tuple("AÂEÉÈIÎOU")):
+        return sentence
+    return sentence.replace(f" de {written}", f" d’{written}")

@@ -1,0 +1,229 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The proof of attendance: a PDF whose link and QR code hold a signed note, and the page that checks it."""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Literal
+
+import segno
+import typst
+from django.conf import settings
+from django.contrib.auth.decorators import login_required
+from django.contrib.auth.models import User
+from django.core.exceptions import ValidationError
+from django.core.mail import EmailMessage
+from django.core.validators import validate_email
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.template.loader import render_to_string
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.views.decorators.csrf import csrf_exempt
+from django.views.decorators.http import require_GET, require_http_methods, require_POST
+
+from evote.encoding import decode_base64url, encode_base64url
+from evote.errors import REFUSALS
+from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
+from voting_site.accounts.messaging import send_mail, with_signature
+from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
+from voting_site.asset_digests import PACKAGE, grouped_hex
+from voting_site.pages.custom_pages import emblem_file
+from voting_site.served_election_registry import ServedElection, election_or_404, served_elections
+from voting_site.time_formatting import from_timestamp, language, time_with_zone
+
+LINK = re.compile(rb"proof=([\w-]{100,4000})")
+MAX_PROOFS_TO_OTHERS = 10
+"""Emails an hour that a voter can have sent to other addresses than their own."""
+MAIL_WAIT_SECONDS = 5.0
+"""Seconds for which a page waits for the mail server."""
+_PLAIN_ADDRESS = re.compile(r"[\w.'+&-]+@[\w-]+(\.[\w-]+)+")
+_STATUSES = {"sent": 200, "unsent": 202, "invalid": 400, "limit": 429}
+
+
+@dataclass(frozen=True)
+class VerifiedAttendance:
+    """A signed statement that a voter has voted (a proof of attendance), verified, with the election that signed it."""
+
+    served: ServedElection
+    signed: bytes
+    note: AttendanceNote
+
+    @classmethod
+    def verified(cls, served: ServedElection, signed: bytes) -> VerifiedAttendance:
+        """Verify an untrusted signed statement that a voter has voted, and return it as an instance of this class.
+
+        Raise one of the exceptions in `REFUSALS` if this election did not sign it.
+        """
+        return cls(served, signed, AttendanceNote.from_note(signed, served.box.public))
+
+    @property
+    def is_test(self) -> bool:
+        """Whether this proof of having voted comes from a test election."""
+        return self.served.box.public.manifest.mode == "TEST"
+
+    @property
+    def facts(self) -> list[tuple[str, str]]:
+        """The labels and values that a proof of having voted shows: name, roll number, election, contest and time.
+
+        The voter's name comes from their account, not from the signed statement.
+        """
+        user = User.objects.filter(username=self.note.voter, is_staff=False).first()
+        facts = [
+            (_("Name"), user.get_full_name() if user else ""),
+            (_("Number on the roll"), self.note.voter),
+            (_("Election"), self.served.box.public.manifest.event),
+            (_("Ballot"), self.served.contest(self.note.contest).title),
+            (_("Voted on"), time_with_zone(from_timestamp(self.note.minute))),
+        ]
+        return [(label, value) for label, value in facts if value]
+
+    @property
+    def token(self) -> str:
+        """The signed proof of having voted, encoded in base64url for use in a URL."""
+        return encode_base64url(self.signed)
+
+    @property
+    def link(self) -> str:
+        """The URL at which anybody can verify this proof of having voted."""
+        return f"{settings.SITE_ADDRESS}{reverse('check-attendance')}?proof={self.token}"
+
+
+def as_pdf(proof: VerifiedAttendance) -> bytes:
+    """Render the certificate that a voter has voted (proof of attendance) as an accessible one-page PDF.
+
+    Texts are passed to Typst as data, never as markup.
+    """
+    picture = io.BytesIO()
+    segno.make(proof.link, error="m").save(picture, kind="svg", border=0)
+    data = {
+        "language": language(),
+        "accent": settings.ACCENT,
+        "organiser": settings.ORGANISER,
+        "title": _("Proof of voting"),
+        "test": _("Test election. Results are not binding.") if proof.is_test else "",
+        "lead": _("The person named below has voted. This document says nothing about their choice."),
+        "facts": proof.facts,
+        "heading": _("Check this document"),
+        "how": _(
+            "Scan the QR code, or open this file on the page below. The site checks the election’s signature "
+            "and shows the voter’s name."
+        ),
+        "page": proof.link.partition("?")[0],
+        "link": proof.link,
+        "qr": picture.getvalue().decode(),
+        "election": [_("Election ID"), grouped_hex(proof.served.box.public.id)],
+    }
+    layout = (PACKAGE / "documents" / "attendance.typ").read_bytes()
+
+    def compiled(standard: Literal["ua-1", "1.7"], emblem: bytes) -> bytes:
+        inputs = {"data": json.dumps(data | {"emblem": list(emblem)})}
+        return typst.compile(layout, sys_inputs=inputs, pdf_standards=standard)
+
+    try:
+        return compiled("ua-1", emblem_file()[0])
+    except typst.TypstError:  # a name in a script for which there is no font here, or a damaged emblem
+        return compiled("1.7", b"")
+
+
+def _voter_attendance(request: HttpRequest, election: str, contest: str) -> VerifiedAttendance:
+    """Return the signed proof that the signed-in voter has voted in a contest; raise Http404 if there is none."""
+    served = election_or_404(election)
+    try:
+        return VerifiedAttendance.verified(
+            served, served.box.attendance_note(request.user.get_username(), contest)
+        )
+    except REFUSALS as error:
+        raise Http404 from error
+
+
+@require_GET
+@login_required
+def download(request: HttpRequest, election: str, contest: str) -> HttpResponse:
+    """Download the signed-in voter's proof of having voted in a contest, as a PDF."""
+    proof = _voter_attendance(request, election, contest)
+    if not within_limit(f"downloads of {proof.note.voter}", MAX_ATTENDANCE_PROOFS):
+        return _outcome_page(request, "limit")
+    headers = {"Content-Disposition": f'attachment; filename="{_file_name(proof)}"'}
+    return HttpResponse(as_pdf(proof), content_type="application/pdf", headers=headers)
+
+
+@require_POST
+@login_required
+def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
+    """Email a voter's proof of having voted to an address that they type, by default their own.
+
+    The proof is attached both as a PDF and as the signed text.
+    """
+    proof = _voter_attendance(request, election, contest)
+    own = getattr(request.user, "email", "")
+    recipient = request.POST.get("recipient", own).strip()
+    if not _is_address(recipient):
+        return _outcome_page(request, "invalid", recipient)
+    limit_key = f"proofs of {proof.note.voter}"
+    elsewhere = recipient.casefold() != own.casefold()  # what fails there still counts
+    if not within_limit(limit_key, MAX_ATTENDANCE_PROOFS) or (
+        elsewhere and not within_limit(f"{limit_key} to others", MAX_PROOFS_TO_OTHERS)
+    ):
+        return _outcome_page(request, "limit")
+    text = with_signature(render_to_string("attendance.txt", {"proof": proof}))
+    mail = EmailMessage(_("Your proof of voting"), text, to=[recipient])
+    mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")
+    mail.attach("attendance.txt", proof.signed.decode(), "text/plain")
+    try:
+        accepted = send_mail(mail, limit_key).result(MAIL_WAIT_SECONDS)
+    except TimeoutError:
+        accepted = False
+    return _outcome_page(request, "sent" if accepted else "unsent", recipient)
+
+
+def _is_address(typed: str) -> bool:
+    """Tell whether a text is a single plain email address, with no display name or quotes, at a domain name."""
+    try:
+        validate_email(typed)
+    except ValidationError:
+        return False
+    return len(typed) <= 254 and _PLAIN_ADDRESS.fullmatch(typed) is not None
+
+
+def _outcome_page(request: HttpRequest, outcome: str, recipient: str = "") -> HttpResponse:
+    context = {"outcome": outcome, "recipient": recipient[:254]}
+    return render(request, "attendance.html", context, status=_STATUSES[outcome])
+
+
+def _file_name(proof: VerifiedAttendance) -> str:
+    return _("proof-of-voting-%(id)s.pdf") % {"id": proof.note.contest}
+
+
+@csrf_exempt  # it changes nothing, and reads no cookie
+@require_http_methods(["GET", "POST"])
+def check(request: HttpRequest) -> HttpResponse:
+    """Verify a signed proof that somebody has voted, given by its link or as an uploaded file, and show the verdict."""
+    if request.method == "POST":
+        file = request.FILES.get("file")
+        data = file.read() if file else b""
+    elif "proof" in request.GET:
+        data = f"proof={request.GET['proof']}".encode()
+    else:
+        return render(request, "attendance-check.html")
+    readable = ATTENDANCE_NOTE_HEADER.encode() in data or data.startswith(b"proof=") or LINK.search(data)
+    proof = next(_proofs_in(data), None)
+    verdict = "right" if proof else "wrong" if readable else "unread"
+    return render(request, "attendance-check.html", {"verdict": verdict, "proof": proof})
+
+
+def _proofs_in(data: bytes) -> Iterator[VerifiedAttendance]:
+    """Extract a proof of having voted from a link, PDF or signed text; yield it if a served election signed it."""
+    link = LINK.search(data)
+    for served in served_elections():
+        with suppress(*REFUSALS):
+            bare = (
+                data[max(0, data.find(ATTENDANCE_NOTE_HEADER.encode())) :].replace(b"\r\n", b"\n").strip()
+                + b"\n"
+            )
+            yield VerifiedAttendance.verified(served, decode_base64url(link[1].decode()) if link else bare)

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Downloads for voters: printable candidate lists, candidate statements and the texts of motions."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from django.conf import settings
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse
+from django.views.decorators.http import require_GET
+
+from evote.documents import render_candidate_lists
+from evote.errors import REFUSALS
+from evote.languages import Language, using_zone
+from voting_site.question_text import file_kind
+from voting_site.served_election_registry import ServedElection, election_or_404
+from voting_site.time_formatting import language
+
+
+@require_GET
+def printed_lists(request: HttpRequest, election: str, contest: str) -> HttpResponse:
+    """Serve the candidate lists of one contest as a PDF."""
+    served = election_or_404(election)
+    try:
+        pdf = lists_pdf(served, contest, language(), len(served.box.public.amendments))
+    except REFUSALS as error:
+        raise Http404 from error
+    return HttpResponse(pdf, content_type="application/pdf")
+
+
+@cache
+def lists_pdf(served: ServedElection, contest: str, language: Language, amendments: int) -> bytes:
+    """Render a contest's candidate lists as a PDF, and cache it.
+
+    `amendments`, the number of amendments to the election, is only a cache key: each may change the voting hours.
+    """
+    with using_zone(settings.TIME_ZONE):
+        return render_candidate_lists(served.box.public, language, [contest], pdf=True)
+
+
+@require_GET
+def profession(request: HttpRequest, election: str, file: str) -> FileResponse:
+    """Serve a file attached to the election: a candidate statement or a motion's text. Only a PDF is shown inline."""
+    served = election_or_404(election)
+    if all(attachment.file != file for attachment in served.box.public.manifest.attachments):
+        raise Http404
+    content = (served.folder / "record" / "professions" / file).open("rb")
+    if file_kind(file) == "PDF":
+        return FileResponse(content, content_type="application/pdf")
+    return FileResponse(content, as_attachment=True, content_type="application/octet-stream")

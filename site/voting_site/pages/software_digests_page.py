@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The page «Check the software», which publishes the digests of the running software for comparison."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.views.decorators.http import require_GET
+
+from evote.software import software
+from voting_site.asset_digests import script_names, sha256_of, site_digest
+from voting_site.served_election_registry import served_elections
+
+running_software = cache(software)  # the integrity check detects later changes on disk
+
+
+@require_GET
+def software_page(request: HttpRequest) -> HttpResponse:
+    """Show the digests of the running evote library, site and scripts, so that anybody can compare them."""
+    context = {
+        "elections": [served.box.public for served in served_elections()],
+        "running": running_software(),
+        "site_digest": site_digest(),
+        "files": [(name, sha256_of(name)) for name in script_names()],
+    }
+    return render(request, "software-check.html", context)
+
+
+@require_GET
+def checksums(request: HttpRequest) -> HttpResponse:
+    """Serve the SHA-256 digests of the site's JavaScript files, in the format that `sha256sum --check` reads."""
+    lines = (f"{sha256_of(name)}  static/{name}\n" for name in script_names())
+    return HttpResponse("".join(lines), content_type="text/plain; charset=utf-8")

@@ -1,0 +1,210 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Who has voted: a voter's status, note and proof, the attendance list, and turnout by unit, contest and hour.
+
+Spec: ATT, BOX-11, ACT-4, ACT-9
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Final, Literal
+
+from evote.box import locks
+from evote.box.casting import settled_state
+from evote.box.election_phase import Phase
+from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
+from evote.box.service_keys import REGISTER_KEY
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.interfaces import Attendance, MarkCount
+from evote.errors import NotEligible, ParameterError, StateError, VerificationError
+from evote.manifest import Election
+from evote.record import paths
+from evote.record.attendance import (
+    AttendanceLine,
+    AttendanceNote,
+    AttendanceProof,
+    attendance_mark,
+    write_attendance_list,
+)
+from evote.record.roll import Roll
+from evote.record.signed_acts import Closing, ContestTurnout, merge_hours
+from evote.verify.claims.attendance import verify_attendance
+
+VoterStatus = Literal["not voted", "in progress", "voted"]
+_STATUS: Final[dict[Attendance, VoterStatus]] = {
+    Attendance.NONE: "not voted",
+    Attendance.IN_PROGRESS: "in progress",
+    Attendance.VOTED: "voted",
+}
+
+
+def voter_status(context: BoxContext, voter: str) -> dict[str, VoterStatus]:
+    """Return whether a voter has voted in each contest that has candidates; see `BallotBox.status`."""
+    rights = context.rights(voter)
+    if not rights:
+        raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
+    empty = _empty_contests(context)
+    return {
+        contest: _STATUS[settled_state(context, voter, contest, right)]
+        for contest, right in rights.items()
+        if contest not in empty
+    }
+
+
+def contests_without_candidates(context: BoxContext, voter: str) -> tuple[str, ...]:
+    """Return the ids of a voter's contests that have no candidates."""
+    empty = _empty_contests(context)
+    rights = context.rights(voter) if empty else {}
+    return tuple(contest for contest in empty if contest in rights)
+
+
+def _empty_contests(context: BoxContext) -> list[str]:
+    contests = () if context.phase == Phase.DRAFT else context.manifest.contests
+    return [contest.id for contest in contests if not contest.has_candidates]
+
+
+def sign_attendance_note(context: BoxContext, voter: str, contest: str) -> bytes:
+    """Return the voter register's signed statement that a voter has voted; see `BallotBox.attendance_note`.
+
+    Spec: ATT-12
+    """
+    right = context.entitlement(voter, contest)
+    if right.state != Attendance.VOTED or right.in_flight:
+        raise StateError("This voter has no attendance mark in this contest.", check="BOX-7", subject=contest)
+    note = AttendanceNote.make(contest=contest, voter=voter, minute=right.voted_at)
+    return note.sign(context.election, context.signer(REGISTER_KEY))
+
+
+def prove_attendance(context: BoxContext, voter: str, contest: str) -> AttendanceProof:
+    """Return a proof of whether a voter voted, verified against the signed act that closed the vote.
+
+    See `BallotBox.prove_attendance`.
+
+    Spec: ATT-4 to ATT-6, ATT-11
+    """
+    right = context.entitlement(voter, contest)
+    if not is_closed(context):
+        raise StateError("Proofs are available once the vote is closed.", check="ATT-11", subject=contest)
+    election, present = context.election, right.state == Attendance.VOTED
+    place, salt, roll_path = prove_roll_entry(context, contest, voter)
+    unit = election.manifest.unit_of(contest, right.slot.section).id
+    mark = attendance_mark(election.id, unit, voter, salt, voted=present)
+    proof = AttendanceProof.make(
+        election=election.id,
+        contest=contest,
+        section=right.slot.section,
+        voter=voter,
+        weight=right.slot.weight,
+        present=present,
+        salt=salt,
+        place=place,
+        roll_path=roll_path,
+        attendance_path=prove_mark(context, unit, place, mark),
+    )
+    verify_attendance(election, context.record.read(paths.CLOSE, Closing), proof)
+    return proof
+
+
+def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
+    """Log the export, then return the secret attendance list as CSV; see `BallotBox.export_attendance`.
+
+    Spec: ATT-7, ATT-11
+    """
+    if not reason.strip():
+        raise ParameterError(
+            "Give a reason for exporting the attendance list.", check="ATT-7", subject="reason"
+        )
+    context.verify_sealed()
+    with locks.sequencer_lock(context.private):  # stops the vote from opening meanwhile
+        if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
+            raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
+        context.record_operation("attendance-exported", actor=actor, reason=reason)
+        trees = build_unit_trees(context)
+    order = {contest.id: place for place, contest in enumerate(context.manifest.contests)}
+    lines = [line for tree in trees.values() for line in tree.lines]
+    lines.sort(key=lambda line: (order[line.contest], line.voter))
+    return write_attendance_list(lines)
+
+
+def verify_roll_file(lines: Iterable[AttendanceLine], roll: Roll) -> None:
+    """Check that an untrusted attendance list has the same voters as the bureau's own roll file, voted or not.
+
+    Raises `VerificationError`, with one voter as subject, if voters, names, sections or weights differ.
+
+    Spec: ATT-10
+    """
+    listed = {(line.voter, line.name, line.contest, line.section, line.weight) for line in lines}
+    kept = {
+        (voter.id, voter.name, slot.contest, slot.section, slot.weight)
+        for voter in roll.entries
+        for slot in voter.slots
+    }
+    if listed != kept:
+        raise VerificationError(
+            "Lines of the list that are not in the roll file: {lost}. Lines of the file that are not in the "
+            "list: {strange}.",
+            lost=len(listed - kept),
+            strange=len(kept - listed),
+            check="ATT-10",
+            subject=min(listed ^ kept)[0],
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Marks:
+    """The number and total weight of the voters in a counting unit who have voted."""
+
+    voters: int = 0
+    weight: int = 0
+
+
+def marks_by_unit(election: Election, counts: Iterable[MarkCount]) -> dict[str, Marks]:
+    """Return the number and total weight of those who voted in each counting unit, in the counting plan's order."""
+    marks = {unit.id: Marks() for unit in election.counting.units}
+    for count in counts:
+        have = marks.get(count.unit, Marks())
+        marks[count.unit] = Marks(have.voters + count.voters, have.weight + count.weight)
+    return marks
+
+
+def turnout_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, int]:
+    """Return how many voters have voted in each contest."""
+    return {contest: sum(hours.values()) for contest, hours in _hours_by_contest(election, counts).items()}
+
+
+def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, Counter[int]]:
+    """Return hourly turnout by contest, including small counts that must not leave the service."""
+    found = {contest.id: Counter[int]() for contest in election.contests}
+    for count in counts:
+        found.setdefault(count.contest, Counter())[count.hour] += count.voters
+    return found
+
+
+def turnout_by_hour(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
+    """Return how many voted in each hour, by contest, omitting hours with too few voters to preserve secrecy.
+
+    The minimum is fixed at sealing.
+    """
+    return {
+        contest: {hour: number for hour, number in hours.items() if number >= election.counting.minimum}
+        for contest, hours in _hours_by_contest(election, counts).items()
+    }
+
+
+def turnout_cells(
+    election: Election, counts: Iterable[MarkCount], span: tuple[int, int]
+) -> tuple[ContestTurnout, ...]:
+    """Return each contest's turnout by period, as published when the vote closes; sparse hours are merged.
+
+    `span` is the first and last hour of the vote.
+
+    Spec: ACT-9
+    """
+    hours = _hours_by_contest(election, counts)
+    minimum = election.counting.minimum
+    return tuple(
+        ContestTurnout.make(contest=contest.id, cells=merge_hours(hours[contest.id], span, minimum))
+        for contest in election.contests
+    )

@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Publishing ballots to the log, only at the sealed times and in an order that reveals nothing.
+
+Spec: BOX-9
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from collections.abc import Set as AbstractSet
+from datetime import UTC, datetime
+from itertools import islice
+
+from evote.board import Checkpoint, Entry, Kind
+from evote.box import locks
+from evote.box.election_phase import Phase
+from evote.box.shared_box_resources import BoxContext
+from evote.box.store_consistency import logged_ballots
+from evote.box.stores.encrypted_ballot_store import short_gil_interval
+from evote.crypto.merkle import HASH_BYTES, leaf_hash
+from evote.errors import StateError
+from evote.record.log_tiles import TILE_WIDTH
+from evote.record.sealed_election_data import PublicElection
+
+
+def publication_slot(election: PublicElection, now: float, closed_until: int) -> int:
+    """Return when a ballot cast now will be published: at the next scheduled time, or else when the grace period ends.
+
+    Scheduled times up to `closed_until` are skipped.
+
+    Spec: BOX-9
+    """
+    for moment in election.manifest.publication.times:
+        if moment >= now and moment > closed_until:
+            return moment
+    return election.timetable.grace_ends
+
+
+def last_slot(election: PublicElection, now: float) -> int:
+    """Return the latest time for publishing ballots that has passed, or -1 if none has.
+
+    A postponed end of grace counts as one.
+
+    Spec: AMD-4
+    """
+    return max((moment for moment in election.publication_times if moment <= now), default=-1)
+
+
+def publish_due(context: BoxContext, *, forced: bool = False) -> int:
+    """Append the ballots whose publication time has come to the public log; return their number.
+
+    See `BallotBox.publish`.
+
+    Spec: BOX-9
+    """
+    if not context.ballots.is_settled():
+        context.settle()
+    if not _is_due(context, forced=forced):
+        context.ask_witnesses_again()
+        return 0  # without taking a lock
+    if forced and context.manifest.mode != "TEST":
+        raise StateError("Only a test election can publish before the sealed time.", check="BOX-9")
+    with locks.sequencer_lock(context.private), short_gil_interval():
+        if not _is_due(context, forced=forced):
+            return 0
+        context.publish_operations()  # events that a crash left unpublished
+        done = last_slot(context.election, context.clock())
+        until = context.election.timetable.grace_ends if forced else done
+        with context.exclusive_lock():
+            context.ballots.close_slots(done)
+        due = context.ballots.due(until)
+        if due and not forced:
+            detail = f"{len(due)} ballots, due {datetime.fromtimestamp(done, tz=UTC):%Y-%m-%dT%H:%M:%SZ}."
+            context.record_operation("published", detail=detail, once=True)
+        count, head = _append(context, due)
+        if due and forced:
+            detail = f"{len(due)} ballots, before the sealed time (mode TEST)."
+            resumed = not count  # an interrupted publication is recorded only once (EVT-2)
+            context.record_operation("published", detail=detail, once=resumed)
+        _drop_sealed_copies(context, frozenset(due.values()), done, head)
+    context.ask_witnesses()
+    return count
+
+
+def _drop_sealed_copies(
+    context: BoxContext, published: AbstractSet[bytes], done: int, head: Checkpoint
+) -> None:
+    """Remove the encrypted copies of ballots that are now published, and replace the key for unpublished ballots.
+
+    Casts are blocked only while that slot key is replaced.
+
+    Spec: BOX-9
+    """
+    ballots = context.ballots
+    if published:
+        context.settle()  # the casts of these ballots must be final first
+        ballots.forget(published)
+    ready = ballots.reseal(published)
+    with context.exclusive_lock():
+        ballots.rotate_key(published, done, head, ready)
+
+
+def _is_due(context: BoxContext, *, forced: bool) -> bool:
+    """Tell whether ballots must be published: the vote is open, and a publication is forced or its time has come."""
+    if context.phase not in (Phase.OPEN, Phase.GRACE):
+        return False
+    slot = last_slot(context.election, context.clock())
+    return forced or slot > context.ballots.store.state().published_until
+
+
+def publish_rest(context: BoxContext) -> None:
+    """Publish every remaining ballot at closing; the caller holds the sequencer and exclusive locks.
+
+    Spec: BOX-9
+    """
+    until = context.election.timetable.grace_ends
+    context.ballots.close_slots(until)
+    due = context.ballots.due(until, pausing=False)
+    _, head = _append(context, due, pausing=False)
+    context.ballots.rotate_key(frozenset(due.values()), until, head)
+
+
+def _append(
+    context: BoxContext, due: Mapping[bytes, bytes], *, pausing: bool = True
+) -> tuple[int, Checkpoint]:
+    """Append due ballots to the log in leaf hash order, and store them as published. Safe to repeat after a crash.
+
+    Returns the number appended and the new checkpoint. `pausing` leaves time for concurrent casts.
+
+    Spec: BOX-9
+    """
+    ballots = context.ballots
+    with context.log() as log:
+        known = ballots.store.state().log_size  # later entries come from an interrupted publication
+        logged = set(logged_ballots(log, known))
+        # Sorting by leaf hash makes the order in the log independent of the order of arrival.
+        new = (digest for digest in due if digest not in logged)
+        pairs = (leaf_hash(Entry(Kind.BALLOT, digest).to_bytes()) + digest for digest in new)
+        ordered = ballots.sort_in_batches(pairs, pausing=pausing)
+        entries = (Entry(Kind.BALLOT, pair[HASH_BYTES:]) for pair in ordered)
+        before = log.size
+        while chunk := list(islice(entries, TILE_WIDTH - log.size % TILE_WIDTH)):  # to the end of a tile
+            with ballots.throttled(pausing=pausing):
+                opened = ballots.open([due[entry.digest] for entry in chunk])
+                log.append([(entry, ballot.body) for entry, ballot in zip(chunk, opened, strict=True)])
+        head = log.checkpoint
+    ballots.add(due, pausing=pausing)
+    return head.size - before, head

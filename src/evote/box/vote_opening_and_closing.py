@@ -1,0 +1,339 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Opening and closing the vote, signed by the bureau. Both are safe to repeat after an interruption.
+
+Spec: ACT-2 to ACT-5, ACT-8, BOX-10
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import cast
+
+from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
+from evote.board.acts_awaiting_signatures import CLOSE, OPEN
+from evote.board.operations_journal import SERVICE, election_detail
+from evote.box import locks
+from evote.box.attendance_and_turnout import turnout_cells
+from evote.box.election_phase import log_phase
+from evote.box.log_repair import repair_log
+from evote.box.roll_proofs import build_unit_trees, cache_missing_trees
+from evote.box.scheduled_ballot_publishing import publish_rest
+from evote.box.service_keys import REGISTER_KEY
+from evote.box.shared_box_resources import BoxContext
+from evote.box.store_consistency import (
+    BallotScan,
+    verify_logged_ballots_stored,
+    verify_stores,
+    verify_unchanged_since_sealing,
+)
+from evote.errors import REFUSALS, NotOpen, StateError, StorageError
+from evote.languages import hour_in_words
+from evote.manifest.roll_commitment import total_weight
+from evote.record import paths
+from evote.record.attendance import UnitTrees
+from evote.record.log_entry import LogPhase
+from evote.record.sealed_election_data import PublicElection
+from evote.record.signed_acts import Closing, Opening, UnitMarks, turnout_span
+from evote.translatable_count_phrases import ballots_in_words, marks_in_words
+from evote.verify.signed_acts import verify_opening_act
+
+
+def _needs_signatures(context: BoxContext, name: str, *, signed: bool) -> bool:
+    """Tell whether the bureau must sign the vote's opening or closing: in mode REAL, on request, or once proposed.
+
+    Spec: ACT-8
+    """
+    return context.manifest.mode == "REAL" or signed or context.acts.has(name)
+
+
+def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False) -> Opening:
+    """Open the vote and return the signed opening act; see `BallotBox.open_vote`.
+
+    Spec: ACT-2, ACT-8
+    """
+    with locks.sequencer_lock(context.private), context.exclusive_lock():
+        election = _verify_openable(context)
+        context.publish_operations()  # fail on a damaged journal before writing anything
+        # The act is there already if the opening was interrupted before it was logged.
+        if (act := context.record.read_if_present(paths.OPEN, Opening)) is None:
+            act = _current_opening(context)
+            if _needs_signatures(context, OPEN, signed=signed):
+                _propose_if_changed(context, act)
+                act = cast("Opening", context.acts.require(OPEN, context.election.keys))
+                if context.clock() < act.time:
+                    raise NotOpen("The bureau has signed the opening, but it is not yet time.", check="ACT-2")
+            context.ballots.rotate_key(frozenset(), -1, context.record.log(election).checkpoint)
+            context.record.write(paths.OPEN, act)
+        context.record_operation("opened", actor=actor, detail=election_detail(election.id), once=True)
+        with context.log() as log:
+            log.append([(Entry.of(Kind.OPEN, act.to_bytes()), b"")])
+        context.acts.clear(OPEN)
+        return act
+
+
+def propose_opening(context: BoxContext) -> Opening:
+    """Propose the act that opens the vote for the bureau to sign, and return it; see `BallotBox.propose_opening`.
+
+    Spec: ACT-2, ACT-8
+    """
+    with locks.sequencer_lock(context.private), context.exclusive_lock():
+        _verify_openable(context)
+        act = _current_opening(context)
+        _propose_if_changed(context, act)
+        return act
+
+
+def _propose_if_changed(context: BoxContext, act: Opening) -> None:
+    """Propose the act that opens the vote, unless the same one awaits signatures: proposing again would drop them."""
+    if not context.acts.has(OPEN) or context.acts.read(OPEN, Opening) != act:
+        context.acts.propose(OPEN, act)
+
+
+def _current_opening(context: BoxContext) -> Opening:
+    """Return the act that opens the vote: the proposed one if still valid, else a new one signed by the register."""
+    verify_unchanged_since_sealing(context.directory, context.election)
+    election, hours, now = context.election, context.election.timetable, int(context.clock())
+    if now >= hours.closes:
+        raise StateError(
+            "The sealed closing time has passed; set new times and seal again.",
+            check="ACT-2",
+            subject="timetable",
+        )
+    if context.acts.has(OPEN):
+        with suppress(*REFUSALS):
+            pending = context.acts.read(OPEN, Opening)
+            verify_opening_act(election, pending, signed=False)
+            return pending
+    moment = max(now, hours.opens) if election.manifest.mode == "REAL" else now
+    return context.acts.first_not_withdrawn(OPEN, lambda time: _make_opening(context, time), moment)
+
+
+def _make_opening(context: BoxContext, moment: int) -> Opening:
+    """Build the act that opens the vote at a given time, signed only by the voter register's key."""
+    election = context.election
+    bare = Opening.make(
+        election=election.id,
+        time=moment,
+        early=moment < election.timetable.opens,
+        signatures=(),
+        register_signature=b"",
+        ballots=0,
+        marks=0,
+    )
+    return bare.replace(register_signature=context.signer(REGISTER_KEY).key.sign(bare.register_bytes()))
+
+
+def verify_empty(context: BoxContext) -> None:
+    """Raise `StateError` if anyone has connected or voted, or if the box holds a ballot.
+
+    Spec: ACT-2
+    """
+    marked, ballots = not context.register.untouched(), context.ballots.store.count()
+    if marked or ballots:
+        raise StateError(
+            "The box and attendance list are not empty ({ballots}): the vote cannot open.",
+            ballots=ballots_in_words(ballots),
+            check="ACT-2",
+        )
+
+
+def _verify_openable(context: BoxContext) -> PublicElection:
+    """Check that the vote can be opened: it is sealed and not yet open, its box is empty and its roll unchanged.
+
+    No voter may have connected either.
+    """
+    election = context.election
+    if log_phase(context.private) != LogPhase.SEALED:
+        if context.acts.has(OPEN) and context.record.has(paths.OPEN):
+            context.acts.clear(OPEN)
+        raise StateError("The vote is already open.", check="ACT-2")
+    register, manifest = context.register, election.manifest
+    verify_empty(context)
+    if context.roll(manifest).commitments(manifest, register.roll_salt()) != manifest.roll:
+        raise StateError(
+            "The register's roll is not the sealed one; seal again.", check="ACT-2", subject="roll"
+        )
+    return election
+
+
+def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False) -> Closing:
+    """Close the vote and return the signed closing act; see `BallotBox.close_vote`.
+
+    Spec: ACT-3 to ACT-5, ACT-8, BOX-10
+    """
+    with locks.sequencer_lock(context.private), context.exclusive_lock():
+        _verify_closable(context)
+        if (act := context.record.read_if_present(paths.CLOSE, Closing)) is None:
+            asks = _needs_signatures(context, CLOSE, signed=signed)
+            act = _current_closing(context)
+            if asks:
+                _propose_once(context, act)
+                act = cast("Closing", context.acts.require(CLOSE, context.election.keys))
+            context.record.write(paths.CLOSE, act)
+        _log_closing(context, act, actor)
+        context.ballots.finish(context.record.log(context.election).checkpoint)
+        context.register.rebuild()
+        context.acts.clear(CLOSE)
+    context.ask_witnesses()
+    with suppress(StorageError):  # otherwise they are built on demand
+        cache_missing_trees(context)
+    return act
+
+
+def propose_closing(context: BoxContext) -> Closing:
+    """Propose the act that closes the vote for the bureau to sign, and return it; see `BallotBox.propose_closing`.
+
+    Spec: ACT-3, ACT-4, ACT-8
+    """
+    with locks.sequencer_lock(context.private), context.exclusive_lock():
+        _verify_closable(context)
+        if context.record.has(paths.CLOSE):
+            raise StateError("The vote is already closed.", check="ACT-3")
+        act = _current_closing(context)
+        _propose_once(context, act)
+        return act
+
+
+def is_pending_closing_valid(context: BoxContext) -> bool:
+    """Tell whether the proposed act that closes the vote still matches the register, the ballots and the timetable.
+
+    The caller holds the exclusive lock.
+
+    Spec: ACT-3, ACT-4
+    """
+    try:
+        _current_closing(context)
+    except NotOpen:
+        return True  # valid, but too early
+    except StateError:
+        return False
+    return True
+
+
+def _propose_once(context: BoxContext, act: Closing) -> None:
+    """Propose the act that closes the vote, unless one already awaits signatures."""
+    if not context.acts.has(CLOSE):
+        context.acts.propose(CLOSE, act)
+
+
+def _verify_closable(context: BoxContext) -> None:
+    """Check that the vote was opened, then repair the log and publish pending operations."""
+    if log_phase(context.private) in (LogPhase.EMPTY, LogPhase.SEALED):
+        raise NotOpen("The vote has not been opened.", check="ACT-3")
+    with context.log() as log:
+        repair_log(log, context.ballots)
+    context.publish_operations()  # fail on a damaged journal before writing anything
+
+
+def _current_closing(context: BoxContext) -> Closing:
+    """Return the proposed act that closes the vote; without one, publish the remaining ballots and build a new one."""
+    pending = context.acts.read(CLOSE, Closing) if context.acts.has(CLOSE) else None
+    _verify_closing_hour(context)
+    trees = build_unit_trees(context)
+    scan = BallotScan(context.ballots)
+    scan.read_published()
+    scan.read_sealed()
+    _verify_counts(context, trees, scan)
+    verify_stores(context)
+    verify_logged_ballots_stored(context, scan.published | scan.sealed)
+    if pending is None:
+        publish_rest(context)
+        earliest = max(int(context.clock()), context.record.read(paths.OPEN, Opening).time)
+        return context.acts.first_not_withdrawn(
+            CLOSE, lambda time: _make_closing(context, trees, time), earliest
+        )
+    if _make_closing(context, trees, pending.time) != pending.replace(signatures=()):
+        raise StateError(
+            "The pending closing no longer matches the register, box and timetable. Withdraw it and close "
+            "again: evote withdraw {directory} close",
+            directory=context.directory,
+            check="ACT-3",
+        )
+    return pending
+
+
+def _verify_closing_hour(context: BoxContext) -> None:
+    """In a real election, refuse to close the vote early, or in the grace period while voters are connected."""
+    hours, now = context.election.timetable, context.clock()
+    if context.manifest.mode != "REAL":
+        return
+    if now < hours.closes:
+        raise NotOpen("It is not yet closing time.", check="ACT-3")
+    if now < hours.grace_ends and (connected := context.register.connected()):
+        raise StateError(
+            "Votes still in progress: {waiting}; close after the grace period, which ends {time}.",
+            waiting=connected,
+            time=hour_in_words(hours.grace_ends),
+            check="ACT-3",
+        )
+
+
+def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], scan: BallotScan) -> None:
+    """Raise `StateError` if a counting unit's ballots and attendance marks differ in number or weight.
+
+    Spec: ACT-4
+    """
+    for unit in (planned.id for planned in context.manifest.counting.units):
+        marked, weights = trees[unit].marked, scan.of_unit(unit)
+        if marked != weights:
+            raise StateError(
+                "{unit}: {marks} of weight {their_weight}, but {ballots} of weight "
+                "{weight}; the vote stays open until this is explained.",
+                unit=unit,
+                marks=marks_in_words(marked.total()),
+                their_weight=total_weight(marked),
+                ballots=ballots_in_words(weights.total()),
+                weight=total_weight(weights),
+                check="ACT-4",
+                subject=unit,
+            )
+
+
+def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: int) -> Closing:
+    """Build the act that closes the vote at a given time, signed only by the voter register's key."""
+    election, hours = context.election, context.election.timetable
+    manifest = election.manifest
+    opening = context.record.read(paths.OPEN, Opening)
+    now = max(moment, opening.time)
+    span = turnout_span(opening.time, now, hours.grace_ends)
+    bare = Closing.make(
+        election=election.id,
+        time=now,
+        early=now < hours.closes,
+        signatures=(),
+        register_signature=b"",
+        ballots=context.record.log(election).ballots_head(),
+        version=manifest.closing_version,
+        marks=tuple(
+            UnitMarks.of(unit, tree.marked, tree.attendance_root(election.id), sealed=manifest.seals_weights)
+            for unit, tree in trees.items()  # in the order of the plan
+        ),
+        turnout=turnout_cells(manifest, context.register.marks(), span),
+    )
+    return bare.replace(register_signature=context.signer(REGISTER_KEY).key.sign(bare.register_bytes()))
+
+
+def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
+    """Append the act that closes the vote to the log if it is missing, and save the checkpoint that ends with it.
+
+    Spec: ACT-5
+    """
+    if log_phase(context.private) == LogPhase.VOTING:
+        # Recorded first, because the checkpoint that is kept must end with the closing.
+        context.record_operation("closed", actor=actor, detail=election_detail(act.election), once=True)
+        with context.log() as log:
+            log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
+            _save_closing_checkpoint(context, log)
+    elif not context.record.has(paths.CLOSING_CHECKPOINT):
+        with context.log() as log:
+            _save_closing_checkpoint(context, log)
+
+
+def _save_closing_checkpoint(context: BoxContext, log: LogWriter) -> None:
+    """Save the log checkpoint whose last entry is the closing of the vote, even if the log has grown since."""
+    kinds = [entry.kind for entry in log.entries(0, log.size)]
+    size = kinds.index(Kind.CLOSE) + 1
+    root = context.record.log(context.election).root_at(size)
+    note = Checkpoint(log.signer.name, size, root).sign(log.signer)
+    write_durably(context.record.path / paths.CLOSING_CHECKPOINT, note)

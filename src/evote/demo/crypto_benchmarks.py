@@ -1,0 +1,293 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Timing of encryption, verification and decryption, for `evote bench` and the project's benchmarks.
+
+Every figure is compared with a naive method, measured alternately in the same run. Naive verification takes two
+exponentiations modulo n^2 per option, one exponent as long as n and one of 256 bits. Naive encryption with proof adds
+one `phe` encryption.
+
+Spec: SEL (cost)
+"""
+
+from __future__ import annotations
+
+import platform
+import sys
+import time
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import lru_cache
+from importlib.metadata import version
+from pathlib import Path
+
+from evote.ballot import Choice, encrypt_ballot
+from evote.crypto.big_integer_arithmetic import is_prime, mpz, power, random_below, random_bits
+from evote.crypto.fixed_base_exponentiation import FixedBase, PowerOfBase, base_table
+from evote.crypto.paillier import encrypt_integer
+from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
+from evote.crypto.signing import SigningKey
+from evote.errors import StateError
+from evote.manifest import Manifest, RollCommitment, Software, Unit, count_weights, verify_manifest
+from evote.manifest.contests import AnyContest
+from evote.manifest.templates import demonstration_draft
+from evote.params import DEFAULT_PARAMETERS, ParameterSet, parameter_set
+from evote.proofs.ballot_validity import (
+    SelectionItem,
+    find_invalid_selections,
+    verify_selection,
+    verify_selections,
+)
+from evote.proofs.decryption import (
+    DecryptionItem,
+    DecryptionStatement,
+    compute_decryption_share,
+    prove_decryption,
+    tally_context,
+)
+from evote.protocol.encrypted_unit_totals import UnitTally
+from evote.record.ballot import Ballot, Slot
+from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
+from evote.record.sealed_election_data import PublicElection
+from evote.record.signed_acts import Seal
+
+_OPENS = 1_718_089_200
+_LARGEST_GROUP = 4  # the bureau's size, which sets Delta
+
+Task = Callable[[], object]
+Progress = Callable[[str, int, int], None]
+
+
+@dataclass(frozen=True, slots=True)
+class TimingComparison:
+    """The seconds that one operation takes with the optimised method and with the naive one, in the same run."""
+
+    seconds: float
+    naive: float
+
+    @property
+    def times(self) -> float:
+        """The speed-up over the naive method."""
+        return self.naive / self.seconds
+
+
+def time_interleaved(
+    tasks: Mapping[str, Task], rounds: int, progress: Progress | None = None
+) -> dict[str, float]:
+    """Run the tasks in turn for several rounds, and return each one's best time in seconds."""
+    best = dict.fromkeys(tasks, float("inf"))
+    for turn in range(rounds):
+        for number, (name, task) in enumerate(tasks.items()):
+            start = time.perf_counter()
+            task()
+            best[name] = min(best[name], time.perf_counter() - start)
+            if progress is not None:
+                progress(name, turn * len(tasks) + number + 1, rounds * len(tasks))
+    return best
+
+
+class NaiveMethod:
+    """The benchmark's baseline: the exponentiations of an unoptimised ballot proof, run on random numbers.
+
+    The numbers have full length.
+    """
+
+    def __init__(self, key: PublicKey, options: int) -> None:
+        sizes = key.parameters
+        self._key, self._options = key, options
+        self._base = random_below(key.square)
+        self._long = _random_exponent(sizes.modulus_bits)
+        self._short = _random_exponent(sizes.challenge_bits)
+        self._plaintext, self._nonce = random_bits(sizes.capacity_bits), random_below(key.n - 1) + 1
+
+    def verify(self) -> None:
+        """Run the exponentiations that verify one ballot."""
+        for _ in range(self._options):
+            power(self._base, self._long, self._key.square)
+            power(self._base, self._short, self._key.square)
+
+    def prove(self) -> None:
+        """Encrypt with the Paillier library `phe`, and run the exponentiations of one ballot's naive proof."""
+        encrypt_integer(self._key, self._plaintext, self._nonce)
+        self.verify()
+
+
+def _random_exponent(bits: int) -> mpz:
+    """Return a random exponent of exactly `bits` bits."""
+    return random_bits(bits - 1) | mpz(1) << (bits - 1)
+
+
+class Bench:
+    """A benchmark: an election with a throwaway key, and the cryptographic operations to be timed.
+
+    The key is a product of two ordinary primes, which are discarded; it is fit only for timing. `lists` excludes blank.
+
+    Raises:
+        ParameterError: The counters do not fit the parameter set (MAN-6).
+    """
+
+    def __init__(self, parameters: str, lists: int | AnyContest, voters: int) -> None:
+        manifest = _manifest(
+            parameters, _contest_with_lists(lists) if isinstance(lists, int) else lists, voters
+        )
+        sizes = parameter_set(parameters)
+        self._share = random_bits(sizes.modulus_bits - 2)
+        self.election = _election(manifest, sizes, self._share)
+        self.key = self.election.key
+        self.contest = manifest.contests[0]
+        self.naive = NaiveMethod(self.key, len(self.election.plan(self.contest.id).clauses.forms))
+        self.slot = Slot(self.contest.id, self.contest.sections[0].id, self.contest.id, 1)
+
+    def encrypt(self, number: int, powers: PowerOfBase | None = None) -> bytes:
+        """Encrypt and prove a choice as a voter's device does; `number` cycles through the options."""
+        choices = ["blank", *self.contest.questions[0].ids]
+        choice = Choice(choices[number % len(choices)])
+        return encrypt_ballot(self.election, self.slot, choice, powers=powers).to_bytes()
+
+    def read(self, data: bytes) -> SelectionItem:
+        """Read a ballot from its bytes, as every verifier does."""
+        return self.election.selection_item(Ballot.from_bytes(data))
+
+    def verify_at_cast(self, data: bytes) -> None:
+        """Verify one ballot's proof as the ballot box does on receiving it, with the precomputed table of powers."""
+        verify_selections([self.read(data)], powers=base_table(self.key))
+
+    def verify_alone(self, data: bytes) -> None:
+        """Verify one ballot with the unbatched reference method."""
+        verify_selection(*self.read(data))
+
+    def verify_batch(self, ballots: Sequence[bytes]) -> None:
+        """Verify ballots in one batch, as an auditor does; raise `StateError` if one is invalid."""
+        if find_invalid_selections([self.read(data) for data in ballots]):
+            raise StateError("A benchmark ballot does not verify.")
+
+    def add_up(self, ciphertexts: Sequence[mpz]) -> UnitTally:
+        """Add up encrypted ballots homomorphically, as an auditor does."""
+        tally, modulus = UnitTally(), self.key.square
+        for ciphertext in ciphertexts:
+            tally.add(UnitTally(Counter((1,)), (ciphertext,)), modulus)
+        return tally
+
+    def decrypt(self, ciphertext: mpz) -> DecryptionItem:
+        """Make a trustee's decryption share of a sum with its proof, as at the tally."""
+        keys, value = self.election.keys, ciphertext % self.key.n
+        share = compute_decryption_share(self.key, keys.clearing, value, self._share)
+        context = tally_context(self.key, self.election.id, 1, bytes(32), self.slot.unit, ciphertext)
+        position = keys.positions[1, 1]
+        statement = DecryptionStatement(self.key, keys.clearing, keys.share_bits, position, context, share)
+        return statement, prove_decryption(statement, self._share, random_bits)
+
+    def decrypt_naively(self, ciphertext: mpz) -> None:
+        """Run the three exponentiations of a decryption share and its proof, without constant-time protection."""
+        key, clearing = self.key, self.election.keys.clearing
+        mask = random_bits(key.parameters.mask_bits(self.election.keys.share_bits))
+        power(ciphertext, 2 * clearing * self._share, key.n)
+        power(ciphertext, mask, key.n)
+        power(verification_base(key, clearing), mask, key.n)
+
+
+def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
+    """Return the manifest of a benchmark election with a single contest."""
+    draft = demonstration_draft(_OPENS, parameters, 3)
+    unit = Unit.make(id=contest.id, contest=contest.id, sections=[contest.sections[0].id], merge_into="")
+    weights = count_weights(Counter({1: voters}))
+    changes = {
+        "contests": (contest,),
+        "counting": draft.counting.replace(units=[unit]),
+        "roll": (
+            RollCommitment.make(
+                unit=contest.id, voters=voters, weight=voters, root=bytes(32), weights=weights
+            ),
+        ),
+        "version": 2,
+        "software": Software.make(name="evote", release=version("evote"), digest=bytes(32)),
+    }
+    fields = {name: getattr(draft, name) for name in type(draft).model_fields if name != "type"}
+    manifest = Manifest.make(**{**fields, **changes})
+    verify_manifest(manifest)
+    return manifest
+
+
+def _contest_with_lists(count: int) -> AnyContest:
+    """Return a contest with `count` candidate lists, each of one candidate."""
+    contest = demonstration_draft(_OPENS, DEFAULT_PARAMETERS, 3).contests[0]
+    model = contest.questions[0].options[0]
+    lists = [
+        model.replace(
+            id=f"list-{number}",
+            name=f"List {number}",
+            candidates=(model.candidates[0].replace(age_rank=number),),
+        )
+        for number in range(1, count + 1)
+    ]
+    return contest.replace(lists=tuple(lists))
+
+
+def _election(manifest: Manifest, sizes: ParameterSet, share: mpz) -> PublicElection:
+    """Return a benchmark election with a throwaway key, whose modulus has no certificate of correctness."""
+    key = _stand_in_key(sizes)
+    v = verification_base(key, delta(_LARGEST_GROUP))
+    commitment = key.number_bytes(power(v, share, key.n))
+    signing_key = SigningKey.generate().public
+    trustee = TrusteeRecord.make(index=1, id="nobody", name="Nobody", role="trustee", key=signing_key)
+    group = KeyGroup.make(
+        id="nobody", threshold=1, size=_LARGEST_GROUP, commitments=(commitment,), trustees=(trustee,)
+    )
+    keys = KeyRecord.make(
+        mode=manifest.mode,
+        parameters=sizes.name,
+        ceremony="dealer",
+        modulus=key.n_bytes,
+        share_bits=sizes.modulus_bits,
+        groups=(group,),
+        certificate=CertificateRecord.make(roots=(), square_roots=()),
+    )
+    note_keys = dict.fromkeys(("log_key", "reference_key", "register_key"), "none")
+    seal = Seal.make(
+        manifest=manifest.digest(),
+        keys=keys.digest(),
+        drill=bytes(32),
+        supersedes=(),
+        reason="",
+        signatures=(),
+        **note_keys,
+    )
+    return PublicElection(seal, manifest, keys)
+
+
+@lru_cache(maxsize=4)
+def _stand_in_key(sizes: ParameterSet) -> PublicKey:
+    """Return a public key made of two ordinary primes, which are quick to find; for timing only."""
+    return PublicKey(sizes, _prime(sizes.modulus_bits // 2) * _prime(sizes.modulus_bits // 2))
+
+
+def _prime(bits: int) -> mpz:
+    """Return a random prime whose top two bits are set."""
+    while True:
+        candidate = random_bits(bits - 2) | mpz(3) << (bits - 2) | 1
+        if is_prime(candidate):
+            return candidate
+
+
+def table_memory(key: PublicKey) -> int:
+    """Return the size in bytes of the precomputed table of powers of the key's fixed base H.
+
+    Its entries are pairs of numbers modulo n.
+    """
+    table = base_table(key)
+    entries = table.entries if isinstance(table, FixedBase) else 0
+    return entries * (2 * sys.getsizeof(key.n) + sys.getsizeof((key.n, key.n)))
+
+
+def machine() -> dict[str, str]:
+    """Return what benchmark timings depend on: the processor's model and the versions of Python and gmpy2."""
+    return {"processor": _processor(), "python": platform.python_version(), "gmpy2": version("gmpy2")}
+
+
+def _processor() -> str:
+    with suppress(OSError):  # not Linux
+        for line in Path("/proc/cpuinfo").read_text(encoding="utf-8").splitlines():
+            if line.startswith("model name"):
+                return line.partition(":")[2].strip()
+
+    return platform.processor() or platform.machine()

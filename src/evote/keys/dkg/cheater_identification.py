@@ -1,0 +1,219 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Identifying the cheater after key generation aborts.
+
+Each participant publishes an *opening*: their secret, and the signed digests of the messages they saw. The steps are
+deterministic, so anybody can recompute every message and compare. The aborted key never encrypted a ballot.
+
+Spec: DKG
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import count
+from typing import Annotated, ClassVar, Final, Literal
+
+from evote.crypto.signing import SIGNATURE_BYTES
+from evote.encoding import Bytes, Document, Field
+from evote.errors import ProtocolError, StateError
+from evote.keys.dkg.messages import (
+    SignedDigest,
+    Transcript,
+    decode_body,
+    encode_body,
+    is_signed,
+    max_rounds,
+    next_chain,
+)
+from evote.keys.dkg.participant import Messages
+from evote.keys.dkg.protocol import participant_steps
+from evote.keys.dkg.session_parameters import Invitation
+
+_SIGNED_DIGEST_BYTES: Final = 32 + SIGNATURE_BYTES
+_EMPTY_TESTS_DIGEST: Final = hashlib.sha256(encode_body("tests", [])).digest()
+
+
+class OpenedAttempt(Document):
+    """`ceremony/opened.json`: the evidence of an aborted attempt at key generation.
+
+    Attributes:
+        invitation: The session parameters.
+        first: The messages of round 1, with the participants' public keys.
+        openings: Each participant's message that reveals their secret; empty where it is missing.
+    """
+
+    max_bytes: ClassVar[int] = 64 << 20
+
+    type: Literal["evote/circle-opened"] = "evote/circle-opened"
+    version: Literal[2] = 2
+    invitation: Invitation
+    first: Messages
+    openings: Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
+
+    def transcript(self) -> Transcript:
+        """Verify an aborted key generation's invitation and first-round signatures; return that round's transcript.
+
+        Anybody can fabricate a round 1. It is tied to people only if its fingerprint is the one that they compared.
+        """
+        self.invitation.verify()
+        transcript = Transcript(self.invitation)
+        if not len(self.first) == len(self.openings) == len(self.invitation.participants):
+            raise ProtocolError(
+                "A message has the wrong number of items, or one that is out of range.", check="DKG-1"
+            )
+        try:
+            transcript.add(self.first)
+        except ProtocolError:
+            if not transcript.first_round:  # otherwise the signatures hold, and a wrong content is evidence
+                raise
+        return transcript
+
+    def merged_with(self, other: OpenedAttempt) -> OpenedAttempt:
+        """Complete this evidence of an aborted key generation from another machine's copy of it.
+
+        Missing or damaged messages that reveal a participant's secret are filled in, since the transport is not
+        trusted.
+
+        Raises:
+            StateError: The other copy is of another attempt (DKG-1).
+        """
+        transcript = self.transcript()
+        if other.transcript().attempt != transcript.attempt:
+            raise StateError("These openings belong to another attempt.", check="DKG-1")
+        pairs = enumerate(zip(self.openings, other.openings, strict=True), 1)
+        return self.replace(
+            openings=[mine if transcript.is_opening(j, mine) else theirs for j, (mine, theirs) in pairs]
+        )
+
+
+@dataclass(frozen=True)
+class BlameVerdict:
+    """Who is to blame for an aborted key generation, and why.
+
+    Attributes:
+        kind: `two messages`: signed two bodies for one round. `lie`: signed a body that the protocol does not give.
+            `unopened`: revealed no secret, which proves nothing. `nobody`: no signed message is wrong.
+        named: The indices of the participants concerned.
+        round: For a `lie`, the name of the round.
+    """
+
+    kind: Literal["two messages", "lie", "unopened", "nobody"]
+    named: tuple[int, ...] = ()
+    round: str = ""
+
+
+@dataclass(frozen=True)
+class Opening:
+    """What one participant reveals after distributed key generation aborts, so that the cheater can be identified.
+
+    Attributes:
+        secret: The 32 bytes behind all their randomness; empty if they had already signed for the key.
+        view: For each round that they saw, every participant's signed digest; not yet verified.
+    """
+
+    secret: bytes
+    view: list[list[SignedDigest]]
+
+
+def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening | None:
+    """Parse the message in which a participant reveals their secret after key generation has aborted.
+
+    Returns None unless the participant signed it for this attempt.
+    """
+    if not transcript.is_opening(sender, message):
+        return None
+    _, items = decode_body(message[SIGNATURE_BYTES:], max_rounds(transcript.invitation) + 1) or (b"", [])
+    step = _SIGNED_DIGEST_BYTES
+    size = step * len(transcript.first_round)
+    view = [
+        [SignedDigest(item[i : i + 32], item[i + 32 : i + step]) for i in range(0, size, step)]
+        for item in items[1:]
+        if len(item) == size
+    ]
+    return Opening(items[0] if items and len(items[0]) == 32 else b"", view)
+
+
+def assign_blame(opened: OpenedAttempt) -> BlameVerdict:
+    """Identify who broke the protocol in an aborted attempt at distributed key generation.
+
+    Only signed messages count as evidence of cheating.
+
+    This can take as long as the work of all participants together.
+
+    Args:
+        opened: Untrusted. The verdict holds only if its fingerprint is the one that the participants compared.
+
+    Raises:
+        ParameterError: The invitation is invalid (DKG-1, DKG-9).
+        ProtocolError: Round 1 is incomplete or not validly signed (DKG-1).
+    """
+    transcript, participants = opened.transcript(), opened.invitation.access_structure.participants
+    openings = {
+        j: opening for j in participants if (opening := read_opening(transcript, j, opened.openings[j - 1]))
+    }
+    # 1. Equivocation needs no secret to be proved.
+    views = [transcript.view, *(opening.view for opening in openings.values())]
+    rounds, equivocators = _merge_views(transcript, views)
+    if equivocators:
+        return BlameVerdict("two messages", equivocators)
+    # 2. Once all have accepted the key, honest participants discard their secrets, so none is expected. Acceptance is
+    # the only round in which all bodies are equal, apart from a round `tests` with no candidate left.
+    if unopened := tuple(j for j in participants if j not in openings or not openings[j].secret):
+        accepted = any(len(set(digests)) == 1 and digests[0] != _EMPTY_TESTS_DIGEST for digests in rounds)
+        return BlameVerdict("nobody") if accepted else BlameVerdict("unopened", unopened)
+    # 3. Recompute every message.
+    return _replay(transcript, openings, rounds)
+
+
+def _merge_views(
+    transcript: Transcript, views: Sequence[Sequence[Sequence[SignedDigest]]]
+) -> tuple[list[list[bytes]], tuple[int, ...]]:
+    """Compare the participants' reports of an aborted key generation, to find who signed conflicting messages.
+
+    Returns the body digests of the initial rounds in which every sender signed exactly one body, and the senders who
+    signed several in the round after them.
+    """
+    rounds: list[list[bytes]] = []
+    chain = transcript.chains[0]
+    for number in count(1):
+        reports = [view[number - 1] for view in views if len(view) >= number]
+        # A view can be invented, so an entry counts only if its sender's signature holds.
+        by_sender = [
+            {
+                signed.digest
+                for signed in {report[j - 1] for report in reports}
+                if is_signed(key, chain, number, j, signed)
+            }
+            for j, key in enumerate(transcript.signing_keys, 1)
+        ]
+        if any(len(digests) != 1 for digests in by_sender):
+            break
+        rounds.append([digests.pop() for digests in by_sender])
+        chain = next_chain(chain, rounds[-1])
+    return rounds, tuple(j for j, digests in enumerate(by_sender, 1) if len(digests) > 1)
+
+
+def _replay(
+    transcript: Transcript, openings: Mapping[int, Opening], rounds: Sequence[Sequence[bytes]]
+) -> BlameVerdict:
+    """Rerun an aborted key generation from the revealed secrets, and blame whoever first sent a different message.
+
+    Later rounds prove nothing: honest answers to a false message differ from the rerun too.
+    """
+    invitation, keys = transcript.invitation, transcript.signing_keys
+    reruns = [
+        participant_steps(invitation, j, opening.secret, keys[j - 1]) for j, opening in openings.items()
+    ]
+    bodies = [next(rerun) for rerun in reruns]
+    with suppress(ProtocolError, StopIteration):  # an honest search can fail too
+        for number, digests in enumerate(rounds, 1):
+            expected = [hashlib.sha256(encode_body(*body)).digest() for body in bodies]
+            if cheaters := tuple(j for j in openings if expected[j - 1] != digests[j - 1]):
+                return BlameVerdict("lie", cheaters, bodies[0][0])
+            if number < len(rounds):
+                received = [items for _, items in bodies]
+                bodies = [rerun.send(received) for rerun in reruns]
+    return BlameVerdict("nobody")

@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Anonymity sets: the sealed manifest must not single out any voter.
+
+Spec: WGT
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from evote.manifest.contests import refuse_contest
+from evote.manifest.model import Election, Manifest, Unit
+from evote.manifest.roll_commitment import RollCommitment
+from evote.manifest.trustee_threshold_policy import refuse
+from evote.phrases import Joined, Phrase
+
+FEW: Final = 5
+"""A group smaller than this gives no anonymity."""
+_MAX_LISTED: Final = 10
+
+
+def verify_anonymity_sets(manifest: Manifest) -> None:
+    """Check that no counting unit or vote weight has so few voters that it exposes their votes.
+
+    This applies to a version 2 manifest, unless the bureau has explicitly accepted the risk.
+
+    Raises `ParameterError` for a rare weight (WGT-1), a small unit among several (WGT-7) or too low a minimum (WGT-8).
+
+    Spec: WGT-1, WGT-7, WGT-8
+    """
+    minimum = manifest.counting.minimum
+    for unit, roll in zip(manifest.counting.units, manifest.roll, strict=True):
+        if manifest.contest(unit.contest).accept_small:
+            continue
+        if manifest.mode == "REAL" and minimum < FEW:
+            raise refuse_contest(
+                "WGT-8",
+                unit.contest,
+                "{contest}: a minimum of {minimum} in 'counting' can show how individuals vote; set {few} "
+                'or more, or "accept_small": true in the contest.',
+                minimum=minimum,
+                few=FEW,
+            )
+        if 0 < roll.voters < minimum and len(manifest.units_of(unit.contest)) > 1:
+            raise refuse(
+                "WGT-7",
+                unit.id,
+                "Unit {unit}: {voters} on its roll, fewer than the minimum of {minimum}; count its sections in "
+                "another unit.",
+                unit=unit.id,
+                voters=roll.voters,
+                minimum=minimum,
+            )
+        weights = roll.voters_by_weight
+        rare = next((weight for weight in weights if weights[weight] < minimum), 0)
+        if rare and len(weights) > 1:
+            raise refuse(
+                "WGT-1",
+                unit.id,
+                "Unit {unit}: {voters} on the roll with weight {weight}, fewer than the minimum of "
+                "{minimum}: the weight would show whose ballot it is. Import a roll in which others have it "
+                'too, or set "accept_small": true for the contest in manifest.json.',
+                unit=unit.id,
+                voters=weights[rare],
+                weight=rare,
+                minimum=minimum,
+            )
+
+
+def describe_small_groups(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int = FEW) -> Phrase:
+    """Describe the counting units with too few voters for anonymity, and the vote weights that are too rare.
+
+    A weight is too rare if fewer than `enough` voters of a unit have it. `units` is in plan order.
+
+    Spec: WGT
+    """
+    found: list[Phrase] = []
+    for unit, people in zip(units, roll, strict=True):
+        if 0 < people.voters < FEW:
+            found.append(_describe_size(unit.id, people.voters))
+        if len(people.voters_by_weight) > 1:
+            found += _rare_weights(unit.id, people.voters_by_weight, enough)
+    return _join_truncated(found)
+
+
+def describe_exposed_voters(manifest: Manifest) -> Phrase:
+    """Describe the groups of voters that are too small for anonymity, in counting units where ballots can be cast."""
+    idle = idle_units(manifest)
+    units = [unit for unit in manifest.counting.units if unit.id not in idle]
+    return describe_small_groups(units, (entry for entry in manifest.roll if entry.unit not in idle))
+
+
+def idle_units(election: Election) -> set[str]:
+    """Return the ids of the counting units that take no ballot, because their contest has no candidates."""
+    empty = {contest.id for contest in election.contests if not contest.has_candidates}
+    return {unit.id for unit in election.counting.units if unit.contest in empty}
+
+
+def ballots_to_cast(election: Election, roll: Iterable[RollCommitment]) -> int:
+    """Return how many ballots there are if everybody votes."""
+    idle = idle_units(election)
+    return sum(entry.voters for entry in roll if entry.unit not in idle)
+
+
+def describe_turnout_risks(election: Election, roll: Iterable[RollCommitment], enough: int) -> Phrase:
+    """Describe the contests that may get too few ballots to be decrypted, overall or for one vote weight.
+
+    `enough` is the number of registered voters from which turnout is expected to reach the minimum.
+
+    Spec: SUM-2, WGT-6
+    """
+    people = {entry.unit: entry.voters_by_weight for entry in roll}
+    found: list[Phrase] = []
+    for contest in election.contests if election.counting.minimum > 1 else ():
+        if contest.has_candidates and not contest.accept_small:
+            weights = sum((people[unit.id] for unit in election.units_of(contest.id)), Counter[int]())
+            found += _rare_weights(contest.id, weights, enough)
+    return _join_truncated(found)
+
+
+def _join_truncated(found: list[Phrase]) -> Phrase:
+    """Join the first ten phrases with commas, followed by «and N more» if there are others."""
+    rest = len(found) - _MAX_LISTED
+    more = (Phrase("and {number} more", number=rest),) if rest > 0 else ()
+    return Joined(", ", (*found[:_MAX_LISTED], *more))
+
+
+def _rare_weights(name: str, weights: Counter[int], enough: int) -> Iterator[Phrase]:
+    """Describe each vote weight that fewer than `enough` voters of a counting unit or contest have."""
+    for weight, voters in sorted(weights.items()):
+        if voters >= enough:
+            continue
+        if len(weights) == 1:
+            yield _describe_size(name, voters)
+            return
+        yield Phrase(
+            "{unit}, weight {weight} ({number} voter)",
+            "{unit}, weight {weight} ({number} voters)",
+            voters,
+            unit=name,
+            weight=weight,
+        )
+
+
+def _describe_size(name: str, voters: int) -> Phrase:
+    """Return a phrase such as «name (3 voters)» that gives the size of a counting unit or contest."""
+    return Phrase("{unit} ({number} voter)", "{unit} ({number} voters)", voters, unit=name)

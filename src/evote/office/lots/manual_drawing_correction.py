@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Publicly correcting a drawing by hand that was entered wrongly.
+
+Spec: LOT-6
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.errors import StateError
+from evote.languages import Language, translate
+from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
+from evote.office.act_withdrawal import withdraw_act
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.lots.in_progress_drawing_files import DrawingFiles
+from evote.office.setup.candidate_list_editing import apply_drawing, verify_lists_editable
+from evote.phrases import Phrase
+from evote.storage.file_location_type import Location
+from evote.verify.lot_drawing_summary import is_copied_drawing
+
+_MAX_REMARK: Final = 1000
+
+
+def correct_drawing(
+    directory: Location,
+    subject: DrawingSubject,
+    order: Sequence[str],
+    reason: str,
+    *,
+    actor: str,
+    language: Language,
+) -> Drawing:
+    """Correct the order that was recorded for lots drawn by hand, and return the corrected drawing.
+
+    For a tie-break, any proposed minutes are withdrawn; for a ballot order, the draft's lists are reordered.
+    A note in `language` publishes `reason` and the previous order.
+
+    Raises:
+        StateError: Nothing was drawn by hand (LOT-6), the vote was opened (BOX-3), or the minutes are signed (ACT-8).
+        VerificationError: The order does not name every list once (LOT-1).
+    """
+    files = DrawingFiles(directory, subject)
+    with files.lock():
+        before = files.drawing()
+        if before is None or before.method != "by-hand" or is_copied_drawing(before):
+            raise StateError("Only lots that were drawn by hand can be corrected.", check="LOT-6")
+        made = before
+        if before.order != tuple(order):
+            sentence = Phrase(
+                "Corrected to {now}; entered before: {order} ({reason}).",
+                now=", ".join(order),
+                order=", ".join(before.order),
+                reason=reason,
+            )
+            note = _truncate(translate(language, sentence))
+            remark = _truncate(f"{note} {before.remark}".strip())
+            made = drawn_by_hand(subject, order, before.witnesses, remark, before.attempts)
+            if subject.purpose == "lists":
+                verify_lists_editable(directory)
+            else:
+                _withdraw_minutes(directory, actor, note)
+            files.finish(made)
+        apply_drawing(directory, made)
+    return made
+
+
+def _withdraw_minutes(directory: Location, actor: str, reason: str) -> None:
+    """Withdraw the proposed minutes, if any; raise `StateError` if they are already adopted (ACT-8)."""
+    if Remarks(directory).are_final():
+        raise StateError("The minutes are adopted; their lots can no longer be corrected.", check="ACT-8")
+    if ActsFolder(directory).has(MINUTES):
+        withdraw_act(directory, MINUTES, actor=actor, reason=reason)
+
+
+def _truncate(text: str) -> str:
+    return text if len(text) <= _MAX_REMARK else text[: _MAX_REMARK - 1] + "…"

@@ -1,0 +1,580 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Office`: the organiser's API for one election, from the draft to the archive."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import nullcontext
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from hashlib import sha256
+from pathlib import Path
+from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
+
+from evote.board.file_repair import repair_acts
+from evote.board.log_writer_state import LOG_KEY
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.board.record_folder import ElectionFolder
+from evote.box import BallotBox
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.database_locations import private_folder
+from evote.clock import Clock, system_clock
+from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
+from evote.crypto.signed_notes import NoteSigner
+from evote.errors import ParameterError, verify_type
+from evote.keys.activation_codes import verify_new_code
+from evote.languages import Language
+from evote.manifest import Draft, Drawing, Profession, Question, verify_election
+from evote.office import amendments
+from evote.office.act_withdrawal import withdraw_act
+from evote.office.ceremony.dealer_key_generation import (
+    dealing_lock,
+    generate_share_files,
+    read_verified_keys,
+    save_deal,
+)
+from evote.office.ceremony.quorum_decryption_drill import complete_drill
+from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
+from evote.office.count.pipeline import Outcome, finish_tally, start_tally
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.count.tie_break_drawing_lookup import open_ties
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.setup.candidate_list_editing import (
+    apply_drawing,
+    attach_text,
+    bind_profession,
+    drawing_tables,
+    profession_files,
+    verify_lists_editable,
+)
+from evote.office.setup.election_folder_creation import (
+    Table,
+    configure_stores,
+    create_election_folder,
+    import_roll,
+    read_voters,
+    table_bytes,
+)
+from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
+from evote.office.setup.pre_sealing_checklist import CheckList, check_set_up
+from evote.office.setup.sealing import seal_election
+from evote.office.status_and_next_step import Agenda, read_agenda
+from evote.office.trustee_api import Trustee
+from evote.office.trustee_usb_file_exchange import Collected, Exported, collect_posts, export_election
+from evote.phrases import Phrase
+from evote.protocol.sum_verification import VerifiedClosing
+from evote.record import Archive, Closing, Opening, Seal, paths
+from evote.record.amendments import (
+    Amendment,
+    Cause,
+    Change,
+    HoursChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote.record.roll import RegisteredVoter, Roll
+from evote.record.sealed_election_data import PublicElection
+from evote.software import software
+from evote.storage.file_location_type import (
+    Location,
+    LocationLike,
+    LocationT_co,
+    as_location,
+    local_path,
+    suffix_of,
+)
+from evote.storage.file_lock import require_posix
+from evote.storage.files import is_file
+from evote.storage.signing_key_files import load_key
+from evote.verify.audit import audit_record
+from evote.verify.local_workers import local_engine, options_with_cache, workers_for
+from evote.verify.log_audit import Progress
+from evote.verify.options_and_state import VerifyOptions
+from evote.verify.report import Report, Stage, no_progress
+
+Codes = Mapping[str, str]
+Files = Mapping[str, bytes] | None
+
+
+class Settings(TypedDict, total=False):
+    """The optional keyword arguments of `Office.create` and `Office.open`; see the attributes of `Office`."""
+
+    actor: str
+    signed: bool
+    workers: int | None
+    clock: Clock
+
+
+class Archived(NamedTuple):
+    """The result of writing an election's archive; truthy only if the archived record passed verification.
+
+    Attributes:
+        contents: The list of the archive's files, with their digests.
+        verified: Whether the record verified.
+    """
+
+    contents: Archive
+    verified: bool
+
+    def __bool__(self) -> bool:
+        return self.verified
+
+
+@dataclass(frozen=True, slots=True)
+class Office(Generic[LocationT_co]):
+    """The organiser's interface to one election, kept in a folder or any `Storage`. It keeps no file open.
+
+    Call an interrupted step again to finish it. Where the bureau signs, `seal`, `open_vote` and `close_vote` first
+    propose their act and raise a `StateError` (ACT-8) that names who must sign; call them again after `Trustee.sign`.
+    Long steps take `progress`, which is called with (what, done, total). Reasons and remarks are published.
+
+    Attributes:
+        folder: The election's location: a `Path` if it is on a disk, else a `StoragePath`.
+        actor: Who acts; published in the log of operations.
+        signed: Whether the bureau signs its acts in mode TEST too. In mode REAL it always does.
+        workers: How many cores verify a record; None for all. Outside a disk it is always one. The key
+            ceremony and decryption use all.
+        clock: Returns the time in POSIX seconds; it dates every act and operation.
+    """
+
+    folder: LocationT_co
+    actor: str = "office"
+    signed: bool = False
+    workers: int | None = 1
+    clock: Clock = field(default=system_clock, repr=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "folder", as_location(self.folder))
+        require_posix(self.folder)
+
+    @overload
+    @classmethod
+    def create(
+        cls, folder: Path | str, draft: Draft, *, attachments: Files = None, **settings: Unpack[Settings]
+    ) -> Self: ...
+    @overload
+    @classmethod
+    def create(
+        cls, folder: LocationLike, draft: Draft, *, attachments: Files = None, **settings: Unpack[Settings]
+    ) -> Office[Location]: ...
+    @classmethod
+    def create(
+        cls, folder: Any, draft: Draft, *, attachments: Files = None, **settings: Unpack[Settings]
+    ) -> Office[Location]:
+        """Create a new election in a folder or `Storage`, and return its office.
+
+        Raises `StateError` if an election is already there (BOX-12), and `ParameterError` for an invalid draft (MAN).
+        `attachments` holds the files that the draft already names, by file name; see `Office.attachments`.
+        """
+        office = cls(folder, **settings)
+        verify_type("draft", draft, Draft)
+        verify_election(draft)
+        create_election_folder(office.folder, draft, attachments)
+        return office
+
+    @overload
+    @classmethod
+    def open(cls, folder: Path | str, **settings: Unpack[Settings]) -> Self: ...
+    @overload
+    @classmethod
+    def open(cls, folder: LocationLike, **settings: Unpack[Settings]) -> Office[Location]: ...
+    @classmethod
+    def open(cls, folder: Any, **settings: Unpack[Settings]) -> Office[Location]:
+        """Return the office of an existing election; raise `StateError` if there is none (BOX-12).
+
+        `signed` defaults to whether the bureau signed the seal.
+        """
+        found = ElectionFolder(as_location(folder))
+        require_posix(found.path)
+        repair_acts(found.path)
+        if found.is_sealed:
+            settings.setdefault("signed", bool(found.record.read(paths.SEAL, Seal).signatures))
+        else:
+            read_draft(folder)
+        return cls(folder, **settings)
+
+    @property
+    def draft(self) -> Draft:
+        """The election's editable description (its draft manifest), as it is now stored."""
+        return read_draft(self.folder)
+
+    @property
+    def election(self) -> PublicElection:
+        """The sealed election, with its amendments."""
+        return ElectionFolder(self.folder).election()
+
+    @property
+    def record(self) -> LocationT_co:
+        """The folder of public files, which anybody can verify and which is to be published."""
+        return ElectionFolder(self.folder).record.path
+
+    def agenda(self) -> Agenda:
+        """Return the election's status: the steps completed, the next step, and who must take it (BOX-18)."""
+        return read_agenda(self.folder, signed=self.signed, clock=self.clock)
+
+    def revise(self, draft: Draft) -> None:
+        """Replace the draft manifest, which is possible until the vote opens. If sealed, seal again afterwards."""
+        verify_lists_editable(self.folder)
+        if not is_file(self.folder / DRAFT_FILE):
+            private_folder(self.folder)  # refuses a mistyped path
+        verify_election(draft)
+        write_draft(self.folder, draft)
+
+    def use_stores(self, register: str, box: str, spare: Path | str = "") -> None:
+        """Keep the voters and the ballots in two databases, given by URL, instead of the default SQLite ones.
+
+        Call it before importing the roll. A storage other than a folder or memory has no default, and needs this call.
+        `spare` is a folder on another disk for a copy of the key that encrypts the stored ballots (BOX-2).
+        """
+        configure_stores(self.folder, register, box, str(spare))
+
+    def import_roll(self, table: Table) -> Roll:
+        """Replace the electoral roll with a table: the path, bytes or text of a CSV or `.xlsx` file, or dictionaries.
+
+        The columns are `voter_id`, `name` and, if there are several, `contests`. A bad row imports nothing (BOX-1);
+        errors count the header as line 1.
+        """
+        return import_roll(self.folder, table, actor=self.actor, clock=self.clock)
+
+    def voters(self) -> list[RegisteredVoter]:
+        """Return all voters on the roll, with their contests and weights; none if no roll was imported."""
+        return read_voters(self.folder)
+
+    def connected_voters(self) -> int:
+        """Return how many voters have signed in and not finished; they may vote until the grace period ends."""
+        with BoxContext.open(self.folder) as context:
+            return context.register.connected()
+
+    def import_lists(
+        self,
+        table: Table,
+        *,
+        namesakes: Callable[[Phrase], bool] = lambda _: False,
+        removing: Callable[[Phrase], bool] | None = None,
+        add: bool | None = None,
+    ) -> ImportedLists:
+        """Import candidate lists from a CSV or `.xlsx` table, for the contests that the table names (MAN-16).
+
+        Args:
+            namesakes: Called for a repeated name; returns whether these are two different people.
+            removing: Called with the candidates who would be removed from a ballot; returns whether to go on. Without
+                it they are removed, and named in the result and in a logged warning.
+            add: Whether to keep the lists that the table omits; by default only in a second round.
+        """
+        data = table_bytes(table, MAX_LISTS_BYTES)
+        return import_lists(
+            self.folder, data, two_people=namesakes, removing=removing, add=add, clock=self.clock
+        )
+
+    def declare_no_candidates(
+        self, contest: str, *, removing: Callable[[Phrase], bool] | None = None
+    ) -> tuple[str, ...]:
+        """Record that a contest has no candidates, and return the names removed from its ballot.
+
+        The contest keeps its roll and takes no ballot; its seats stay vacant. Importing lists for it undoes this.
+        `removing` is as in `import_lists`.
+        """
+        return declare_no_candidates(self.folder, contest, removing=removing)
+
+    def attach_text(
+        self, question: str, file: Location | str | None = None, *, details: Sequence[str] | None = None
+    ) -> Question:
+        """Attach the text being voted on, such as a motion, to a question: a file to link to, paragraphs, or both.
+
+        `question` is written `contest.question`.
+        """
+        return attach_text(self.folder, question, file, details=details)
+
+    def add_profession(self, contest: str, list_id: str, file: Location | str) -> Profession:
+        """Attach a campaign statement (profession de foi) to a candidate list; the seal covers its digest."""
+        return bind_profession(self.folder, contest, list_id, file)
+
+    def attachments(self) -> dict[str, bytes]:
+        """Return the campaign statements and attached texts that the draft manifest names, by file name."""
+        return profession_files(self.folder, self.draft)
+
+    def open_ties(self) -> tuple[DrawingTable, ...]:
+        """Return the drawings of lots that must be finished before `count` can allocate the seats (SEA-6)."""
+        return open_ties(self.folder, self.election)
+
+    def drawing(self, contest: str) -> DrawingTable:
+        """Return a contest's pending drawing of lots, to be held by commit and reveal; see `DrawingTable`."""
+        return drawing_tables(self.folder, [contest])[0]
+
+    def finish_drawing(self, contest: str) -> Drawing:
+        """Finish a contest's drawing of lots: derive the order from the revealed secrets, and apply it."""
+        drawing = self.drawing(contest).finish()
+        apply_drawing(self.folder, drawing)
+        return drawing
+
+    def draw_by_hand(
+        self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
+    ) -> Drawing:
+        """Record the order in which candidate lists were drawn from a hat, as list ids, and return the drawing.
+
+        It sets the order on the ballot before sealing, or breaks a tie at the count.
+        """
+        drawing = self.drawing(contest).draw_by_hand(order, witnesses, remark)
+        apply_drawing(self.folder, drawing)
+        return drawing
+
+    @overload
+    def deal_keys(
+        self, codes: Codes | Callable[[], Codes], out: Path | str, *, again: bool = False
+    ) -> dict[str, Path]: ...
+    @overload
+    def deal_keys(
+        self, codes: Codes | Callable[[], Codes], out: LocationLike | ShareWriter, *, again: bool = False
+    ) -> Mapping[str, Location]: ...
+    def deal_keys(
+        self, codes: Codes | Callable[[], Codes], out: LocationLike | ShareWriter, *, again: bool = False
+    ) -> Mapping[str, Location]:
+        """Generate the election key, split it among the trustees and forget it; return the share files' paths.
+
+        The paths are given by trustee id.
+        The key becomes the election's only once every share file is written.
+
+        Args:
+            codes: Trustee id -> activation code; or a function that asks for them once dealing is possible. Secret.
+            out: A folder for all share files, which the trustees then take away; or a function that stores one
+                trustee's file, for example on their USB drive. If that raises, the files stored so far are useless.
+            again: Replace a key that was dealt before.
+
+        Raises:
+            StateError: A key exists and `again` is not set, another deal is running, or the vote was opened (KEY-8).
+            ParameterError: A code is missing, weak or used twice (KEY-9, KEY-13).
+        """
+        draft = self.draft
+        writer = (
+            nullcontext(out) if callable(out) else common_folder_writer(self.folder, draft, as_location(out))
+        )
+        with dealing_lock(self.folder, again=again), writer as write:
+            keys, files = generate_share_files(draft, codes() if callable(codes) else codes)
+            share_paths = {file.header.trustee: write(file) for file in files}
+            save_deal(self.folder, keys, actor=self.actor, clock=self.clock)
+        return share_paths
+
+    def unclaimed_shares(self) -> list[str]:
+        """Return the names of the trustees who have not yet taken their key share file from the shared output folder.
+
+        Only a folder on a disk is checked.
+        """
+        return [file.header.name for file in unclaimed_share_files(self.folder).values()]
+
+    def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
+        """Run a test decryption, which shows that every required quorum of trustees can use the key.
+
+        The trustees in `present` take part now; any others must have called `Trustee.drill`.
+        """
+        trustees, done = list(present), 0
+        for trustee in trustees * 2:  # the drill has two rounds
+            _, posted = trustee.drill()
+            done += posted
+            progress("trustees", done, len(trustees))
+        keys = read_verified_keys(self.folder, self.draft)
+        complete_drill(self.folder, keys, actor=self.actor, clock=self.clock)
+
+    def check_list(self) -> CheckList:
+        """Run every check that precedes sealing, without changing anything, and return the results."""
+        return check_set_up(self.folder, clock=self.clock)
+
+    def seal(self, *, reason: str = "") -> PublicElection:
+        """Check the set-up, freeze the manifest and keys, start the public log, and return the sealed election.
+
+        Sealing again after a change needs a `reason`. Errors are as in `evote.office.seal_election`.
+        """
+        return seal_election(
+            self.folder, reason=reason, actor=self.actor, signed=self.signed, clock=self.clock
+        )
+
+    def open_vote(self) -> Opening:
+        """Open the vote, after which `BallotBox` accepts ballots; see `BallotBox.open_vote`."""
+        with BallotBox.open(self.folder, clock=self.clock) as box:
+            return box.open_vote(actor=self.actor, signed=self.signed)
+
+    def close_vote(self) -> Closing:
+        """Close the vote and publish all encrypted ballots; see `BallotBox.close_vote`."""
+        with BallotBox.open(self.folder, clock=self.clock) as box:
+            return box.close_vote(actor=self.actor, signed=self.signed)
+
+    def extend_vote(
+        self, closes: datetime | int, *, reason: str, grace_ends: datetime | int | None = None
+    ) -> Amendment:
+        """Propose an amendment that postpones the closing of the vote; `amend` applies it.
+
+        By default the grace period keeps its length.
+        """
+        old, new = self.election.timetable, _seconds(closes)
+        until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
+        return self._propose(HoursChange.make(closes=new, grace_ends=until), reason)
+
+    def suspend(self, *contests: str, reason: str) -> Amendment:
+        """Propose to stop accepting ballots in the named contests, or in all. `amend` applies the proposal."""
+        return self._propose(SuspendChange.make(contests=self._in_order(contests)), reason)
+
+    def resume(self, *contests: str, reason: str) -> Amendment:
+        """Propose to accept ballots again in the named contests, or in all. `amend` applies the proposal."""
+        return self._propose(ResumeChange.make(contests=self._in_order(contests)), reason)
+
+    def accept_software(self, *, reason: str) -> Amendment:
+        """Propose to replace the sealed software version with the installed one. `amend` applies the proposal."""
+        return self._propose(SoftwareChange.make(software=software()), reason)
+
+    def replace_reference_key(self, cause: Cause, *, reason: str) -> Amendment:
+        """Propose a new key for signing receipts, if the old one is `lost` or `stolen`. `amend` applies it."""
+        return amendments.propose_reference_key(self.folder, cause=cause, reason=reason, now=self.clock())
+
+    def _propose(self, change: Change, reason: str) -> Amendment:
+        return amendments.propose_change(self.folder, change, reason=reason, now=self.clock())
+
+    def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:
+        """Return these contest ids once each, in the manifest's order; raise `ParameterError` for an unknown one."""
+        manifest = self.election.manifest
+        named = {manifest.contest(contest_id).id for contest_id in contests}
+        return tuple(contest.id for contest in manifest.contests if contest.id in named)
+
+    def amend(self) -> Amendment:
+        """Put the proposed amendment into force. Where the bureau signs, a quorum must have signed it first (ACT-8)."""
+        return amendments.apply_amendment(self.folder, actor=self.actor, now=self.clock(), signed=self.signed)
+
+    def withdraw(self, act: str, *, reason: str = "") -> None:
+        """Cancel an act proposed to the bureau that no quorum has signed, such as the opening of the vote.
+
+        `act` is its name: `seal`, `open`, `amend-1`, `close` or `minutes`.
+        """
+        private_folder(self.folder)  # refuses a mistyped path
+        repair_acts(self.folder)
+        withdraw_act(self.folder, act, actor=self.actor, reason=reason, now=self.clock())
+
+    def export(self, stick: LocationLike) -> Exported:
+        """Copy the public files that trustees need on their own machines to `stick`: a USB drive or any storage."""
+        return export_election(self.folder, as_location(stick))
+
+    def collect(self, stick: LocationLike, *, new_key: bool = False) -> Collected:
+        """Verify and import the files that trustees added to an exported copy of the election folder.
+
+        With `new_key`, a key that was dealt on the copy replaces the election's.
+        """
+        medium = as_location(stick)
+        return collect_posts(self.folder, medium, new_key=new_key, actor=self.actor, clock=self.clock)
+
+    def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
+        """Start the count: verify the public record and publish the encrypted sums of the ballots.
+
+        Announce the returned `root`, the log's root hash at the closing, to the trustees.
+        """
+        repair_acts(self.folder)
+        with options_with_cache(workers_for(self.folder, self.workers)) as options:
+            return start_tally(self.folder, progress, options, actor=self.actor, clock=self.clock)
+
+    def count(self, *, remarks: str | None = None, progress: Progress = no_progress) -> Outcome[LocationT_co]:
+        """Combine the trustees' decryption shares, allocate the seats, adopt the minutes and end the log.
+
+        Where the bureau signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes before
+        the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
+
+        Raises:
+            TooEarly: The vote is not closed (ACT-1, END-1).
+            StateError: No quorum has decrypted yet (RES-3), or a tie needs `draw_by_hand` first (SEA-6).
+        """
+        repair_acts(self.folder)
+        remarks = Remarks(self.folder).validated_change(remarks)
+        with options_with_cache(workers_for(self.folder, self.workers)) as options:
+            outcome = finish_tally(
+                self.folder,
+                progress,
+                options,
+                actor=self.actor,
+                signed=self.signed,
+                remarks=remarks,
+                clock=self.clock,
+            )
+        return cast("Outcome[LocationT_co]", outcome)
+
+    def verify(self, *, until: Stage = "end", progress: Progress = no_progress) -> Report:
+        """Verify the public record as anybody can, up to the stage `until`, and return the report."""
+        with local_engine(workers_for(self.folder, self.workers)) as engine:
+            return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
+
+    def pack_record(self, out: Path) -> None:
+        """Write the record of a closed vote as a tar file on a disk, replacing any earlier one (ARC-4)."""
+        from evote.office.archive.writer import pack_record
+
+        pack_record(self.folder, out)
+
+    def derive_secret(self, purpose: str) -> bytes:
+        """Return 32 secret bytes for a front end's own use, derived from the log's private key and `purpose`.
+
+        They are the same wherever the office's folder is moved, and differ for each purpose. Prefix `purpose` with
+        the name of your application. Raises `StorageError` in a trustee's copy, which has no such key.
+        """
+        key = load_key(ElectionFolder(self.folder).private / LOG_KEY, NoteSigner).key
+        return sha256(key.sign(purpose.encode())).digest()  # the signature itself must not leave
+
+    def write_minutes(
+        self, file: Location | str, *, language: Language | None = None, progress: Progress = no_progress
+    ) -> Report:
+        """Verify the public record, write the election's minutes as `.html` or `.pdf`, and return the report.
+
+        The minutes carry a warning if verification fails.
+        """
+        from evote.documents.render import write_minutes
+
+        return write_minutes(self.folder, as_location(file), language, self.workers, progress)
+
+    @overload
+    def second_round(self, folder: Path | str) -> Office[Path]: ...
+    @overload
+    def second_round(self, folder: LocationLike) -> Office[Location]: ...
+    def second_round(self, folder: Any) -> Office[Location]:
+        """Create the election for the seats that this one left vacant, with the same roll, and return its office.
+
+        Warnings about its candidates are logged. Raises `StateError` if no seat is vacant (BOX-21).
+        """
+        from evote.office.setup.second_round import create_second_round
+
+        create_second_round(as_location(folder), self.folder)
+        return replace(self, folder=folder)
+
+    def archive(
+        self, out: LocationLike, keepers: Codes, *, reason: str = "", progress: Progress = no_progress
+    ) -> Archived:
+        """Write the election's archive, and return its contents and whether the record passed verification.
+
+        Args:
+            out: A new folder in any storage, or a `.tar` file, which needs a disk.
+            keepers: At least two names, each with a secret code that decrypts the roll in the archive.
+            reason: Why the roll is exported; written to the log of operations.
+
+        Raises:
+            StateError: The count is not finished (ARC-4).
+            ParameterError: There are fewer than two keepers (ARC-2), or a code is weak (KEY-9).
+        """
+        from evote.documents.render import render_documents
+        from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive
+
+        manifest, out = self.election.manifest, as_location(out)
+        if suffix_of(out) == ".tar":
+            local_path(out)  # fail before the export of the roll is logged
+        for name, code in keepers.items():
+            verify_new_code(code, (name,), rehearsed=manifest.mode == "TEST")
+        if len(keepers) < 2:
+            raise ParameterError(
+                "Name at least two people who can open the roll: if one code is lost, the other still works.",
+                check="ARC-2",
+            )
+        documents, verified = render_documents(self.folder, self.workers, progress)
+        locks = tuple(RollKeeper(name, code) for name, code in keepers.items())
+        cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
+        settings = ArchiveSettings(self.actor, reason or "archive", self.clock(), locks, cost, documents)
+        return Archived(make_archive(self.folder, out, settings), verified)
+
+
+def _seconds(moment: datetime | int) -> int:
+    """Convert a time to POSIX seconds; raise `ParameterError` for a datetime without a time zone."""
+    if isinstance(moment, int):
+        return moment
+    if moment.tzinfo is None:
+        raise ParameterError("Give a time with its zone, such as datetime.now(UTC).")
+    return int(moment.timestamp())

@@ -1,0 +1,213 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creating an election's folder, anew or from a rehearsal; configuring its databases; importing the roll.
+
+Spec: BOX-12, BOX-19
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import secrets
+from collections.abc import Iterable, Mapping
+from typing import Final
+
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.board.operations_journal import SERVICE
+from evote.board.record_folder import ElectionFolder
+from evote.box import locks
+from evote.box.election_phase import Phase, log_phase, phase_of
+from evote.box.service_keys import create_service_keys
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.database_locations import StoreLocations, has_stores_file, warn_if_remote
+from evote.clock import Clock, system_clock
+from evote.errors import ParameterError, StateError
+from evote.manifest import DEFAULT_PARAMETERS, Draft, RollCommitment, verify_election
+from evote.office.setup.candidate_list_editing import profession_files
+from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
+from evote.office.setup.sealing import verify_not_opened
+from evote.office.setup.validation import plan_with_roll, verify_separate_database_users
+from evote.phrases import printable
+from evote.record.log_entry import LogPhase
+from evote.record.roll import RegisteredVoter, Roll
+from evote.storage.file_location_type import Location, LocationLike, as_location, locate
+from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
+from evote.storage.memory import MemoryStorage
+
+Table = Location | str | bytes | Iterable[Mapping[str, object]]
+"""A table to import: the path or bytes of a CSV or `.xlsx` file, CSV text, or rows as dictionaries."""
+_SALT_BYTES: Final = 32
+
+
+def create_election_folder(
+    directory: LocationLike, draft: Draft, professions: Mapping[str, bytes] | None = None
+) -> None:
+    """Create an election folder with its draft manifest, signing keys and attachments (`professions`, by name).
+
+    Raises:
+        StateError: The folder already holds an election (BOX-12).
+
+    Spec: BOX-12
+    """
+    directory = as_location(directory)
+    if exists(directory / DRAFT_FILE):
+        raise StateError(
+            "{directory} already holds an election.",
+            directory=printable(directory),
+            check="BOX-12",
+            subject=DRAFT_FILE,
+        )
+    with storing(directory):
+        make_folder(ElectionFolder(directory).professions)
+        make_folder(ElectionFolder(directory).private, mode=0o700)
+    warn_if_remote(directory)
+    create_service_keys(ElectionFolder(directory).private, draft.origin)
+    for name, data in (professions or {}).items():
+        write_durably(ElectionFolder(directory).professions / name, data)
+    write_draft(directory, draft)  # last, because it marks the folder as an election
+
+
+def configure_stores(directory: LocationLike, register: str, box: str, spare: str) -> None:
+    """Check that the voter and ballot databases can be opened, and save their URLs.
+
+    Args:
+        register: Database URL, or "" for the default; secret if it holds a password.
+        box: The same for the ballot database.
+        spare: Folder for a second copy of the slot key, or "".
+
+    Raises:
+        StateError: The election is missing (BOX-12) or already sealed (ACT-1).
+        ParameterError: A URL is unsupported, or both name the same database (BOX-2).
+        StorageError: A database is unreachable or holds another store (BOX-2).
+
+    Spec: BOX-2
+    """
+    directory = as_location(directory)
+
+    from evote.box.stores.connect import save_locations  # loads SQLAlchemy
+
+    read_draft(directory)
+    private = ElectionFolder(directory).private
+    if log_phase(private) != LogPhase.EMPTY:
+        raise StateError("The election is sealed; its stores cannot be moved.", check="ACT-1")
+    places = StoreLocations(register, box, spare)
+    with BoxContext.open(directory, places) as context:
+        verify_separate_database_users(context)
+    save_locations(private, register, box, spare)
+
+
+def import_roll(
+    directory: LocationLike,
+    data: Table,
+    *,
+    places: StoreLocations | None = None,
+    actor: str = SERVICE,
+    clock: Clock = system_clock,
+) -> Roll:
+    """Import the electoral roll, replacing any previous one.
+
+    Args:
+        directory: The election folder.
+        data: CSV or `.xlsx` as bytes or a path, multi-line text, or rows as dictionaries; untrusted.
+        places: Overrides the store locations set in the folder.
+        actor: Who imports it; published in the log of operations.
+        clock: Dates the operation.
+
+    Raises:
+        ParameterError: There are bad lines, which the message names; nothing is imported (BOX-1).
+        StateError: The vote was opened (BOX-3).
+
+    Spec: BOX-1, BOX-3
+    """
+    directory = as_location(directory)
+    roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
+    with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
+        verify_not_opened(context)
+        detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
+        context.record_operation("roll-imported", actor=actor, detail=detail)
+        context.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
+    return roll
+
+
+def count_roll(directory: Location) -> int:
+    """Return the number of voters on the roll, or 0 if there is no roll."""
+    return len(read_voters(directory))
+
+
+def read_voters(directory: Location) -> list[RegisteredVoter]:
+    """Return all voters on the roll; none if no roll was imported."""
+    folder = ElectionFolder(directory)
+    in_memory = folder.is_office and isinstance(locate(directory)[0], MemoryStorage)
+    if not (in_memory or is_file(folder.private / "register.db") or has_stores_file(folder.private)):
+        return []  # opening the databases would create their files
+    with BoxContext.open(directory) as context:
+        return list(context.register.voters())
+
+
+def roll_commitments(
+    directory: Location, *, places: StoreLocations | None = None
+) -> tuple[RollCommitment, ...]:
+    """Return the commitments to the electoral roll, one per group of voters counted together (counting unit).
+
+    Each gives the number of voters, their total weight and a Merkle root.
+    Until the vote opens they follow the current draft; afterwards, the sealed manifest.
+
+    Raises:
+        StateError: There is no roll yet (BOX-1).
+
+    Spec: ATT-2
+    """
+    with BoxContext.open(directory, places) as context:
+        if phase_of(directory) in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
+            return plan_with_roll(context)[1]
+        manifest = context.manifest
+        return context.roll(manifest).commitments(manifest, context.register.roll_salt())
+
+
+def table_bytes(table: Table, limit: int) -> bytes:
+    """Return a table as CSV or `.xlsx` bytes, given bytes, a path (read up to `limit`), multi-line text or rows."""
+    if isinstance(table, bytes | bytearray):
+        return table
+    if isinstance(table, str) and "\n" in table:
+        return table.encode()
+    if isinstance(table, str | Location):
+        return read_bounded(table, limit)
+    rows, text = list(table), io.StringIO()
+    if not all(isinstance(row, Mapping) for row in rows):
+        raise ParameterError("Give each row as a dictionary whose keys name the columns.")
+    writer = csv.DictWriter(text, list(dict.fromkeys(key for row in rows for key in row)))
+    writer.writeheader()
+    writer.writerows(rows)
+    return text.getvalue().encode()
+
+
+def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
+    """Create a real election's folder from a test election; return its draft manifest, whose times must be set.
+
+    The manifest and professions de foi are copied, in REAL mode, without drawings or `accept_small` (which a rehearsal
+    needs for its few voters). The service keys are new, and the roll, key, drill, box and record are left behind, so
+    that nothing from a rehearsal can count.
+
+    Raises:
+        StateError: The source is not in TEST mode, or the target holds an election (BOX-12, BOX-19).
+        ParameterError: The manifest breaks a rule for real elections (MAN).
+
+    Spec: BOX-19
+    """
+    rehearsed = read_draft(rehearsal)
+    if rehearsed.mode != "TEST":
+        raise StateError(
+            "{folder} is a real election, not a rehearsal; create a new folder with: evote new",
+            folder=printable(rehearsal),
+            check="BOX-19",
+        )
+    draft = rehearsed.replace(
+        mode="REAL",
+        parameters=DEFAULT_PARAMETERS if rehearsed.sizes.toy else rehearsed.parameters,
+        contests=tuple(contest.replace(accept_small=False) for contest in rehearsed.contests),
+    )
+    for name, question in draft.questions.items():
+        draft = draft.with_question(name, question.replace(drawing=())) if question.drawing else draft
+    verify_election(draft)
+    create_election_folder(directory, draft, profession_files(rehearsal, draft))
+    return draft

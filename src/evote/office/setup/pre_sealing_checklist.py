@@ -1,0 +1,320 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks before sealing, all of which are reported instead of stopping at the first failure.
+
+Spec: BOX-17
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+
+from evote.board.manifest_draft_file import odd_hours, read_draft
+from evote.board.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
+from evote.box import locks
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.database_locations import StoreLocations
+from evote.clock import Clock, system_clock
+from evote.errors import REFUSALS, EvoteError, StateError
+from evote.languages import hour_in_words
+from evote.manifest import Draft, SeatsRule, complete_draft, roll_digest, verify_drawn
+from evote.manifest.candidate_checks import (
+    describe_overlong_list,
+    is_second_round,
+    namesake_warnings,
+    overlong_lists,
+    verify_candidates,
+)
+from evote.manifest.trustee_threshold_policy import waived_rules
+from evote.manifest.voter_anonymity_check import (
+    FEW,
+    ballots_to_cast,
+    describe_small_groups,
+    describe_turnout_risks,
+)
+from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
+from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred
+from evote.office.setup.validation import (
+    build_manifest,
+    plan_with_roll,
+    read_attachments,
+    read_ceremony,
+    verify_closing_time,
+    verify_no_votes,
+    verify_separate_database_users,
+)
+from evote.phrases import Joined, Phrase
+from evote.protocol.drill_verification import required_quorums, verify_drill
+from evote.protocol.key_verification import verify_key_record
+from evote.record.keys import Drill, KeyRecord
+from evote.software import software
+from evote.storage.file_location_type import Location
+from evote.translatable_count_phrases import ballots_in_words
+from evote.verify.dkg_statement_check import describe_circle
+
+
+@dataclass(frozen=True, slots=True)
+class CheckItem:
+    """The result of one check of an election's set-up before sealing; truthy only if the check passed.
+
+    Attributes:
+        name: The item checked.
+        found: A short summary, or None if the check failed.
+        failure: The error, or None if the check passed.
+        doubts: Warnings about settings that are allowed but may be mistakes.
+    """
+
+    name: Phrase
+    found: Phrase | None = None
+    failure: EvoteError | None = None
+    doubts: tuple[Phrase, ...] = ()
+
+    def __bool__(self) -> bool:
+        return self.right
+
+    @property
+    def right(self) -> bool:
+        """Whether the check passed."""
+        return self.failure is None
+
+
+class CheckList(tuple[CheckItem, ...]):
+    """The results of all checks of an election's set-up before sealing, in display order; truthy if all passed."""
+
+    __slots__ = ()
+
+    def __bool__(self) -> bool:
+        return len(self) > 0 and all(item.right for item in self)
+
+
+def check_set_up(
+    directory: Location, places: StoreLocations | None = None, *, clock: Clock = system_clock
+) -> CheckList:
+    """Check that an election is ready to be sealed, changing nothing; return each check's result in display order.
+
+    Raises:
+        StateError: This is not an election folder (BOX-12).
+
+    Spec: BOX-17
+    """
+    try:
+        draft = read_draft(directory)
+    except StateError:
+        raise
+    except REFUSALS as error:
+        return CheckList([CheckItem(Phrase("Manifest"), failure=error)])
+    with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
+        return CheckList(_run_checks(context, draft))
+
+
+def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
+    """Yield warnings about the candidates: namesakes, first-round winners, overlong lists and empty contests.
+
+    The folder is read only during iteration.
+    """
+    yield from namesake_warnings(draft.questions)
+    yield from reelection_warnings(directory, draft)
+    if is_second_round(draft):
+        for name, question in draft.questions.items():
+            yield from (describe_overlong_list(name, question, option) for option in overlong_lists(question))
+    for contest in draft.contests:
+        if not contest.has_candidates:
+            yield Phrase(
+                "{contest} has no candidates: nobody votes in it, and its seats stay vacant",
+                contest=contest.title,
+            )
+
+
+def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
+    """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
+    checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
+        (Phrase("Lists and candidates"), _check_lists, candidate_warnings(context.directory, draft)),
+        (Phrase("Order of the lists"), _check_order, ()),
+        (Phrase("Electoral roll"), _check_roll, ()),
+        (Phrase("Timetable"), _check_timetable, odd_hours(context.directory)),
+        (Phrase("Key"), _check_key, ()),
+        (Phrase("Drill"), _check_drill, ()),
+        (Phrase("Counting plan"), _describe_counting_plan, ()),
+        (Phrase("Software"), lambda *_: Phrase("digest {digest}", digest=software().digest.hex()[:16]), ()),
+        (Phrase("Box and attendance list"), _check_empty, ()),
+        (Phrase("Register and box separate"), _check_separate_databases, ()),
+    ]
+    for name, check, warnings in checks:
+        try:
+            yield CheckItem(name, check(context, draft), doubts=tuple(warnings))
+        except REFUSALS as error:
+            yield CheckItem(name, failure=error)
+
+
+def _verified_keys(context: BoxContext, draft: Draft) -> KeyRecord:
+    """Read the election's public key record, and verify it against the draft manifest."""
+    keys = read_ceremony(context.directory, KEYS_FILE, KeyRecord)
+    verify_same_trustees(context.directory, keys, draft)
+    verify_key_record(keys, draft)
+    return keys
+
+
+def _check_key(context: BoxContext, draft: Draft) -> Phrase:
+    """Check the election key, and say how it was made and shared."""
+    keys = _verified_keys(context, draft)
+    certified = Phrase("certified; {number} share", "certified; {number} shares", len(keys.trustees))
+    if circle := read_circle(context.directory, keys):
+        certified = Phrase("{certified}; made without a dealer", certified=certified)
+    if waived := waived_rules(draft.policy):
+        rules = Joined("; ", waived)
+        certified = Phrase("{certified}. RULES NOT MET: {rules}", certified=certified, rules=rules)
+    return Joined(". ", [certified, describe_circle(keys, circle)]) if circle else certified
+
+
+def _check_drill(context: BoxContext, draft: Draft) -> Phrase:
+    """Verify the key's test decryption; say how many quorums it tested, and whose key shares it did not test."""
+    keys = _verified_keys(context, draft)
+    verify_drill(keys, read_ceremony(context.directory, DRILL_FILE, Drill), trusting=True)
+    quorums = sum(1 for _ in required_quorums(keys))
+    opens = Phrase("opens with {number} quorum", "opens with {number} quorums", quorums)
+    substitutes = [trustee.name for trustee in keys.trustees if trustee.role == "substitute"]
+    if not substitutes:
+        return opens
+    return Phrase(
+        "{opens}; not with the share files of {names}, to be checked separately: evote ceremony check",
+        opens=opens,
+        names=", ".join(substitutes),
+    )
+
+
+def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
+    """Check the candidates and attachments; say how many contests, lists and campaign statements there are."""
+    verify_candidates(complete_draft(draft))
+    verify_none_barred(context.directory, draft)
+    read_attachments(context.directory, draft)
+    professions = {file.file for option in draft.options for file in option.professions}
+    of_lists = [question for question in draft.questions.values() if isinstance(question.result, SeatsRule)]
+    lists = sum(len(question.options) for question in of_lists)
+    people = sum(len(option.candidates) for option in draft.options)
+    return Phrase(
+        "{contests}, {lists}, {files}",
+        contests=Phrase("{number} contest", "{number} contests", len(draft.contests)),
+        lists=Phrase("{number} list", "{number} lists", lists)
+        if lists
+        else Phrase("{number} candidate", "{number} candidates", people),
+        files=Phrase("{number} profession de foi", "{number} professions de foi", len(professions)),
+    )
+
+
+def _check_order(_context: BoxContext, draft: Draft) -> Phrase:
+    """Check that the candidate lists were ordered by lot where required, and say in how many contests."""
+    verify_drawn(draft)
+    contests = [
+        question for question in draft.questions.values() if question.needs_drawing or question.drawing
+    ]
+    if not contests:
+        return Phrase("nothing to draw")
+    drawn = sum(bool(contest.drawing) for contest in contests)
+    if not drawn:
+        return Phrase("not drawn by lot, which only a test election allows")
+    return Phrase(
+        "drawn by lot in {drawn} of {number} contest",
+        "drawn by lot in {drawn} of {number} contests",
+        len(contests),
+        drawn=drawn,
+    )
+
+
+def _check_roll(context: BoxContext, _draft: Draft) -> Phrase:
+    """Summarise the electoral roll: the largest possible number of ballots, and the roll's digest."""
+    manifest = build_manifest(context, check_candidates=False)
+    most = ballots_to_cast(manifest, manifest.roll)
+    return Phrase(
+        "{number} ballot to cast at most; digest {digest}",
+        "{number} ballots to cast at most; digest {digest}",
+        most,
+        digest=roll_digest(manifest.roll).hex()[:16],
+    )
+
+
+def _check_timetable(context: BoxContext, draft: Draft) -> Phrase:
+    """Check the closing time, and summarise the voting period."""
+    verify_closing_time(context, draft)
+    hours = draft.timetable
+    minutes = (hours.closes - hours.opens) // 60
+    return Phrase(
+        "from {opens} to {closes}: {length} of voting",
+        opens=hour_in_words(hours.opens),
+        closes=hour_in_words(hours.closes),
+        length=Phrase("{number} hour", "{number} hours", minutes // 60)
+        if minutes >= 120 or minutes == 60
+        else Phrase("{number} minute", "{number} minutes", minutes),
+    )
+
+
+def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
+    """Describe the minimum number of ballots needed to decrypt a result, and the contests exempt from it."""
+    units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
+    least = ballots_in_words(draft.counting.minimum)
+    small = [
+        contest
+        for contest in draft.contests
+        if contest.accept_small and contest.has_candidates and draft.counting.minimum > 1
+    ]
+    few = _describe_small_units(context, draft)
+    if not small:
+        return Phrase("{units}, results of at least {least}{few}", units=units, least=least, few=few)
+    voters = Counter(slot.contest for voter in context.register.voters() for slot in voter.slots)
+    sizes = (
+        Phrase("{contest}, {number} on the roll", contest=contest.title, number=voters[contest.id])
+        for contest in small
+    )
+    return Phrase(
+        "{units}. A result of fewer than {least} will be opened anyway: {contests}{few}",
+        units=units,
+        few=few,
+        least=least,
+        contests=Joined("; ", sizes),
+    )
+
+
+def _describe_small_units(context: BoxContext, draft: Draft) -> Phrase:
+    """Describe which groups of voters are too small to be counted alone, and the remaining risks to ballot secrecy.
+
+    Sealing merges these counting units with others.
+
+    Spec: WGT
+    """
+    if not context.register.roll_salt():
+        return Phrase("")
+    planned, roll = plan_with_roll(context)
+    minimum = planned.counting.minimum
+    joined = {unit.id for unit in draft.counting.units} - {unit.id for unit in planned.counting.units}
+    unsure = describe_turnout_risks(planned, roll, 4 * minimum)
+    opened = [
+        (unit, people)
+        for unit, people in zip(planned.counting.units, roll, strict=True)
+        if (contest := planned.contest(unit.contest)).has_candidates
+        and (minimum < FEW or contest.accept_small)
+    ]
+    few = describe_small_groups([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
+    parts = (
+        Phrase(". Counted with others, as they have few voters: {units}", units=", ".join(sorted(joined)))
+        if joined
+        else "",
+        Phrase(
+            ". POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}", minimum=minimum, few=unsure
+        )
+        if unsure
+        else "",
+        Phrase(". FEW VOTERS, so the result may reveal how they voted: {few}", few=few) if few else "",
+    )
+    return Joined("", parts)
+
+
+def _check_empty(context: BoxContext, _draft: Draft) -> Phrase:
+    """Check that no ballot is stored and no voter is marked as having voted."""
+    verify_no_votes(context)
+    return Phrase("empty: 0 ballots, 0 marks")
+
+
+def _check_separate_databases(context: BoxContext, _draft: Draft) -> Phrase:
+    """Check that the voter and ballot databases have different database users."""
+    verify_separate_database_users(context)
+    return Phrase("two databases")

@@ -1,0 +1,350 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Trustee`: the steps that need a key share, which are the drill, signing acts, decrypting and destroying it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Generic, Literal, Self, cast, overload
+
+from evote.board.acts_awaiting_signatures import MINUTES, SEAL, ActsFolder, act_name
+from evote.board.manifest_draft_file import read_draft
+from evote.board.record_folder import ElectionFolder
+from evote.board.trustee_inbox import CHECKED, DESTROYED, post
+from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
+from evote.clock import Clock, system_clock
+from evote.documents.signed_act_text import describe_act
+from evote.errors import StateError
+from evote.keys.share_encryption import open_key_share
+from evote.languages import Language, translate
+from evote.office.act_signing import sign_act, verify_pending_act
+from evote.office.ceremony.dealer_key_generation import read_verified_keys
+from evote.office.ceremony.quorum_decryption_drill import position_of, read_drill_progress, take_part_in_drill
+from evote.office.ceremony.share_check_and_destruction import (
+    sign_destruction_statement,
+    sign_share_check,
+    verify_share_not_needed,
+)
+from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
+from evote.office.count.decryption_shares import post_decryption_shares
+from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.status_and_next_step import has_posted_shares, published_sums
+from evote.phrases import Phrase
+from evote.protocol.sum_verification import VerifiedClosing, needs_opening
+from evote.record import SignedAct, paths
+from evote.record.key_share import KeyShare, KeyShareFile
+from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location, LocationLike, LocationT_co, as_location
+from evote.storage.files import is_folder
+from evote.verify.audit import verify_closing
+from evote.verify.local_workers import options_with_cache, workers_for
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
+
+
+@dataclass(frozen=True, slots=True)
+class Proposal:
+    """An act awaiting the trustees' signatures (seal, opening, amendment, closing or minutes), already verified.
+
+    It was checked against the record. Show the trustee its `summary` before they sign.
+
+    Attributes:
+        name: `seal`, `open`, `amend-1`, `close` or `minutes`.
+        act: What would be signed.
+        election: For a seal, the election that it would seal.
+        lines: Sentences and digests that describe the act.
+    """
+
+    name: str
+    act: SignedAct = field(repr=False)
+    election: PublicElection = field(repr=False)
+    lines: tuple[Phrase | bytes, ...] = field(repr=False)
+
+    @classmethod
+    def read(
+        cls,
+        folder: LocationLike,
+        name: str,
+        *,
+        workers: int | None = 1,
+        progress: Progress = no_progress,
+        clock: Clock = system_clock,
+    ) -> Self:
+        """Read and verify an act that awaits the trustees' signatures, by name (such as `seal` or `close`).
+
+        Its date is checked against `clock`. This needs no key share.
+
+        Raises:
+            StateError: No such act is pending (ACT-8), or it is dated in the future (ACT-12).
+            VerificationError: The act or the record is invalid.
+        """
+        acts = ActsFolder(as_location(folder))
+        _verify_is_election(acts.directory)
+        with options_with_cache(workers_for(acts.directory, workers)) as means:
+            act, election = verify_pending_act(acts, name, clock(), means=means, progress=progress)
+        circle = acts.proposed_circle() if name == SEAL else None
+        return cls(name, act, election, tuple(describe_act(act, election, acts.record, circle)))
+
+    def summary(self, language: Language = "en") -> str:
+        """Describe the act that a trustee is asked to sign, in English or French, as the command line does."""
+        return "\n".join(
+            line.hex(" ", 2) if isinstance(line, bytes) else translate(language, line) for line in self.lines
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Duty:
+    """A step that a trustee has yet to take, as `Trustee.duties` lists it.
+
+    Attributes:
+        step: The method of `Trustee` to call.
+        text: A description for people.
+        act: The name of the act to sign, if any.
+    """
+
+    step: Literal["drill", "sign", "decrypt", "destroy"]
+    text: Phrase
+    act: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Trustee(Generic[LocationT_co]):
+    """A trustee with their decrypted key share; create one with `Trustee.open`.
+
+    Each step writes (posts) a signed file to the folder's inbox; `Office.collect` imports these files from a copy.
+
+    Attributes:
+        folder: The election folder, or the copy that `Office.export` wrote.
+        file: The share file.
+        out: The folder to post to instead, if the copy is read-only.
+        clock: Returns the time in POSIX seconds; it dates statements, and tells whether the vote has closed.
+    """
+
+    folder: LocationT_co
+    file: LocationT_co
+    _keys: KeyRecord = field(repr=False)
+    _share: KeyShare = field(repr=False)
+    out: LocationT_co | None = None
+    clock: Clock = field(default=system_clock, repr=False)
+
+    @overload
+    @classmethod
+    def open(
+        cls,
+        folder: Path | str,
+        file: Path | str,
+        code: str,
+        *,
+        keys: KeyRecord | None = None,
+        out: Path | str | None = None,
+        clock: Clock = system_clock,
+    ) -> Trustee[Path]: ...
+    @overload
+    @classmethod
+    def open(
+        cls,
+        folder: LocationLike,
+        file: Location | str,
+        code: str,
+        *,
+        keys: KeyRecord | None = None,
+        out: LocationLike | None = None,
+        clock: Clock = system_clock,
+    ) -> Trustee[Location]: ...
+    @classmethod
+    def open(
+        cls,
+        folder: LocationLike,
+        file: Location | str,
+        code: str,
+        *,
+        keys: KeyRecord | None = None,
+        out: LocationLike | None = None,
+        clock: Clock = system_clock,
+    ) -> Trustee[Location]:
+        """Decrypt a key share file with its activation code, check the share, and return the `Trustee` who holds it.
+
+        Args:
+            folder: The election folder, or the copy that `Office.export` wrote.
+            file: The share file, in any storage. The record of its use (SHR-5) is kept beside it, and for a file on a
+                disk also in the user's state folder.
+            code: The activation code; secret.
+            keys: A verified key record to check the share against; by default the folder's.
+            out: The folder to post to instead, if the copy is read-only.
+
+        Raises:
+            StateError: The code is wrong (KEY-9), or the share belongs to another key (KEY-8).
+        """
+        folder, file = as_location(folder), as_location(file)
+        share_file = read_share_file(file)
+        keys = keys or key_record_for_share(folder, share_file)
+        share = open_key_share(keys, share_file, code)
+        kind = cast("type[Trustee[Location]]", cls)
+        return kind(folder, file, keys, share, as_location(out) if out else None, clock)
+
+    @property
+    def person(self) -> TrusteeRecord:
+        """The trustee's `id`, `name` and `role`."""
+        return self._share.trustee
+
+    def duties(self) -> list[Duty]:
+        """Return the steps that this trustee has yet to take at the election's current stage."""
+        sums = published_sums(ElectionFolder(self.folder).record)
+        wanted = list(filter(needs_opening, sums))
+        decrypted = (sums and not wanted) or has_posted_shares(
+            self.out or self.folder, self.person.id, wanted
+        )
+        due = pending_duties(self.folder, self._keys, self.person.id)
+        return [duty for duty in due if not (decrypted and duty.step == "decrypt")]
+
+    def drill(self) -> tuple[bool, bool]:
+        """Post this trustee's part of the test decryption, in two rounds: random bytes, then decryption shares.
+
+        Return for each round whether this call posted it. The second needs every trustee's contribution.
+        """
+        if read_keys(self.folder) != self._keys:
+            raise StateError("Another key was dealt in the meantime; this share is void.", check="KEY-8")
+        progress = read_drill_progress(self.folder, self._keys, self.out)
+        return take_part_in_drill(self.folder, self._keys, self._share, progress, self.out)
+
+    def acts(self, *, workers: int | None = 1, progress: Progress = no_progress) -> list[Proposal]:
+        """Verify and return all acts that await signatures: a seal, opening, amendment, closing or minutes."""
+        names = ActsFolder(self.folder).proposed()
+        return [
+            Proposal.read(self.folder, name, workers=workers, progress=progress, clock=self.clock)
+            for name in names
+        ]
+
+    def sign(self, proposal: Proposal) -> LocationT_co:
+        """Sign a proposed act of the bureau, such as the closing, and return the path of the signature file.
+
+        An act that has changed since it was read is refused (ACT-8).
+        """
+        Remarks(self.folder).verify_no_draft()
+        ActsFolder(self.folder).verify_still_pending(proposal.name, proposal.act)
+        signature = sign_act(proposal.election.keys, proposal.act, self._share)
+        return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
+
+    def check(self) -> LocationT_co:
+        """Post a signed statement that this trustee can still decrypt their key share, and return its path (KEY-10).
+
+        It can be made at any time after sealing.
+        """
+        statement = sign_share_check(ElectionFolder(self.folder).election(), self._share, self.clock())
+        return post(self.out or self.folder, self.person.id, CHECKED, statement)
+
+    def decrypt(
+        self,
+        closing: bytes | str | VerifiedClosing,
+        *,
+        common_machine: bool = False,
+        workers: int | None = 1,
+        progress: Progress = no_progress,
+    ) -> int:
+        """Post this trustee's decryption share of every sum, and return the number of sums.
+
+        A key share decrypts for one set of ballots only; any other raises `StateError` (SHR-5).
+
+        `closing` is the root that the bureau announced, as bytes or hex; the record is then verified and summed here.
+        A closing that this program has verified also works. `common_machine` lets trustees decrypt at the office
+        in mode REAL; the minutes will say so.
+        """
+        if not isinstance(closing, VerifiedClosing):
+            announced = "".join(closing.lower().split()) if isinstance(closing, str) else closing.hex()
+            closing = read_verified_closing(self.folder, workers, progress)
+            if closing.root.hex() != announced:
+                raise StateError(
+                    "This record's closing root is not the one announced; nothing was decrypted.",
+                    check="SHR-5",
+                )
+        usage_log = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
+        posted = post_decryption_shares(
+            self.folder, closing, self._share, usage_log, self.clock(), common=common_machine, out=self.out
+        )
+        return len(posted)
+
+    def destroy(
+        self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = no_progress
+    ) -> LocationT_co:
+        """Destroy this trustee's key share file and post a signed statement that it is destroyed.
+
+        This is refused while the share may still be needed (KEY-12).
+        With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
+        """
+        election, target = ElectionFolder(self.folder).election(), self.out or self.folder
+        with options_with_cache(workers_for(self.folder, workers)) as means:
+            verify_share_not_needed(self.folder, election, self._share, progress, means)
+        statement = sign_destruction_statement(
+            election, self._share, self.clock(), "by-hand" if by_hand else "overwritten"
+        )
+        if by_hand:
+            return post(target, self.person.id, DESTROYED, statement)
+        begin_destruction(self.file, statement, target)
+        return cast("LocationT_co", finish_destruction(self.file, target))
+
+
+def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
+    """Verify the public record up to the closing of the vote, and add up its encrypted ballots; needs no key share."""
+    with options_with_cache(workers_for(directory, workers)) as means:
+        return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
+
+
+def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
+    """Yield the steps that a trustee, given by id, has yet to take; this needs no key share."""
+    record, acts = ElectionFolder(directory).record, ActsFolder(directory)
+
+    def needs_signature(name: str) -> bool:
+        signing = acts.signatures_received(name, keys)
+        return bool(signing.need) and trustee not in signing.act.signers
+
+    if not record.has(paths.SEAL) or record.election().keys != keys:
+        position, progress = position_of(keys, trustee), read_drill_progress(directory, keys)
+        if position in progress.without_contribution:
+            yield Duty("drill", Phrase("the contribution to the drill"))
+        elif not progress.without_contribution and position in progress.without_shares:
+            yield Duty("drill", Phrase("the drill shares"))
+    for name in acts.proposed():
+        if acts.election_of(name).keys == keys and needs_signature(name):  # else proposed with an earlier key
+            yield Duty("sign", Phrase("to sign {act}", act=act_name(name)), name)
+    if record.has(paths.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
+        yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
+    if record.has(paths.END) or (acts.has(MINUTES) and not needs_signature(MINUTES)):
+        yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
+
+
+def _verify_is_election(directory: Location) -> None:
+    """Raise `StateError` if a folder holds no election (BOX-12).
+
+    A mistyped path is then not reported as a fault of the key share or of the bureau.
+    """
+    has_election = ElectionFolder(directory).is_sealed or ActsFolder(directory).has(SEAL)
+    if not has_election and not is_key_dealt(directory):
+        read_draft(directory)
+
+
+def key_record_for_share(directory: Location, file: KeyShareFile) -> KeyRecord:
+    """Return the public key record that a key share file belongs to: the sealed, proposed or newly generated one.
+
+    Raises:
+        StateError: The share file belongs to none of them (KEY-8).
+    """
+    record, acts = ElectionFolder(directory).record, ActsFolder(directory)
+    _verify_is_election(directory)
+    candidates: list[KeyRecord] = []
+    if record.has(paths.SEAL):
+        candidates.append(record.election().keys)
+    if acts.has(SEAL):
+        candidates.append(acts.proposed_election()[0].keys)
+    if is_key_dealt(directory) and not record.has(paths.OPEN):
+        candidates = [read_verified_keys(directory, read_draft(directory))]  # it has replaced any other
+    for keys in candidates:
+        if keys.digest() == file.header.keys:
+            return keys
+    raise StateError(
+        "This share file is not for this election's key; use the latest one.",
+        check="KEY-8",
+        subject=file.header.trustee,
+    )

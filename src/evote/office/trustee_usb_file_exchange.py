@@ -1,0 +1,371 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Exporting public files to trustees on a removable medium, and collecting the files they post.
+
+The medium is hostile: nothing on it is trusted, followed or run, and it never causes the loss of valid data.
+
+Spec: EXC
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import nullcontext
+from dataclasses import dataclass, field
+from typing import Final
+
+from evote.board.file_repair import damaged_file_error
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.board.operations_journal import SERVICE
+from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
+from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
+from evote.board.unsealed_key_record_reader import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
+from evote.box import locks
+from evote.clock import Clock, system_clock
+from evote.encoding import Document
+from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
+from evote.notices import notice
+from evote.office.ceremony.dealer_key_generation import dealing_lock, read_circle, save_deal, superseded_keys
+from evote.office.ceremony.share_handover import read_share_files
+from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWS
+from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
+from evote.phrases import printable
+from evote.protocol.key_verification import verify_key_record
+from evote.record import DecryptionShare, Seal, paths
+from evote.record.keys import DrillContribution, KeyRecord
+from evote.storage.file_location_type import Location, is_within, name_below
+from evote.storage.files import (
+    FolderEntry,
+    entries_of,
+    exists,
+    holds,
+    is_file,
+    is_folder,
+    is_link,
+    read_bounded,
+    remove_file,
+    walk_files,
+    write_durably,
+)
+
+_MIRRORED_FOLDERS: Final = ("record", "acts")  # an export removes from these what the office no longer has
+_MERGED_FOLDERS: Final = ("ceremony", DRAWS, INBOX)
+_MAX_ENTRIES: Final = 10_000
+
+
+@dataclass(slots=True)
+class Collected:
+    """The files imported, skipped and refused when `Office.collect` reads trustees' files from a USB drive.
+
+    It is truthy only if no file was refused.
+
+    Attributes:
+        brought: (trustee's name, file) for each imported file.
+        kept: The same for each file whose local copy is identical or equally good.
+        refused: (file, error) for each rejected file.
+    """
+
+    brought: list[tuple[str, str]] = field(default_factory=list)
+    kept: list[tuple[str, str]] = field(default_factory=list)
+    refused: list[tuple[str, EvoteError]] = field(default_factory=list)
+
+    def __bool__(self) -> bool:
+        return not self.refused
+
+
+@dataclass(frozen=True, slots=True)
+class Exported:
+    """The result of exporting an election to a USB drive: how many `files` in all, and how many were `written`."""
+
+    files: int
+    written: int
+
+
+def collect_posts(
+    directory: Location,
+    folder: Location,
+    *,
+    new_key: bool = False,
+    actor: str = SERVICE,
+    clock: Clock = system_clock,
+) -> Collected:
+    """Import the files that trustees wrote to a removable drive, and any election key that was generated there.
+
+    Args:
+        folder: Written by `export_election` or by commands with `--out`; untrusted.
+        new_key: Let the medium's key replace the current one.
+        clock: Dates the import of a key.
+
+    Raises:
+        StateError: This is not an election folder (BOX-12), or the vote was opened with the current key (KEY-8).
+        StorageError: The medium holds no election files.
+
+    Spec: EXC-2, EXC-3, EXC-5
+    """
+    collected = Collected()
+    _verify_is_election(directory)
+    _verify_has_posts(folder)
+    key = _find_new_key(directory, folder, collected, new_key=new_key)
+    if key is not None:
+        with dealing_lock(directory, again=True):
+            save_deal(directory, key, actor=actor, beside=_circle_files(folder, key), clock=clock)
+        collected.brought.append(("", DEALT_KEYS))
+    for path, document in _find_new_posts(directory, folder, collected):
+        write_durably(path, document.to_bytes())
+    return collected
+
+
+def export_election(directory: Location, folder: Location) -> Exported:
+    """Copy the files that trustees need to `folder`, skipping unchanged ones. Nothing in `private/` is read.
+
+    Raises:
+        StateError: The target is an office's own folder, or holds another election or uncollected files (EXC-4).
+        StorageError: The target is unwritable or holds a symbolic link.
+
+    Spec: EXC-4
+    """
+    home = ElectionFolder(directory)
+    # The lock keeps the export from running during a publication.
+    with locks.sequencer_lock(home.private) if home.is_office else nullcontext():
+        names = list(_exported_names(directory))
+        _verify_target(directory, folder)
+        _verify_no_damage(directory, folder, names)
+        if owners := sorted({file.header.name for _, file in read_share_files(folder)}):
+            notice(
+                "{folder} also holds the share of {names}: do not give this stick to anyone else.",
+                folder=printable(folder),
+                names=", ".join(owners),
+            )
+        written = sum(_copy(directory / name, folder / name) for name in names)
+        wanted = set(names)
+        for top in _MIRRORED_FOLDERS:
+            for name in _names_below(folder, top):
+                if name not in wanted:
+                    remove_file(folder / name)
+        for name in _names_below(folder, INBOX):  # drill files for an earlier key
+            if name not in wanted and name.endswith((f"/{DRILL_CONTRIBUTION}", f"/{DRILL_SHARES}")):
+                remove_file(folder / name)
+    return Exported(len(names), written)
+
+
+def _names_below(folder: Location, top: str) -> list[str]:
+    """Return the paths of all files under `folder / top`, relative to `folder`."""
+    return [name_below(folder, entry.path) for entry in walk_files(folder / top)]
+
+
+def _verify_is_election(directory: Location) -> None:
+    """Raise `StateError` if a folder holds neither a draft manifest nor a sealed election (BOX-12)."""
+    if not is_file(directory / DRAFT_FILE) and not ElectionFolder(directory).is_sealed:
+        read_draft(directory)  # raises: this is not an election folder
+
+
+def _exported_names(directory: Location) -> Iterator[str]:
+    """Yield the relative path of every file to export; trustees' decryption shares are left out."""
+    _verify_is_election(directory)
+    if is_file(directory / DRAFT_FILE):
+        yield DRAFT_FILE
+    validator = InboxValidator.of(directory)
+    for top in _MIRRORED_FOLDERS:
+        yield from _names_below(directory, top)
+    known = {f"ceremony/{name}" for name in CEREMONY_FILES}
+    yield from (name for name in _names_below(directory, "ceremony") if name in known)
+    yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
+    for trustee in validator.trustees:
+        for name in _names_below(directory, f"{INBOX}/{trustee}"):
+            kind = validator.document_type(name.rpartition("/")[2])
+            if kind not in (None, DecryptionShare):
+                yield name
+
+
+def _verify_target(directory: Location, folder: Location) -> None:
+    """Refuse a folder where an export would destroy data or follow a symbolic link."""
+    if is_within(folder, directory) or exists(ElectionFolder(folder).private):
+        raise StateError(
+            "{folder} is an office's own folder; choose a folder on the removable medium.",
+            folder=printable(folder),
+            check="EXC-4",
+        )
+    for top in (DRAFT_FILE, *_MIRRORED_FOLDERS, *_MERGED_FOLDERS):
+        path = folder / top
+        links = [entry.path for entry in walk_files(path) if is_link(entry.path)]
+        if is_link(path) or links:
+            raise WrongFile(
+                "{path} is a symbolic link; use another medium.",
+                path=printable(links[0] if links else path),
+                check="EXC-4",
+            )
+    if ElectionFolder(folder).is_sealed and not _holds_same_election(directory, folder):
+        raise StateError(
+            "{folder} holds another election; choose an empty folder.",
+            folder=printable(folder),
+            check="EXC-4",
+        )
+    waiting = Collected()
+    key = _find_new_key(directory, folder, waiting, new_key=False) if is_folder(folder) else None
+    posts = list(_find_new_posts(directory, folder, waiting)) if is_folder(folder) else []
+    if key is not None or posts or any(error.check == "EXC-5" for _, error in waiting.refused):
+        raise StateError(
+            "{folder} holds files not yet collected; first run: evote collect {directory} {folder}",
+            folder=printable(folder),
+            directory=printable(directory),
+            check="EXC-4",
+            subject=INBOX,
+        )
+
+
+def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -> None:
+    """Refuse to export a damaged public record over what may be its last good copy.
+
+    Spec: ANS-4
+    """
+    if not ElectionFolder(folder).is_sealed:
+        return
+    for name in (name for name in names if name.startswith("record/")):
+        data = read_bounded(directory / name, MAX_FILE_BYTES)
+        exported = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
+        # Checkpoints may gain cosignatures.
+        is_truncated = data != exported and exported.startswith(data) and "checkpoint" not in name
+
+        if is_truncated or not data:
+            raise damaged_file_error(directory / name)
+    record = ElectionFolder(directory).record
+    record.log(record.election()).verify_log()
+
+
+def _holds_same_election(directory: Location, folder: Location) -> bool:
+    """Tell whether a removable drive holds this election, or an earlier sealed version of it."""
+    try:
+        there = ElectionFolder(folder).record.read(paths.SEAL, Seal).digest()
+    except REFUSALS:  # a partial copy is indistinguishable from another election
+        return False
+    record = ElectionFolder(directory).record
+    here = record.has(paths.SEAL) and record.read(paths.SEAL, Seal).digest() == there
+    return here or is_folder(directory / f"record-{there.hex()[:8]}")
+
+
+def _copy(source: Location, target: Location) -> bool:
+    """Copy a file durably unless the target is identical; return whether it was written."""
+    data = read_bounded(source, MAX_FILE_BYTES)
+    if holds(target, data):
+        return False
+    write_durably(target, data)
+    return True
+
+
+def _verify_has_posts(folder: Location) -> None:
+    """Raise `WrongFile` if a removable drive has neither an inbox of trustees' files nor an election key record."""
+    if not is_folder(folder / INBOX) and not is_file(folder / DEALT_KEYS):
+        raise WrongFile(
+            "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
+            folder=printable(folder),
+            check="EXC-2",
+        )
+
+
+def _find_new_key(
+    directory: Location, folder: Location, collected: Collected, *, new_key: bool
+) -> KeyRecord | None:
+    """Return the election key record on a removable drive if it is valid and should be imported, else None.
+
+    A refusal is noted in `collected`.
+    """
+    source, here = folder / DEALT_KEYS, directory / DEALT_KEYS
+    if not is_file(source) and not is_link(source):
+        return None
+    try:
+        if is_link(source) or is_link(source.parent):
+            raise WrongFile("It is a symbolic link.", check="EXC-2")
+        data = read_bounded(source, KeyRecord.max_bytes)
+        if holds(here, data):
+            return None
+        keys, draft = KeyRecord.from_bytes(data), read_draft(directory)
+        if not new_key and keys.digest().hex() in superseded_keys(directory):
+            return None  # it went out with an earlier export
+        verify_key_record(keys, draft)
+        _circle_files(folder, keys)
+        if is_file(here) and not new_key:
+            raise StateError(
+                "Another key is already here; if this one replaces it, add --new-key.", check="EXC-5"
+            )
+    except REFUSALS as error:
+        collected.refused.append((DEALT_KEYS, error))
+        return None
+    return keys
+
+
+def _circle_files(folder: Location, keys: KeyRecord) -> dict[str, bytes]:
+    """Return the files that distributed key generation leaves beside the key record, by name; none for a dealer's key.
+
+    Absent trustees verify `sent.json` themselves.
+    """
+    circle_paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
+    if any(map(is_link, circle_paths)):
+        raise WrongFile("It is a symbolic link.", check="EXC-2")
+    read_circle(folder, keys)
+    return {path.name: read_bounded(path, MAX_FILE_BYTES) for path in circle_paths if is_file(path)}
+
+
+def _find_new_posts(
+    directory: Location, folder: Location, collected: Collected
+) -> Iterator[tuple[Location, Document]]:
+    """Yield the destination and content of each new trustee's file on a removable drive.
+
+    Whether each file is imported, skipped or refused is recorded in `collected`.
+    """
+    validator = InboxValidator.of(directory)
+    contributions: dict[str, DrillContribution] = {}
+    for trustee in validator.trustees:
+        posted = validator.read_valid(directory, trustee, DRILL_CONTRIBUTION)
+        if isinstance(posted, DrillContribution):
+            contributions[trustee] = posted
+    for trustee, name in _list_posts(validator, folder, collected):
+        shown, path = f"{INBOX}/{trustee}/{name}", inbox_folder(directory, trustee) / name
+        kind = validator.document_type(name)
+        if validator.is_obsolete_signature(name):
+            collected.kept.append((validator.trustees[trustee], name))
+            continue
+        try:
+            if kind is None:
+                raise StateError("Trustees post no file of this name.", check="EXC-2")
+            data = read_bounded(folder / shown, kind.max_bytes)
+            if holds(path, data):
+                collected.kept.append((validator.trustees[trustee], name))
+                continue
+            new = validator.verify_file(trustee, name, data)
+        except REFUSALS as error:
+            collected.refused.append((shown, error))
+            continue
+        old = validator.read_valid(directory, trustee, name)
+        if old is not None and not validator.should_replace(new, old, contributions):
+            collected.kept.append((validator.trustees[trustee], name))
+            continue
+        if isinstance(new, DrillContribution):
+            contributions[trustee] = new
+        collected.brought.append((validator.trustees[trustee], name))
+        yield path, new
+
+
+def _list_posts(validator: InboxValidator, folder: Location, collected: Collected) -> list[tuple[str, str]]:
+    """Return (trustee id, file name) for each regular file in the trustees' inbox on a removable drive.
+
+    Contributions to the test decryption come first.
+    Dot files, left by operating systems and interrupted writes, are ignored.
+    """
+    posts = []
+    for trustee in _visible_entries(folder / INBOX):
+        shown = f"{INBOX}/{printable(trustee.name)}"
+        if trustee.name not in validator.trustees or trustee.kind != "folder":
+            collected.refused.append((shown, StateError("It is not a trustee's folder.", check="EXC-2")))
+            continue
+        for entry in _visible_entries(trustee.path):
+            if entry.kind == "file":
+                posts.append((trustee.name, entry.name))
+            else:
+                name = f"{shown}/{printable(entry.name)}"
+                collected.refused.append((name, StateError("It is not a regular file.", check="EXC-2")))
+    return sorted(posts, key=lambda post: (post[1] != DRILL_CONTRIBUTION, post))
+
+
+def _visible_entries(folder: Location) -> list[FolderEntry[Location]]:
+    """List a folder on a removable drive, without dot files and up to a maximum number of entries."""
+    found = [] if is_link(folder) else entries_of(folder, most=_MAX_ENTRIES)
+    return [entry for entry in found if not entry.name.startswith(".")]

@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Building the manifest and the seal from a draft, a roll and keys.
+
+Spec: ACT-1, ATT-2, BOX-5
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from evote.crypto.signed_notes import NoteSigner
+from evote.manifest.explicit_rule_defaults import format_version
+from evote.manifest.model import Draft, Manifest, Software
+from evote.manifest.roll_commitment import RollCommitment
+from evote.manifest.small_unit_merging import join_small_rolls
+from evote.manifest.validation import verify_manifest
+from evote.record.roll import Roll
+from evote.record.signed_acts import Seal
+
+
+@dataclass(frozen=True, slots=True)
+class ServiceKeys:
+    """The voting service's three secret signing keys: for the log, ballot references and the voter register.
+
+    Attributes:
+        log: Signs checkpoints; its name is the origin.
+        reference: Signs ballot references.
+        register: Signs opening, closing and proofs of attendance.
+    """
+
+    log: NoteSigner
+    reference: NoteSigner
+    register: NoteSigner
+
+
+def commit_to_roll(draft: Draft, roll: Roll, salt: bytes) -> tuple[Draft, tuple[RollCommitment, ...]]:
+    """Commit to the voter roll of a draft election, after merging counting units that have too few voters.
+
+    Returns the changed draft and each unit's salted roll commitment.
+
+    Spec: ATT-2, WGT-7
+    """
+    voters = Counter(slot.unit for voter in roll.entries for slot in voter.slots)
+    planned = draft.replace(counting=join_small_rolls(draft, voters))
+    return planned, roll.commitments(planned, salt)
+
+
+def make_manifest(draft: Draft, roll: tuple[RollCommitment, ...], software: Software) -> Manifest:
+    """Build an election's manifest from its completed draft, the voter roll's commitments and the software's digest.
+
+    Raises `ParameterError` if the manifest breaks a rule.
+    """
+    fields = {name: getattr(draft, name) for name in Draft.model_fields if name not in ("type", "version")}
+    made = Manifest.make(**fields, version=format_version(draft), roll=roll, software=software)
+    manifest = Manifest.from_bytes(made.to_bytes())  # what a verifier could not read must not be sealed
+    verify_manifest(manifest)
+    return manifest
+
+
+def make_seal(
+    digests: Mapping[str, bytes], signers: ServiceKeys, *, supersedes: bytes = b"", reason: str = ""
+) -> Seal:
+    """Build the unsigned seal, the document that fixes an election's setup by the digests of its files.
+
+    They are the manifest, the key record, the test decryption (`drill`) and, after distributed key generation, its
+    attestation (`circle`).
+    """
+    return Seal.make(
+        version=3 if "circle" in digests else 1,
+        **digests,
+        log_key=signers.log.note_key.to_text(),
+        reference_key=signers.reference.note_key.to_text(),
+        register_key=signers.register.note_key.to_text(),
+        supersedes=(supersedes,) if supersedes else (),
+        reason=reason,
+        signatures=(),
+    )

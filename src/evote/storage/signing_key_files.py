@@ -1,0 +1,70 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Signing keys in files, in the text form of C2SP signed notes.
+
+Spec: BRD-5
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+from typing import Final, TypeVar
+
+from evote.crypto.signed_notes import NamedSigner, decode_base64, encode_base64, key_id
+from evote.crypto.signing import SigningKey
+from evote.errors import EncodingError, WrongFile, storage_error
+from evote.storage.file_location_type import Location, locate
+from evote.storage.files import exists, write_durably
+from evote.storage.folder import create_file, sync_folder
+
+_MAX_FILE_BYTES: Final = 1024
+AnySigner = TypeVar("AnySigner", bound=NamedSigner)
+
+
+def _file_contents(signer: NamedSigner) -> bytes:
+    identifier = key_id(signer.name, signer.key.public, signer.kind).hex()
+    secret = encode_base64(signer.kind + signer.key.seed_bytes())
+    return f"PRIVATE+KEY+{signer.name}+{identifier}+{secret}\n".encode()
+
+
+def save_key(path: Location, signer: NamedSigner) -> None:
+    """Write a secret key, in clear, to a new file that only its owner can read.
+
+    Raises:
+        StorageError: The file exists or cannot be written (BRD-5).
+    """
+    try:
+        if isinstance(path, Path):  # a file system can refuse an existing file even if two processes race
+            create_file(path, _file_contents(signer), mode=0o600)
+            sync_folder(path.parent)
+        elif exists(path):
+            raise FileExistsError
+        else:
+            write_durably(path, _file_contents(signer), mode=0o600)
+    except FileExistsError:
+        raise WrongFile(
+            "{path} exists; a key is never overwritten.", path=path, check="BRD-5", subject=str(path)
+        ) from None
+    except OSError as error:
+        raise storage_error(error, "{path}: {reason}.", path=path, check="BRD-5", subject=str(path)) from None
+
+
+def load_key(path: Location, kind: type[AnySigner]) -> AnySigner:
+    """Read a secret signing key from a file, as an instance of `kind`, such as `NoteSigner`.
+
+    Raises:
+        StorageError: The file cannot be read (BRD-5).
+        EncodingError: It is altered, or holds no key of this kind (BRD-5).
+    """
+    storage, name = locate(path)
+    try:
+        with storage.read(name) as file:
+            data = file.read(_MAX_FILE_BYTES)
+    except OSError as error:
+        raise storage_error(error, "{path}: {reason}.", path=path, check="BRD-5", subject=str(path)) from None
+    with suppress(ValueError):
+        _, _, key_name, _, secret = data.decode().removesuffix("\n").split("+", 4)
+        signer = kind(key_name, SigningKey.from_seed(decode_base64(secret)[1:]))
+        if _file_contents(signer) == data:  # checks prefix, key id and kind at once
+            return signer
+    raise EncodingError("{path} is not a signing key file.", path=path, check="BRD-5", subject=str(path))

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checking `circle.json`, the participants' statement that they generated the sealed key without a dealer.
+
+Spec: ACT-1, DKG-9, REC-6
+"""
+
+from __future__ import annotations
+
+from evote.errors import VerificationError
+from evote.phrases import Phrase
+from evote.protocol.key_verification import verify_circle
+from evote.record import paths
+from evote.record.keys import CircleRecord, KeyRecord
+from evote.record.sealed_election_data import PublicElection
+from evote.verify.options_and_state import AuditState
+from evote.verify.report import Report, Step
+
+
+def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) -> None:
+    """Check the untrusted record of distributed key generation (`circle.json`), or its absence, against the seal.
+
+    It is also checked against the election key, which must be verified.
+
+    Raises:
+        VerificationError: The seal binds another file, or binds one to a dealer's key (ACT-1); the file is missing or
+            does not vouch for the key (DKG-9).
+    """
+    bound = election.seal.circle
+    if not election.keys.is_distributed:
+        if bound is not None:
+            raise VerificationError("The seal names a circle, but a dealer made the key.", check="ACT-1")
+        return
+    if circle is None:
+        raise VerificationError("The key was made by a circle, but circle.json is missing.", check="DKG-9")
+    if bound not in (None, circle.digest()):
+        raise VerificationError("The seal names another circle.json.", check="ACT-1")
+    verify_circle(election.keys, circle)
+
+
+def audit_circle(report: Report, state: AuditState, step: Step) -> None:
+    """Check the record of distributed key generation (`circle.json`), and note in the report who took part.
+
+    It is read only if the key was generated without a dealer.
+
+    The file is only the participants' statement: nobody can prove that there was no dealer.
+    """
+    election = state.election
+    with step.finding(paths.CIRCLE):
+        circle = state.folder.read(paths.CIRCLE, CircleRecord) if election.keys.is_distributed else None
+        verify_sealed_circle(election, circle)
+        if circle is None:
+            return
+        report.note(
+            "The participants state that they made the key together, by a protocol not yet reviewed from "
+            "outside. {who}",
+            who=describe_circle(election.keys, circle),
+        )
+        if election.seal.circle is None:
+            report.note(
+                "The seal does not bind circle.json (version 1), so the trustees who took part could have changed "
+                "the observers since."
+            )
+
+
+def describe_circle(keys: KeyRecord, circle: CircleRecord) -> Phrase:
+    """Return a sentence that lists the trustees, observers and absent trustees of a distributed key generation."""
+    nobody = Phrase("nobody")
+    return Phrase(
+        "Trustees who took part: {trustees}. Observers, without a share: {observers}. Absent trustees: {absent}.",
+        trustees=", ".join(person.name for person in circle.participants if person.trustee),
+        observers=", ".join(person.name for person in circle.participants if not person.trustee) or nobody,
+        absent=", ".join(keys.trustee(person.trustee)[1].name for person in circle.absent) or nobody,
+    )

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checking that no event of a record's journal of operations is missing, altered or out of order.
+
+Spec: EVT, ACT-11
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Container, Iterator
+
+from evote.board.acts_awaiting_signatures import CLOSE, OPEN, amendment_name
+from evote.board.operations_journal import read_chain
+from evote.errors import BoardInconsistency, VerificationError
+from evote.record import Amendment, SignedAct, paths
+from evote.record.log_entry import Kind
+from evote.record.operations_audit_log import withdrawal
+from evote.verify.options_and_state import AuditState
+from evote.verify.report import Report
+
+
+def audit_events(report: Report, state: AuditState) -> None:
+    """Check the journal of operations' hash chain against an intact log, and that no withdrawn act came into force.
+
+    Also set `state.withdrawn` and note any alerts in the report.
+
+    Spec: EVT-1, ACT-11
+    """
+    alerts, found, withdrawn = 0, [], []
+    with report.step("The operations are chained, in the order of the log", "EVT") as step:
+        with step.finding(paths.EVENTS, "EVT-1"):
+            for event, data in read_chain(state.folder.path / paths.EVENTS):
+                alerts += event.operation == "alert"
+                withdrawn.append(event.detail if event.operation == "act-withdrawn" else "")
+                found.append(hashlib.sha256(data).digest())
+            if found != state.digests(Kind.EVENT):
+                raise BoardInconsistency("The events, or their order, do not match the log.", check="EVT-1")
+        state.withdrawn = tuple(withdrawn)
+        for kind, name, act in _withdrawable_acts(state):
+            events = state.kinds_before(kind, act.digest()).count(Kind.EVENT)
+            file = paths.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
+            with step.finding(file):
+                verify_not_withdrawn(name, act, state.withdrawn[:events])
+        step.count = len(found)
+    if alerts:
+        report.note("Alerts in the log of operations: {alerts}. Read them with: evote events", alerts=alerts)
+
+
+def _withdrawable_acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
+    """Yield the kind, proposal name and document of each signed act that opened, amended or closed the vote."""
+    if state.opening is not None:
+        yield Kind.OPEN, OPEN, state.opening
+    for act in state.amended.amendments:
+        yield Kind.AMEND, amendment_name(act.number), act
+    if state.closing is not None:
+        yield Kind.CLOSE, CLOSE, state.closing
+
+
+def verify_not_withdrawn(name: str, act: SignedAct, withdrawn: Container[str]) -> None:
+    """Raise VerificationError if an untrusted signed act was withdrawn while it was still a proposal.
+
+    `withdrawn` holds the details of the earlier withdrawal events.
+
+    Spec: ACT-11
+    """
+    if withdrawal(name, act) in withdrawn:
+        raise VerificationError(
+            "The act {name} was withdrawn before it came into force.", name=name, check="ACT-11"
+        )

@@ -1,0 +1,383 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The set-up of an election as a guided session, from the lists to the open vote.
+
+Progress is read from the folder alone, so the session resumes after any interruption.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+
+from evote.board.manifest_draft_file import DRAFT_FILE, odd_hours
+from evote.board.unsealed_key_record_reader import read_keys
+from evote.documents.bureau_members_text import describe_member, describe_quorum
+from evote.documents.question_text import seats_in_words
+from evote.documents.signed_act_text import describe_questions, describe_warnings, group_by_lists
+from evote.errors import FaultyTrustee, ProtocolError, StateError
+from evote.languages import hour_in_words
+from evote.manifest import Draft, QuestionContest, complete_draft
+from evote.manifest.candidate_checks import verify_candidates
+from evote.manifest.validation import undrawn
+from evote.manifest.voter_anonymity_check import ballots_to_cast
+from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_verified_keys
+from evote.office.ceremony.quorum_decryption_drill import position_of, remove_drill_shares
+from evote.office.ceremony.share_handover import common_folders, unclaimed_share_files
+from evote.office.organiser_api import Office
+from evote.office.setup.candidate_list_editing import drawing_tables
+from evote.office.setup.election_folder_creation import roll_commitments
+from evote.office.setup.first_round_winners import verify_none_barred
+from evote.office.setup.pre_sealing_checklist import candidate_warnings
+from evote.office.status_and_next_step import Agenda
+from evote.office.trustee_api import Trustee
+from evote.phrases import Phrase
+from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.record.quorum_text import names_at
+from evote.translatable_count_phrases import ballots_in_words, voters_in_words
+from evote.wizard.dealer_key_generation_steps import (
+    current_keys,
+    deal_guided,
+    hand_over_guided,
+    remind_of_handover,
+)
+from evote.wizard.dkg_steps import show_key_fingerprint
+from evote.wizard.lot_drawing_steps import run_drawings
+from evote.wizard.manual_lots import correction_menu
+from evote.wizard.prompts import (
+    MenuEntry,
+    confirm,
+    offer,
+    show_lines,
+    tell,
+    tell_each,
+    tell_in_terminal,
+    waiting,
+    wording_for_ui,
+)
+from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session
+from evote.wizard.sealing import SealingSteps
+from evote.wizard.share_operations import ConcurrentChange, SharePrompt, take_part_in_drill
+from evote.wizard.signing import AT_THIS_MACHINE, trustee_menu, usb_drive_entry
+from evote.wizard.ui import WizardUI, current_ui, using_ui
+
+
+def run_ceremony(office: Office, ui: WizardUI) -> None:
+    """Guide the bureau through setting up an election, from its draft manifest to the open vote.
+
+    The steps are the roll, the order of the lists, the key, a test decryption, the sealing and the opening.
+
+    It resumes at the first unfinished step, and returns once the vote is open, or sealed and not yet due to open.
+    A step that fails is reported through `ui`, with an offer to try again.
+
+    Args:
+        office: The election, in a folder on a disk.
+        ui: Shows the steps and asks the questions.
+
+    Raises:
+        QuitSession: The bureau stopped early; call again to continue.
+    """
+    with using_ui(ui):
+        CeremonySession(office, SharePrompt(office.folder)).run()
+
+
+@dataclass(slots=True)
+class CeremonySession:
+    """The guided session in which the bureau sets up an election, with the state that is not saved on disk."""
+
+    office: Office
+    share_prompt: SharePrompt
+    looked_at: bool = False
+    handing_over: bool = True
+    sealing: SealingSteps = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.sealing = SealingSteps(self.office, self.share_prompt, self._change_menu)
+
+    def run(self) -> None:
+        """Run the unfinished set-up steps, then remind the bureau of key share files not yet taken by trustees."""
+        run_session(self.office, self.plan)
+        remind_of_handover(unclaimed_share_files(self.office.folder))
+
+    def plan(self, agenda: Agenda) -> SessionPlan:
+        """Return the draft manifest and the steps of the guided set-up, each marked as done or not."""
+        draft, done = self.office.draft, agenda.done
+        for wait in (wait for wait in agenda.waits if wait.kind == "service"):
+            raise StateError("Still missing: {what}", what=wait.text)
+        if "opening" in done:
+            return draft, ()
+        keys = current_keys(self.office.folder)
+        return draft, (
+            self._review_step(draft, done=self.looked_at or "key" in done),
+            self._roll_step(draft, done="roll" in done),
+            *((self._list_order_step(draft, done="order" in done),) if _needs_list_order(draft) else ()),
+            self._deal_step(draft, keys, done="key" in done),
+            *((self._handover_step(draft),) if common_folders(self.office.folder) else ()),
+            *self._drill_steps(draft, keys, agenda),
+            *self.sealing.steps(draft, agenda),
+        )
+
+    def _review_step(self, draft: Draft, *, done: bool) -> GuidedStep:
+        def look() -> None:
+            show_draft(draft)
+            folder = self.office.folder
+            show_lines(describe_warnings([*odd_hours(folder), *candidate_warnings(folder, draft)]))
+            verify_candidates(complete_draft(draft))
+            verify_none_barred(folder, draft)
+            if not confirm("Is all of this correct?"):
+                tell_in_terminal(
+                    "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE
+                )
+                raise QuitSession
+            self.looked_at = True
+
+        return GuidedStep(
+            title=Phrase("The election as it is set up"),
+            description=Phrase(
+                "Everybody reads what will be sealed: contests, lists, times, bureau and quorum. Correct "
+                "any mistake now; later it will take a new ceremony."
+            ),
+            done=done,
+            perform=look,
+            help=Phrase("Compare with the decision that organises the election."),
+        )
+
+    def _change_menu(self, draft: Draft) -> list[MenuEntry]:
+        """Return menu entries for what can still change before sealing: the roll, the key, or lots drawn by hand."""
+        return [
+            (Phrase("Import another electoral roll"), self._import_roll),
+            (_NEW_KEY, partial(self._deal_anew, draft, current_keys(self.office.folder))),
+            *correction_menu(
+                self.office.folder, [drawing.subject for drawing in draft.drawings], self.office.actor
+            ),
+        ]
+
+    def _import_roll(self) -> None:
+        path = current_ui().ask_path(Phrase("Electoral roll file (CSV or .xlsx):"), "roll")
+        counted = self.office.import_roll(path)
+        ballots = ballots_to_cast(self.office.draft, roll_commitments(self.office.folder))
+        voters = voters_in_words(counted.voters)
+        tell("On the roll: {voters}, {ballots} to cast.", voters=voters, ballots=ballots_in_words(ballots))
+
+    def _roll_step(self, draft: Draft, *, done: bool) -> GuidedStep:
+        return GuidedStep(
+            title=Phrase("The electoral roll"),
+            description=Phrase(
+                "The roll is read from a spreadsheet with the columns voter_id, name, contests. If a line "
+                "is invalid, it is reported and nothing is imported."
+            ),
+            done=done,
+            perform=self._import_roll,
+            help=Phrase(
+                "Check the file's name and location, and correct any lines reported. A roll begins like "
+                "this, with the contests in which each person votes:\n"
+                "    voter_id,name,contests\n"
+                "    1001,Ada Martin,{contests}",
+                contests=_sample_contests_cell(draft),
+            ),
+        )
+
+    def _list_order_step(self, draft: Draft, *, done: bool) -> GuidedStep:
+        waiting = undrawn(draft)
+
+        def draw() -> None:
+            run_drawings(self.office.folder, drawing_tables(self.office.folder, list(waiting)))
+
+        return GuidedStep(
+            title=Phrase("The order of the lists is drawn by lot"),
+            description=Phrase(
+                "On every ballot the lists appear in an order drawn by lot in front of everyone. Each participant "
+                "types secret words; the order follows from all of them together, and anybody can check it later."
+            ),
+            missing=", ".join(question.title for question in waiting.values()),
+            done=done,
+            perform=draw,
+            help=Phrase("An interrupted drawing resumes where it stopped. It can also be made from a hat."),
+        )
+
+    def _deal_step(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> GuidedStep:
+        def deal() -> None:
+            if keys is None:
+                deal_guided(self.office.folder, draft, self.share_prompt, self.office.actor, None)
+                return
+            change = describe_trustee_change(keys, draft)
+            tell("{change} Every trustee needs a share of a new key.", change=change)
+            restored = wording_for_ui(
+                terminal=Phrase("That was a mistake, and manifest.json is restored: check again"),
+                page=Phrase("That was a mistake, and the bureau is as before: check again"),
+            )
+            anew = partial(self._deal_anew, draft, keys)
+            offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), QUIT_ENTRY])
+
+        return GuidedStep(
+            title=Phrase("The key is created and handed out"),
+            description=Phrase(
+                "The election key is created and split among the trustees. If this machine deals it, turn its "
+                "network off first. Each trustee chooses an activation code and leaves with their own share file. "
+                "Opening the box will require: {quorum}.",
+                quorum=describe_quorum(draft.policy),
+            ),
+            done=done,
+            perform=deal,
+            help=Phrase("An interrupted deal is void; the next one creates a new key and new shares."),
+        )
+
+    def _handover_step(self, draft: Draft) -> GuidedStep:
+        def hand_over() -> None:
+            self.handing_over = hand_over_guided(self.office.folder, draft, self.share_prompt)
+
+        left = unclaimed_share_files(self.office.folder)
+        return GuidedStep(
+            title=Phrase("Each trustee takes their share"),
+            description=Phrase(
+                "The share files are all in one folder, where one person could copy or lose them all. Each "
+                "is copied to its trustee's USB stick, then overwritten in that folder."
+            ),
+            missing=", ".join(file.header.name for file in left.values()),
+            done=not (left and self.handing_over),
+            perform=hand_over,
+            help=Phrase("Use another stick, or choose a writable folder."),
+        )
+
+    def _drill_steps(self, draft: Draft, keys: KeyRecord | None, agenda: Agenda) -> Iterator[GuidedStep]:
+        """Yield a guided step for each of the two rounds of the test decryption, naming the trustees still awaited."""
+        due = agenda.missing("drill")
+        names = names_at(keys, sorted({position_of(keys, who) for who in due})) if keys and due else ""
+        next_turn = partial(self._offer_drill_turn, draft, due)
+        yield GuidedStep(
+            title=Phrase("Each share is checked: first round"),
+            description=Phrase(
+                "Each trustee opens their share once. It is compared with the key and provides a random number for the "
+                "drill, which tests the key before anybody votes. Any missing or faulty share shows up now."
+            ),
+            missing=names,
+            done="contributions" in agenda.done,
+            perform=next_turn,
+            help=_HELP_DRILL,
+        )
+        yield GuidedStep(
+            title=Phrase("Each share is checked: second round, and the drill"),
+            description=Phrase(
+                "Each trustee opens their share once more, for the drill: with every quorum that may be "
+                "needed, the key opens numbers that nobody chose. This proves that the box will open."
+            ),
+            missing=names,
+            done="drill" in agenda.done,
+            perform=next_turn if due else partial(self._open_drill, draft),
+            help=_HELP_DRILL,
+        )
+
+    def _offer_drill_turn(self, draft: Draft, missing: Sequence[str]) -> None:
+        """Show the test decryption's menu: a trustee takes their turn, files go by USB drive, or a new key is made."""
+        keys = read_verified_keys(self.office.folder, draft)
+        due = [trustee for trustee in keys.trustees if trustee.id in missing]
+        spare = [trustee for trustee in keys.trustees if trustee.role == "substitute" and trustee not in due]
+        absent = wording_for_ui(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE)
+        entries: list[MenuEntry] = [
+            *trustee_menu(AT_THIS_MACHINE, due, partial(self._take_part, keys), _HELP_DRILL),
+            *trustee_menu(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_DRILL),
+            usb_drive_entry(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_DRILL),
+            (_NEW_KEY, partial(self._deal_anew, draft, keys)),
+            (Phrase("A trustee is absent"), partial(tell, absent)),
+            QUIT_ENTRY,
+        ]
+        try:
+            offer("Who is next?", entries)
+        except ConcurrentChange:
+            tell("A key has been dealt in another window; the session continues with that one.")
+            self.share_prompt.files.clear()
+
+    def _take_part(self, keys: KeyRecord, trustee: TrusteeRecord) -> None:
+        take_part_in_drill(self._open_share(keys, trustee))
+
+    def _open_share(self, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
+        def verify_same_key() -> None:
+            if read_keys(self.office.folder) != keys:
+                raise ConcurrentChange
+
+        return self.share_prompt.open_share(keys, trustee, verify_same_key)
+
+    def _open_drill(self, draft: Draft) -> None:
+        keys = read_keys(self.office.folder)
+        try:
+            with waiting("Opening the drill with every required quorum"):
+                self.office.drill()
+        except ProtocolError as error:
+            self._recover_from_failed_drill(draft, keys, error)
+            return
+        tell("The key opens with every required quorum.")
+        show_key_fingerprint(keys)
+
+    def _recover_from_failed_drill(self, draft: Draft, keys: KeyRecord, error: ProtocolError) -> None:
+        """After a failed test decryption, offer to generate a new key or have the faulty trustee redo their part."""
+        tell("The drill failed: {reason}", reason=error)
+        entries: list[MenuEntry] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
+        if isinstance(error, FaultyTrustee):
+            forget = partial(remove_drill_shares, self.office.folder, keys, error.subject)
+            entries.append((Phrase("The trustee named redoes their drill shares"), forget))
+        offer("What now?", [*entries, QUIT_ENTRY])
+
+    def _deal_anew(self, draft: Draft, keys: KeyRecord | None) -> None:
+        if confirm("Deal a new key? All share files for the old one will become useless."):
+            self.looked_at = True
+            deal_guided(self.office.folder, draft, self.share_prompt, self.office.actor, keys)
+
+
+_TO_CHECK = Phrase("{who}, at this machine: only to check the share")
+_NEW_KEY = Phrase("A share or a code is lost or faulty: deal a new key")
+_ABSENT = Phrase(
+    "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
+    "files on a USB stick. Otherwise, replace the trustee in manifest.json: this session then offers a new key."
+)
+_ABSENT_ON_A_PAGE = Phrase(
+    "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
+    "files on a USB stick. Otherwise, pause the session and change the bureau: a new key is then offered."
+)
+_HELP_DRILL = Phrase(
+    "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
+    "Lock and the keyboard layout. If a share or code is lost, no harm is done yet: deal a new key."
+)
+
+
+def _needs_list_order(draft: Draft) -> bool:
+    """Tell whether this is a real election in which the ballot order of some candidate lists must be drawn by lot."""
+    return draft.mode == "REAL" and any(question.needs_drawing for question in draft.questions.values())
+
+
+def _sample_contests_cell(draft: Draft) -> str:
+    """Return an example value for the `contests` column of an electoral roll file, naming up to two contests."""
+    return ";".join(
+        f"{contest.id}:{contest.sections[0].id}" if len(contest.sections) > 1 else contest.id
+        for contest in draft.contests[:2]
+    )
+
+
+def show_draft(draft: Draft) -> None:
+    """Show the title, voting times, contests, trustees and quorum of an election that is not sealed yet."""
+    if draft.event == draft.title:
+        tell(Phrase("{text}", text=draft.event))
+    else:
+        tell("{event}: {title}", event=draft.event, title=draft.title)
+    tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
+    tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
+    _show_contests(draft)
+    tell("Trustees:")
+    tell_each(describe_member(member) for _, member in draft.policy.members)
+    tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
+
+
+def _show_contests(draft: Draft) -> None:
+    """Show an election's contests with their candidate lists or questions; lists that contests share appear once."""
+    for contests, lists in group_by_lists(draft.contests):
+        tell("Contests:")
+        tell_each(
+            Phrase("{title}, {college}: {seats}", title=contest.title, college=contest.college,
+                   seats=seats_in_words(contest.seats))
+            for contest in contests
+        )  # fmt: skip
+        tell("Their lists, in the order of the ballot:")
+        tell_each(lists)
+    for contest in draft.contests:
+        if isinstance(contest, QuestionContest):
+            tell("{title}, {college}", title=contest.title, college=contest.college)
+            tell_each(describe_questions(contest))
