@@ -38,7 +38,7 @@ from support.site_stages import (
 )
 from support.waiting import DEADLINE
 from voting_site.demo import VOTERS
-from voting_site.office import integrity_worker
+from voting_site.office import integrity_check_subprocess
 from voting_site.time_formatting import from_timestamp as time_at
 
 LOOKS = "/bureau/attendance/"
@@ -401,7 +401,7 @@ def test_identical_alerts_are_deduplicated_for_ten_minutes(
         (600, "a", 3),
     ):
         integrity_alert_emails.raise_alert(
-            site.place, {"kind": integrity_worker.REFUSED, "en": text, "fr": text}
+            site.place, {"kind": integrity_check_subprocess.REFUSED, "en": text, "fr": text}
         )
         assert len(site.mails_to(BUREAU)) == mails
     assert site.mails_to(BUREAU)[0].subject.endswith("Alert on the voting site")
@@ -414,8 +414,8 @@ def test_integrity_check_distinguishes_rejection_from_storage_error(monkeypatch:
         (StorageError("It is away."), "unchecked"),
         (OSError(), "unchecked"),
     ):
-        monkeypatch.setattr(integrity_worker, "BallotBox", Mock(open=Mock(side_effect=error)))
-        assert [one["kind"] for one in integrity_worker.examine("folder", "member")] == [kind]
+        monkeypatch.setattr(integrity_check_subprocess, "BallotBox", Mock(open=Mock(side_effect=error)))
+        assert [one["kind"] for one in integrity_check_subprocess.examine("folder", "member")] == [kind]
 
 
 def test_attendance_lookup_works_in_grace_period_and_ignores_unknown_voter(site: LocalSite) -> None:

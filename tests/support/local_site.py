@@ -45,7 +45,7 @@ from support.django_in_process import (
 )
 from support.ports import listening_socket
 from support.waiting import DEADLINE, wait_until
-from voting_site.office.integrity_worker import examine
+from voting_site.office.integrity_check_subprocess import examine
 
 SETTINGS = {
     "ORGANISER": "Hôpital Saint-Éloi",

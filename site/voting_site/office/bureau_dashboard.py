@@ -24,7 +24,7 @@ from voting_site.accounts.models import SignInCode
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.office import integrity_scheduler, turnout
 from voting_site.office.integrity_alert_emails import run_in_background
-from voting_site.office.integrity_worker import NOTICE, UNCHECKED
+from voting_site.office.integrity_check_subprocess import NOTICE, UNCHECKED
 from voting_site.office.officer_sign_in import bureau_only
 from voting_site.page_context import vote_status_of
 from voting_site.served_election_registry import ServedElection, served_elections

@@ -22,7 +22,7 @@ from evote.documents import translate_event_detail
 from evote.languages import translate
 from voting_site.accounts.messaging import mail_now
 from voting_site.models import IntegrityReport
-from voting_site.office.integrity_worker import NOTICE, REFUSED, UNCHECKED, Finding
+from voting_site.office.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.time_formatting import language
 
 RETRY_INTERVAL = timedelta(minutes=1)

@@ -22,7 +22,7 @@ from evote.box import Phase
 from evote.storage import try_lock
 from voting_site.models import IntegrityReport
 from voting_site.office.integrity_alert_emails import file_report, mail_overdue, run_in_background
-from voting_site.office.integrity_worker import UNCHECKED, Finding
+from voting_site.office.integrity_check_subprocess import UNCHECKED, Finding
 from voting_site.served_election_registry import ServedElection, served_elections
 
 SCHEDULED_ACTOR = "service"
@@ -119,7 +119,13 @@ def _is_due(served: ServedElection) -> bool:
 
 def _run_worker(served: ServedElection, actor: str) -> list[Finding]:
     """Run an integrity check in a subprocess and return its findings; one "unchecked" finding if the process fails."""
-    command = [sys.executable, "-m", "voting_site.office.integrity_worker", str(served.folder), actor]
+    command = [
+        sys.executable,
+        "-m",
+        "voting_site.office.integrity_check_subprocess",
+        str(served.folder),
+        actor,
+    ]
     try:
         done = subprocess.run(
             command, stdin=subprocess.DEVNULL, capture_output=True, check=True, timeout=TIMEOUT_SECONDS

@@ -17,9 +17,9 @@ from functools import partial
 from typing import ClassVar, Final, Literal
 
 from evote.board.ballot_bundle_reader import bundle_error
-from evote.board.log_cache import LogCache, indices_of
 from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
+from evote.board.verified_log_cache import LogCache, indices_of
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
 from evote.phrases import Phrase

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
-from evote.board.log_cache import LogCache
+from evote.board.verified_log_cache import LogCache
 from evote.board.witness.client import CosignResult
 from evote.box import (
     attendance_and_turnout,

@@ -91,6 +91,6 @@ def test_suite_rejects_broken_storage(tmp_path: Path, broken, test, message: str
 
 
 def test_suite_rejects_lock_that_does_not_wait(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("evote.testing.storage._BLOCKED_SECONDS", DEADLINE)
+    monkeypatch.setattr("evote.testing.storage_conformance._BLOCKED_SECONDS", DEADLINE)
     with pytest.raises(AssertionError, match="must wait"):
         StorageSuite().test_lock_waits_for_holder_in_another_thread(_forcing(wait=False)(tmp_path))
