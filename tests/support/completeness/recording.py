@@ -4,6 +4,7 @@
 - A command counts once it has succeeded, a route once it has answered with neither an error nor a request to sign in.
 - A button counts once a test has pressed it and the answer was no error.
 - A function or method counts once it is called, a class once it has an instance or a subclass in a test.
+- An abstract method counts once an implementation of it is called.
 - A rule counts once an error or finding has named it.
 - Constants, types and rules that no error can name are never executed: they count if a test that ran names them.
 """
@@ -153,16 +154,36 @@ def _record_names() -> None:
             _record_calls(value, f"name {name}")
             continue
         _record_instances(value, f"name {name}")
+        if inspect.isabstract(value):
+            _record_implementations(value)
         for owner, method in set(inventory.methods(value)) - done:
             done.add((owner, method))
-            member, item = vars(owner)[method], f"name {owner.__name__}.{method}"
-            if isinstance(member, property):
-                member = member.getter(_noting(member.fget, item))
-            elif inspect.isfunction(member):
-                member = _noting(member, item)
-            else:
-                member = type(member)(_noting(member.__func__, item))
-            setattr(owner, method, member)
+            _record_method(owner, method, f"name {owner.__name__}.{method}")
+
+
+def _record_method(owner: type, method: str, item: str) -> None:
+    member = vars(owner)[method]
+    if isinstance(member, property):
+        member = member.getter(_noting(member.fget, item))
+    elif inspect.isfunction(member):
+        member = _noting(member, item)
+    else:
+        member = type(member)(_noting(member.__func__, item))
+    setattr(owner, method, member)
+
+
+def _record_implementations(interface: type) -> None:
+    """Count an abstract method once an implementation of it is called, in a subclass defined before or after this."""
+
+    def record(subclass: type) -> None:
+        used.add(f"name {interface.__name__}")
+        for method in interface.__abstractmethods__ & vars(subclass).keys():
+            if inspect.isfunction(member := vars(subclass)[method]) or isinstance(member, property):
+                _record_method(subclass, method, f"name {interface.__name__}.{method}")
+
+    for subclass in interface.__subclasses__():
+        record(subclass)
+    interface.__init_subclass__ = classmethod(record)
 
 
 def _record_instances(kind: type, item: str) -> None:

@@ -228,6 +228,17 @@ def test_wrapper_passed_for_its_contents_raises_parameter_error() -> None:
     raised(errors.ParameterError, tally.add_ballots, sealed(), ballots())
 
 
+def test_own_usage_log_is_told_the_root_before_decryption_and_can_refuse() -> None:
+    class Refusing(tally.ShareUsageLog):
+        def bind(self, *used: bytes) -> None:
+            raise LookupError(*used)
+
+    sums, election = counted()[0], sealed().election
+    with pytest.raises(LookupError) as caught:
+        decrypt(sums, "chair", usage=Refusing())
+    assert caught.value.args == (election.keys.digest(), election.id, sums.root)
+
+
 def test_decrypt_sums_refuses_bare_sums_and_they_cannot_be_changed() -> None:
     sums = counted()[0]
     raised(errors.ParameterError, decrypt, dict(sums.sums), "chair")
