@@ -12,7 +12,7 @@ from evote.record.ballot_reference import Receipt
 from support.honest_server import encrypt, enter, open_office
 
 
-def test_device_accepts_own_receipt_and_rejects_all_others(tmp_path) -> None:
+def test_voting_device_accepts_only_receipt_of_its_own_ballot(tmp_path) -> None:
     with enter(open_office(tmp_path / "e")) as box:
         cast = {}
         for voter, contest in (
@@ -33,7 +33,7 @@ def test_device_accepts_own_receipt_and_rejects_all_others(tmp_path) -> None:
                 assert caught.value.check == "REF-6"
 
 
-def test_other_voters_reference_passes_public_check_but_device_rejects_it(tmp_path) -> None:
+def test_other_voters_receipt_passes_public_check_but_voting_device_rejects_it(tmp_path) -> None:
     """What makes the attack work without the comparison: the page «Preuve de vote» finds nothing wrong."""
     with enter(open_office(tmp_path / "e")) as box:
         hers, his = encrypt(box, "ada", "one", "a"), encrypt(box, "bea", "one", "b")

@@ -139,7 +139,7 @@ def test_decryption_challenge_depends_on_every_transcript_item() -> None:
     check_that_each_item_counts(base, [*map(decryption_items, first), *last_items(context())])
 
 
-def test_drill_challenge_depends_on_every_transcript_item() -> None:
+def test_key_drill_proof_challenge_depends_on_every_transcript_item() -> None:
     key = dealt()[0].record.public_key
 
     def context(digest=b"k" * 32, index=1, value=11) -> DecryptionContext:

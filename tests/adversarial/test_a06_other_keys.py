@@ -64,7 +64,7 @@ def test_ballot_is_rejected_by_election_with_same_manifest_and_other_keys(tmp_pa
         PublicElection(world.election.seal, manifest, keys)
 
 
-def test_drill_share_is_rejected_under_second_sharing_of_same_modulus() -> None:
+def test_key_drill_proof_is_rejected_when_same_modulus_is_dealt_again() -> None:
     """Same n, dealt twice: nothing of the first deal is taken in the second."""
     _, p, q = factored_key()
     (one, shares), (two, _) = deal_by_hand(p, q), deal_by_hand(p, q)
@@ -85,7 +85,7 @@ def contributions(keys, shares):
     return [contribute_to_drill(keys, shares[name]) for name in shares]
 
 
-def test_drill_is_rejected_for_another_key_record() -> None:
+def test_key_drill_transcript_is_rejected_for_another_key_record() -> None:
     deal, _, drill = dealt()
     verify_drill(deal.record, drill)
     keys, _ = deal_by_hand(*factored_key()[1:])

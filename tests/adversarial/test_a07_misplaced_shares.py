@@ -56,7 +56,7 @@ def test_all_honest_decryption_shares_are_accepted(world, closing, posted) -> No
     assert verdicts(world, closing, *posted.values()) == {}
 
 
-def test_decryption_share_of_another_sum_is_rejected_naming_trustee(world, closing, posted) -> None:
+def test_decryption_share_of_another_encrypted_sum_is_rejected_naming_trustee(world, closing, posted) -> None:
     moved = signed(world, posted["one-all", "moreau"], unit="two-x")
     honest = [share for name, share in posted.items() if name != ("two-x", "moreau")]
     assert verdicts(world, closing, *honest, moved) == {
@@ -132,7 +132,7 @@ def test_relabelled_decryption_proof_from_another_closing_is_rejected(world, clo
         )
 
 
-def test_decryption_share_for_unit_without_a_sum_is_rejected(world, closing, posted) -> None:
+def test_decryption_share_for_counting_unit_without_encrypted_sum_is_rejected(world, closing, posted) -> None:
     for unit in ("two-y", "nowhere"):
         share = signed(world, posted["one-all", "moreau"], unit=unit)
         assert verdicts(world, closing, share)[unit, "moreau"][:2] == (VerificationError, "SHR-1")

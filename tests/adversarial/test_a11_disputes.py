@@ -55,7 +55,7 @@ def reasons(world: World, dispute: Dispute) -> str:
     return " ".join(map(str, settled(world, dispute).reasons))
 
 
-def test_dispute_verdict_distinguishes_published_pending_and_dropped_ballots(world) -> None:
+def test_dispute_over_ballot_is_unfounded_if_published_and_upheld_if_dropped(world) -> None:
     published = next(item.ballot for item in world.reader().items() if item.ballot)
     dropped = world.encrypt("one-all", "a")
     assert finding(world, complaint(world, published)) == "unfounded"
@@ -81,7 +81,9 @@ def test_forged_dispute_is_not_blamed_on_server(world) -> None:
     assert caught.value.check == "REF-9"
 
 
-def test_dispute_treats_forked_log_as_altered_and_stale_copy_as_unchecked(world, tmp_path) -> None:
+def test_dispute_check_reports_tampering_for_forked_log_and_no_verdict_for_stale_copy(
+    world, tmp_path
+) -> None:
     fork, older = world.copy(tmp_path / "fork"), world.copy(tmp_path / "older")
     fork.publish([fork.encrypt("one-all", "b")])
     newer = world.copy(tmp_path / "newer")
@@ -106,7 +108,7 @@ def test_dispute_file_omits_nonce_and_is_parsed_strictly(world) -> None:
     assert canonical_json(Dispute.from_bytes(data).model_dump(mode="json", exclude_none=True)) == data
 
 
-def test_check_command_writes_dispute_file_and_reports_altered_box(world, tmp_path) -> None:
+def test_check_command_writes_dispute_file_and_reports_tampering_for_dropped_ballot(world, tmp_path) -> None:
     ballot = world.encrypt("one-all", "a")
     (tmp_path / "ballot").write_bytes(ballot)
     reference, record = complaint(world, ballot).reference, str(world.record.path)

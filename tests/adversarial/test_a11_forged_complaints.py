@@ -79,7 +79,7 @@ def test_reference_signed_with_log_or_register_key_is_invalid(world) -> None:
         assert verdict(world, replace(other, key_id=good_id)) == (False, "unknown")
 
 
-def test_unpublished_ballot_is_missing_not_pending_after_closing(world, tmp_path) -> None:
+def test_unpublished_ballot_is_reported_missing_instead_of_pending_after_closing(world, tmp_path) -> None:
     closed = world.copy(tmp_path / "w")
     dropped = sign_reference(world.election, world.reference_signer, "one", b"d" * 32, CLOSES + 1200)
     assert verdict(closed, dropped, OPENS + 1) == (True, "pending")

@@ -61,7 +61,7 @@ def test_audit_rejects_unknown_file_in_record(world, name) -> None:
 
 
 @pytest.mark.parametrize("name", ["exclude.json", "sums/one-other.json"])
-def test_audit_rejects_unknown_file_even_if_end_entry_commits_to_it(world, name) -> None:
+def test_audit_rejects_unknown_file_even_if_signed_final_file_list_includes_it(world, name) -> None:
     """Signed anew by the log's own key: its end names the file, and the verifier still does not know it."""
     kinds = [
         (Kind.SUM, "sums"),

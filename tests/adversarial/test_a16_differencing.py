@@ -29,7 +29,7 @@ def plan(
     )
 
 
-def test_disjoint_units_covering_all_sections_are_accepted() -> None:
+def test_disjoint_counting_units_covering_all_voter_sections_are_accepted() -> None:
     verify_election(plan(("ab", ("a", "b"), ""), ("c", ("c",), "ab")))
 
 
@@ -47,7 +47,7 @@ def test_disjoint_units_covering_all_sections_are_accepted() -> None:
         ((("a", ("a",), ""), ("bc", ("b", "c"), "z")), "MAN-5"),
     ],
 )
-def test_units_that_overlap_or_omit_a_section_are_rejected(units, check) -> None:
+def test_counting_units_that_overlap_or_omit_a_voter_section_are_rejected(units, check) -> None:
     with pytest.raises(ParameterError) as caught:
         verify_election(plan(*units))
     assert caught.value.check == check
@@ -78,7 +78,7 @@ CHAIN = (("a", ("a",), ""), ("b", ("b",), "a"), ("c", ("c",), "b"))
         ((0, 0, 9), [["a", "b", "c"]]),
     ],
 )
-def test_units_below_minimum_ballot_count_are_merged(ballots, groups) -> None:
+def test_counting_units_below_minimum_ballot_count_are_merged(ballots, groups) -> None:
     counted = dict(zip("abc", ballots, strict=True))
     found = merge_small_units(plan(*CHAIN), "one", counted)
     assert [[unit.id for unit in group] for group in found] == groups
@@ -88,7 +88,7 @@ def test_units_below_minimum_ballot_count_are_merged(ballots, groups) -> None:
 
 
 @pytest.mark.parametrize(("total", "opened"), [(0, True), (1, False), (2, False), (3, True)])
-def test_contest_below_minimum_is_withheld_unless_manifest_accepts_small_counts(total, opened) -> None:
+def test_result_with_too_few_ballots_is_withheld_unless_manifest_allows_small_counts(total, opened) -> None:
     counted = {"a": total, "b": 0, "c": 0}
     assert bool(merge_small_units(plan(*CHAIN, accept_small=False), "one", counted)) == opened
     assert merge_small_units(plan(*CHAIN, accept_small=True), "one", counted)
@@ -132,7 +132,7 @@ def test_audit_rejects_decryption_share_of_withheld_contest(tmp_path) -> None:
     assert "SHR-1" in {one.check for one in audit_record(world.record.path).failures}
 
 
-def test_small_contest_allowed_by_manifest_verifies_with_a_note(tmp_path) -> None:
+def test_contest_with_few_ballots_allowed_by_manifest_passes_audit_with_note(tmp_path) -> None:
     world = finished(tmp_path / "w", {"one-all": ["a", "b"]}, minimum=3, contests=(contest("one"),))
     report = audit_record(world.record.path)
     assert report.verified

@@ -88,7 +88,7 @@ def test_qr_code_with_altered_url_fragment_is_invalid(election) -> None:
     assert not verdict(record, scan(qr_png(spliced, HOST))).signature
 
 
-def test_reference_in_url_path_or_query_is_ignored_for_fragment(election) -> None:
+def test_qr_url_check_reads_ballot_reference_from_fragment_not_path_or_query(election) -> None:
     """Pages read what follows the #, so that nobody is told of another ballot there than here."""
     record, (reference, other) = election
     honest = verdict(record, str(reference))

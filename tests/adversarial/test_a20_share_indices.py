@@ -37,7 +37,9 @@ def test_lagrange_rejects_zero_negative_or_repeated_index(points: tuple[int, ...
 
 
 @pytest.mark.parametrize("points", [(1, 26), (2, 7, 30), (1, 6)])
-def test_lagrange_rejects_index_not_covered_by_clearing_factor(points: tuple[int, ...]) -> None:
+def test_lagrange_interpolation_rejects_index_whose_coefficient_is_not_an_integer(
+    points: tuple[int, ...],
+) -> None:
     with refused(ParameterError, "KEY-3"):
         lagrange_at_zero(points, 24)
 
@@ -95,7 +97,7 @@ def test_threshold_one_group_members_hold_same_key_share() -> None:
     assert power(root_of(both), KEY.n, KEY.n) == X  # interpolation of a constant
 
 
-def test_oversized_quorum_decrypts_unless_one_decryption_share_is_wrong() -> None:
+def test_decryption_with_more_trustees_than_quorum_succeeds_unless_a_share_is_wrong() -> None:
     quorum = {1: shares_of(HEADS[:1])[1], 2: shares_of(DELEGATES)[2]}
     assert power(root_of(quorum), KEY.n, KEY.n) == X
     quorum[2][3] = quorum[2][3] * 4 % KEY.n
@@ -124,7 +126,7 @@ def test_batch_verification_identifies_single_wrong_decryption_share(wrong: int)
 
 
 @pytest.mark.parametrize(("x", "w"), [(0, 1), (1, 0), (KEY.n, 1), (1, KEY.n)])
-def test_root_extraction_rejects_non_invertible_value(x: int, w: int) -> None:
+def test_nth_root_extraction_rejects_non_invertible_value(x: int, w: int) -> None:
     with refused(ParameterError, "PAR-3"):
         root_from_combination(mpz(x), mpz(w), KEYS.clearing, KEY.n)
 

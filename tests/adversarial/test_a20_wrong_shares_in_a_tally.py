@@ -227,7 +227,7 @@ def only(world: World, *trustees: str) -> World:
     return world
 
 
-def test_substitute_has_delegates_key_share_but_own_signing_key(with_substitute) -> None:
+def test_substitute_trustee_has_same_key_share_as_delegate_but_own_signing_key(with_substitute) -> None:
     assert dealt("toy-512", policy_with_substitute())[1] is with_substitute.shares
     assert with_substitute.shares["vasseur"].secret == with_substitute.shares["moreau"].secret
     assert (
@@ -251,7 +251,9 @@ def test_delegate_and_substitute_count_once_in_tally_quorum(with_substitute, tmp
     assert "SHR-4" in str(caught.value)
 
 
-def test_tally_skips_substitutes_duplicate_decryption_share_and_succeeds(with_substitute, tmp_path) -> None:
+def test_tally_ignores_decryption_share_of_substitute_if_delegate_also_posted_one(
+    with_substitute, tmp_path
+) -> None:
     world = with_substitute.copy(tmp_path / "w")
     outcome = finish_tally(world.folder, silent)
     assert len(outcome.refused) == 1
@@ -260,7 +262,9 @@ def test_tally_skips_substitutes_duplicate_decryption_share_and_succeeds(with_su
     assert audit_record(world.record.path).verified
 
 
-def test_tally_uses_substitutes_decryption_share_when_delegates_is_wrong(with_substitute, tmp_path) -> None:
+def test_tally_uses_substitute_trustee_if_decryption_share_of_delegate_is_invalid(
+    with_substitute, tmp_path
+) -> None:
     world = with_substitute.copy(tmp_path / "w")
     path = post(world, "moreau")
     resign(world, path, "moreau", proven=wrong_value(world, path))

@@ -86,7 +86,7 @@ def test_key_record_with_altered_constant_commitment_is_rejected(keys, group: in
         check(with_commitment(keys, group, index, value))
 
 
-def test_altered_higher_commitment_fails_every_key_share_of_its_group(keys) -> None:
+def test_altered_polynomial_commitment_invalidates_every_key_share_of_its_group(keys) -> None:
     """The coefficient does not enter 1/n; the verification keys of its group do not fit the shares any more."""
     v = verification_base(keys.public_key, keys.clearing)
     altered = with_commitment(keys, 2, 1, keys.commitments(2)[1] * v % keys.public_key.n)
@@ -186,7 +186,7 @@ def test_key_record_with_substituted_or_malformed_modulus_is_rejected(keys) -> N
             check(keys.replace(modulus=modulus))
 
 
-def test_committed_group_secrets_sum_to_inverse_of_modulus(keys) -> None:
+def test_commitments_prove_trustee_group_secrets_sum_to_inverse_of_modulus(keys) -> None:
     n = keys.public_key.n
     total = keys.commitments(1)[0] * keys.commitments(2)[0] % n
     assert power(total, n, n) == verification_base(keys.public_key, keys.clearing)

@@ -89,7 +89,7 @@ def test_key_record_with_truncated_modulus_certificate_is_rejected() -> None:
     assert not isinstance(caught.value, VerificationError)
 
 
-def test_modulus_certificate_accepts_negated_square_roots_but_not_nth_roots() -> None:
+def test_modulus_certificate_accepts_negated_square_roots_but_rejects_negated_nth_root() -> None:
     key, p, q = factored_key()
     certificate = prove_modulus(key, p, q)
     verify_modulus(

@@ -71,7 +71,7 @@ def test_ballot_proof_with_non_invertible_commitment_is_rejected(
     assert audit(world, written(world.election, parts, ciphertext, spoilt)) == ["SEL-2"]
 
 
-def test_sum_opening_rejects_nonce_sharing_a_factor_with_modulus() -> None:
+def test_tally_decryption_check_rejects_nonce_sharing_a_factor_with_modulus() -> None:
     """Only the dealer could know one; the check does not need to."""
     key, p, q = factored_key()
     for factor in (p, q):
@@ -85,7 +85,7 @@ def test_sum_opening_rejects_nonce_sharing_a_factor_with_modulus() -> None:
 
 
 @pytest.mark.parametrize("root", [mpz(0), N, N + 1, mpz(-1)], ids=["0", "n", "n+1", "-1"])
-def test_sum_opening_rejects_out_of_range_nonce(root: mpz) -> None:
+def test_tally_decryption_check_rejects_out_of_range_nonce(root: mpz) -> None:
     statement = OpeningStatement(KEYS.public_key, mpz(1), 2, 8, 0)
     verify_opening(statement, mpz(0), mpz(1))
     with refused(InvalidProof, "OPN-1"):

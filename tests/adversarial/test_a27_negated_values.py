@@ -66,7 +66,7 @@ def test_negating_decryption_shares_does_not_change_their_combination() -> None:
     assert combine_shares(one, keys.clearing, key.n) == combine_shares(other, keys.clearing, key.n)
 
 
-def test_sum_opening_with_negated_nonce_is_rejected() -> None:
+def test_tally_decryption_check_rejects_negated_nonce() -> None:
     """(-R)^n = -R^n, n being odd: the nonce's negative opens the negative sum and not this one."""
     key, _, _ = factored_key()
     root = mpz(12345)

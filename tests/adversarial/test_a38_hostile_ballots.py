@@ -41,7 +41,7 @@ def refused(box, data: bytes) -> str:
     ],
     ids=range(8),
 )
-def test_casting_non_ballot_data_is_rejected_with_expected_check(box, data, check) -> None:
+def test_casting_non_ballot_data_is_rejected_with_expected_rule_id(box, data, check) -> None:
     assert refused(box, data) == check
 
 

@@ -49,7 +49,7 @@ def open_with(world: World, trustee: str, *places) -> None:
 
 
 @pytest.mark.parametrize("trustee", FIRST + SECOND)
-def test_key_share_refuses_to_decrypt_for_second_closing_root(views, tmp_path, trustee) -> None:
+def test_trustee_refuses_to_decrypt_second_version_of_closed_log(views, tmp_path, trustee) -> None:
     whole, less = views
     open_with(whole, trustee, tmp_path / "served")
     with pytest.raises(StateError) as caught:
@@ -60,7 +60,9 @@ def test_key_share_refuses_to_decrypt_for_second_closing_root(views, tmp_path, t
 
 
 @pytest.mark.parametrize("kept", [0, 1])
-def test_one_surviving_share_usage_log_blocks_second_closing_root(views, tmp_path, kept) -> None:
+def test_one_surviving_share_usage_log_blocks_decrypting_second_version_of_ballot_log(
+    views, tmp_path, kept
+) -> None:
     whole, less = views
     places = (tmp_path / "state" / "served", tmp_path / "usb" / "share.served")
     open_with(whole, "moreau", *places)
@@ -80,6 +82,6 @@ def test_decryption_is_refused_when_share_usage_log_is_unwritable(views, tmp_pat
     assert not (whole.folder / "inbox").exists()
 
 
-def test_split_views_of_log_have_different_closing_roots(views) -> None:
+def test_split_views_of_log_have_different_merkle_roots_at_closing(views) -> None:
     whole, less = views
     assert verify_closing(whole.record.path).point.root != verify_closing(less.record.path).point.root

@@ -131,7 +131,7 @@ def test_audit_rejects_manifest_with_witnesses_removed_after_sealing(views) -> N
     assert "ACT-1" in {one.check for one in audit_record(less.record.path, until="closed").failures}
 
 
-def test_witness_quorum_on_log_head_does_not_replace_quorum_on_closing(views) -> None:
+def test_closing_checkpoint_needs_witness_quorum_even_if_latest_checkpoint_has_one(views) -> None:
     whole, _ = views
     honest(whole, 0)
     honest(whole, 1)

@@ -70,7 +70,7 @@ def drill(keys, shares) -> Drill:
     return finish_drill(keys, contributions, posted)
 
 
-def test_modulus_with_hidden_subgroup_and_correct_exponent_passes_drill() -> None:
+def test_key_drill_passes_for_modulus_with_hidden_subgroup_if_exponent_is_correct() -> None:
     keys, shares = bureau()
     verify_drill(keys, drill(keys, shares))
 
@@ -81,13 +81,13 @@ def wrong_exponent() -> mpz:
     return (inverse(p * q, order) + hidden()) % order
 
 
-def test_key_with_wrong_secret_exponent_fails_drill() -> None:
+def test_key_with_wrong_secret_exponent_fails_test_decryption() -> None:
     keys, shares = bureau(wrong_exponent())
     with refused(ProtocolError, "DRL-4"):
         drill(keys, shares)
 
 
-def test_wrong_exponent_giving_correct_roots_fails_drill_quorum_check() -> None:
+def test_key_drill_detects_wrong_secret_exponent_even_if_nth_roots_are_correct() -> None:
     """L divides y: every root is right, the combined shares are not; DRL-4 alone would let it pass."""
     p, q = blind_primes(seen=False)
     order = (p >> 1) * (q >> 1)
@@ -100,7 +100,7 @@ def test_wrong_exponent_giving_correct_roots_fails_drill_quorum_check() -> None:
 
 
 @pytest.mark.parametrize("trustee", ["garnier", "roux", "fontaine"])
-def test_key_with_one_unusable_key_share_fails_drill_naming_its_position(trustee: str) -> None:
+def test_key_drill_with_one_unusable_key_share_fails_naming_its_trustee_index(trustee: str) -> None:
     """The lowest indices open; whoever counts on this trustee would not."""
     keys, shares = bureau(**{trustee: hidden()})
     with pytest.raises(ProtocolError) as caught:
@@ -111,13 +111,13 @@ def test_key_with_one_unusable_key_share_fails_drill_naming_its_position(trustee
 
 
 @pytest.mark.parametrize("trustee", ["lefevre", "moreau", "petit"])
-def test_key_unusable_by_first_quorum_fails_drill(trustee: str) -> None:
+def test_key_drill_fails_if_first_trustee_quorum_cannot_decrypt(trustee: str) -> None:
     keys, shares = bureau(**{trustee: hidden()})
     with refused(ProtocolError, "DRL-4"):
         drill(keys, shares)
 
 
-def test_verifier_rejects_published_drill_of_unusable_key(monkeypatch) -> None:
+def test_verifier_rejects_published_test_decryption_of_unusable_key(monkeypatch) -> None:
     """The whole bureau and the dealer together cannot publish a drill of a dead key."""
     for secret, shifts in ((wrong_exponent(), {}), (None, {"fontaine": hidden()})):
         keys, shares = bureau(secret, **shifts)
@@ -129,7 +129,7 @@ def test_verifier_rejects_published_drill_of_unusable_key(monkeypatch) -> None:
         assert caught.value.check == ("DRL-4" if secret else "DRL-5")
 
 
-def test_drill_has_48_values_and_some_expose_hidden_subgroup() -> None:
+def test_key_drill_uses_48_test_values_and_some_expose_hidden_subgroup() -> None:
     """Why 48 values: a uniform unit has no part of order l in one of l cases."""
     p, _ = blind_primes()
     keys, _ = bureau()

@@ -116,12 +116,12 @@ def check_that_the_count_does_not_change(bits: int, *, certified: bool) -> None:
         verify_opening(opening, mpz(2 + (2 << BITS)), root)
 
 
-def test_ballot_forged_with_13_bit_modulus_factor_makes_sum_opening_fail() -> None:
+def test_ballot_forged_with_13_bit_modulus_factor_makes_tally_decryption_fail() -> None:
     """A factor of 13 bits, where the forgery takes no time; the key is refused before."""
     check_that_the_count_does_not_change(13, certified=False)
 
 
 @pytest.mark.exhaustive
-def test_ballot_forged_with_certified_21_bit_factor_makes_sum_opening_fail() -> None:
+def test_ballot_forged_with_undetected_21_bit_modulus_factor_makes_tally_decryption_fail() -> None:
     """A factor of 21 bits, a million tries."""
     check_that_the_count_does_not_change(21, certified=True)

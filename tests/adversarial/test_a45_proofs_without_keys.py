@@ -78,7 +78,7 @@ def test_ballot_carrying_own_key_or_base_field_is_rejected(tmp_path, field: str)
 
 
 @pytest.mark.parametrize("field", ["v", "vi", "verification_key", "base", "value", "challenge"])
-def test_drill_share_carrying_own_key_or_base_field_is_rejected(field: str) -> None:
+def test_key_drill_decryption_share_with_extra_key_or_base_field_is_rejected(field: str) -> None:
     drill = json.loads(dealt()[2].to_bytes())
     shares = drill["shares"][0]
     DrillShares.from_bytes(canonical_json(shares))

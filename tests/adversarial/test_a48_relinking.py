@@ -103,7 +103,7 @@ def test_linking_voters_to_published_ballots_is_no_better_than_chance(watched) -
     assert watched.vote.by_order(watched.vote.digests, chain(*watched.batches)) <= chance(CELLS)
 
 
-def test_anonymity_set_is_voters_of_same_contest_and_publication(watched) -> None:
+def test_anonymity_set_is_voters_of_same_contest_and_publication_batch(watched) -> None:
     cells = Counter(
         (slot, watched.vote.contest_of(digest))
         for slot, batch in enumerate(watched.batches)
@@ -143,7 +143,7 @@ def test_sole_voter_in_publication_batch_can_be_linked_to_ballots(watched) -> No
     )
 
 
-def test_attacker_with_slot_keys_links_every_ballot_to_its_voter(watched) -> None:
+def test_attacker_with_publication_slot_keys_links_every_ballot_to_its_voter(watched) -> None:
     assert watched.opened == VOTERS * len(CONTESTS)
 
 

@@ -83,7 +83,7 @@ def test_audit_accepts_amendment_signed_by_quorum(world, change: Change) -> None
     assert "Amendment 1:" in notes(world)
 
 
-def test_extension_without_quorum_is_rejected_and_closing_noted_as_late(world) -> None:
+def test_audit_rejects_vote_extension_without_quorum_and_notes_late_closing(world) -> None:
     world.amend(world.act(LATER, FEW))
     world.close(time=CLOSES + 3600)
     assert checks(world, "closed") == [UNSIGNED]

@@ -68,7 +68,7 @@ def test_misdated_amendment_appears_in_minutes_and_does_not_block_tally(world, t
     assert len(told) == (time > NOW)
 
 
-def test_amendment_logged_after_closing_is_omitted_from_minutes(world) -> None:
+def test_minutes_do_not_list_amendment_logged_after_closing(world) -> None:
     world.close()
     world.amend(world.act(OTHER, time=OPENS))  # dated back
     world.tally()
@@ -155,7 +155,7 @@ def test_withdrawing_amendment_already_in_force_has_no_effect(world) -> None:
     assert checks(world, "open") == []
 
 
-def test_audit_rejects_withdrawn_closing_act(world) -> None:
+def test_audit_rejects_closing_whose_proposal_was_withdrawn(world) -> None:
     honest = world.copy(world.folder.parent / "honest")
     honest.close()
     assert checks(honest, "closed") == []
@@ -164,7 +164,7 @@ def test_audit_rejects_withdrawn_closing_act(world) -> None:
     assert checks(world, "closed") == [("ACT-11", paths.CLOSE)]
 
 
-def test_audit_rejects_record_ended_with_withdrawn_minutes(world) -> None:
+def test_audit_rejects_signed_minutes_whose_proposal_was_withdrawn(world) -> None:
     """Else the server could keep the signatures, and leave out the remarks that the bureau wanted to add."""
     world.close()
     start_tally(world.folder, lambda *_: None)

@@ -173,7 +173,7 @@ def test_signatures_copied_from_another_bureau_act_are_rejected(rehearsal, name,
 
 
 @pytest.mark.parametrize("name", ACTS)
-def test_act_signatures_copied_from_another_election_are_rejected(rehearsal, tmp_path, name) -> None:
+def test_bureau_act_signatures_copied_from_another_election_are_rejected(rehearsal, tmp_path, name) -> None:
     other = made(tmp_path / "other")
     if name in (paths.CLOSE, paths.MINUTES):
         other.close()
@@ -185,7 +185,7 @@ def test_act_signatures_copied_from_another_election_are_rejected(rehearsal, tmp
 
 
 @pytest.mark.parametrize("name", ACTS)
-def test_act_signed_with_server_keys_instead_of_trustee_keys_is_rejected(rehearsal, name) -> None:
+def test_bureau_act_signed_with_server_keys_instead_of_trustee_keys_is_rejected(rehearsal, name) -> None:
     bare = signed_anew(rehearsal, name, ())
     keys = (rehearsal.log_signer, rehearsal.register_signer, rehearsal.reference_signer)
     forged = [
@@ -197,7 +197,7 @@ def test_act_signed_with_server_keys_instead_of_trustee_keys_is_rejected(rehears
 
 
 @pytest.mark.parametrize("name", ACTS)
-def test_duplicated_reordered_or_renamed_act_signatures_are_rejected(rehearsal, name) -> None:
+def test_duplicated_reordered_or_renamed_trustee_signatures_are_rejected(rehearsal, name) -> None:
     act = rehearsal.record.read(name, ACTS[name])
     first, second, _ = act.signatures
     with refused(VerificationError, "ACT-8"):
@@ -327,7 +327,7 @@ def test_trustee_refuses_to_sign_closing_already_in_log(open_vote, tmp_path) -> 
         verify_pending_act(_acts(world), "close", CLOSES)
 
 
-def test_signing_act_with_key_share_of_another_key_is_rejected(open_vote, tmp_path) -> None:
+def test_signing_bureau_act_with_key_share_of_another_key_is_rejected(open_vote, tmp_path) -> None:
     world, act = proposed_closing(open_vote, tmp_path)
     stranger = dealt(mode="REAL")[1]["moreau"]  # the same place in the same bureau, dealt anew
     with refused(StateError, "KEY-8", "moreau"):

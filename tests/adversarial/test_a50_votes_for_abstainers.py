@@ -169,7 +169,7 @@ def test_attendance_list_hiding_forged_mark_contradicts_closing(crooked: Path) -
     refused("ATT-9", verify_attendance_list, election, closing, swapped)
 
 
-def test_closing_with_unattributed_attendance_mark_matches_no_attendance_list() -> None:
+def test_closing_that_counts_one_extra_voter_fails_against_every_attendance_list() -> None:
     """The server counts a mark for the ballot that it cast and marks no place: every voter is content, the bureau not."""
     truth = crowd(20, {1, 2, 3})
     election, honest_closing, trees = held(truth)
@@ -185,7 +185,7 @@ def test_closing_with_unattributed_attendance_mark_matches_no_attendance_list() 
         refused("ATT-9", verify_attendance_list, election, crooked_closing, blamed)
 
 
-def test_roll_check_detects_voter_sealed_twice() -> None:
+def test_roll_check_detects_voter_listed_twice_in_sealed_roll() -> None:
     """One place is marked, the other one proves absence; nothing but the bureau's look at the roll can tell."""
     twin = replace(line("v5", minute=OPENS), salt=voter_salt(SALT, "one", "a name of the server's own"))
     lines = [*crowd(8), twin]
@@ -219,7 +219,7 @@ def test_comparison_with_roll_file_detects_invented_voter() -> None:
     refused("ATT-10", verify_roll_file, lines, roll)
 
 
-def test_attendance_proof_path_hides_neighbours_without_their_salts() -> None:
+def test_attendance_merkle_proof_does_not_reveal_whether_adjacent_voters_voted() -> None:
     """The same two people beside the reader, voted or not: paths differ and nothing in them can be recomputed."""
     seen = set()
     for voted in (set(), {1}, {2}, {1, 2}):
@@ -233,7 +233,7 @@ def test_attendance_proof_path_hides_neighbours_without_their_salts() -> None:
     assert len(seen) == 4
 
 
-def test_same_roll_under_another_seal_has_different_attendance_root() -> None:
+def test_same_roll_in_another_election_has_different_attendance_merkle_root() -> None:
     lines = crowd(4, {1})
     first, second = seal(lines), seal(lines)
     assert first.manifest.roll == second.manifest.roll

@@ -150,7 +150,7 @@ def test_destroying_key_share_after_tally_posts_destruction_statement(at) -> Non
     assert json.loads(succeed("share", "status", folder, "--json"))["destroyed"] == ["roux"]
 
 
-def test_destroy_by_hand_keeps_key_share_file_and_records_method(at) -> None:
+def test_key_share_destroy_with_by_hand_flag_leaves_file_and_records_manual_method(at) -> None:
     folder = at("ended")
     assert destroy(folder, "roux", "--by-hand").exit_code == 0
     assert share(folder, "roux").exists()
@@ -158,7 +158,7 @@ def test_destroy_by_hand_keeps_key_share_file_and_records_method(at) -> None:
     assert statement.method == "by-hand"
 
 
-def test_forged_end_or_minutes_do_not_permit_key_share_destruction(at, stages) -> None:
+def test_forged_end_of_record_or_minutes_do_not_permit_key_share_destruction(at, stages) -> None:
     """A copy of the record with an `end` that does not verify, or a minutes act that others signed."""
     folder = at("closed")
     (folder / "record" / "end.json").write_bytes((stages["ended"] / "record" / "end.json").read_bytes())

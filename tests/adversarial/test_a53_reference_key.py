@@ -74,7 +74,9 @@ def checks(world: World, until: str = "open") -> list[str]:
 
 
 @pytest.mark.parametrize(("cause", "dropped"), [("lost", "missing"), ("stolen", "unknown")])
-def test_reference_verdict_distinguishes_old_and_new_key_after_rotation(world, cause, dropped) -> None:
+def test_dropped_ballot_verdict_depends_on_whether_old_or_new_key_signed_receipt(
+    world, cause, dropped
+) -> None:
     """REF-7"""
     old = dated(world, PUBLISH_BY + 60).reference_signer
     assert verdict(world, old, DROPPED) == (True, "missing", False)
@@ -106,7 +108,7 @@ def test_current_withdrawn_and_forged_reference_keys_get_distinct_messages(world
     assert words(old, published(world))[1] == words(world.reference_signer, published(world))[1]
 
 
-def test_repeated_reference_key_rotations_keep_each_withdrawal_cause(world) -> None:
+def test_repeated_reference_key_rotations_record_whether_each_key_was_lost_or_stolen(world) -> None:
     signers = [world.reference_signer]
     for cause in ("stolen", "lost", "stolen"):
         world.amend(world.amendment(cause))

@@ -203,7 +203,7 @@ def test_five_wrong_attempts_void_sign_in_code_of_that_browser_only(site: LocalS
         assert lina.enters(code) == good
 
 
-def test_guessing_professional_numbers_sends_no_sms_and_spares_voters_quota(site: LocalSite) -> None:
+def test_wrong_professional_numbers_at_sign_in_send_no_sms_and_do_not_lock_voter_out(site: LocalSite) -> None:
     colleague = Stranger(site)
     for trial in range(21):
         colleague.ask(HUGO["identifier"], f"{30000 + trial}", follow=False)

@@ -301,7 +301,7 @@ def kinds(parts: list[dict[tuple[str, object], int]]) -> set[str]:
     return {kind for part in parts for kind, _ in part.keys() - set().union(*chosen) | told}
 
 
-def test_disk_search_finds_voters_and_ballots_in_expected_files(found) -> None:
+def test_disk_scan_for_leftover_data_finds_voters_and_ballots_in_known_files(found) -> None:
     for name, kind in {
         "office/election/private/register.db": "person",
         "office/site.db": "person",

@@ -142,7 +142,7 @@ def test_plaintext_mixing_answers_modulo_p_and_q_is_rejected(world: World) -> No
         verify_selection(*holding(election, (M, M * idempotent, 0), "council-all"))
 
 
-def test_strike_out_forged_with_small_factor_verifies_but_sum_fails_to_decode(
+def test_struck_name_forged_with_small_modulus_factor_passes_proof_but_fails_tally(
     world: World,
 ) -> None:
     """The dealer knows p, and tries hashes until p divides the challenge. MOD would want a p above 2^20."""
@@ -237,7 +237,7 @@ def test_both_verifiers_reject_any_changed_field_of_multi_ciphertext_ballot(worl
         assert caught.value.check == "ENC-5"
 
 
-def test_strike_outs_of_nonexistent_names_do_not_block_tally(tmp_path) -> None:
+def test_ballot_striking_out_nonexistent_candidates_does_not_block_tally(tmp_path) -> None:
     """A second name is struck on a list of one, and both names on a blank vote."""
     world = sealed(tmp_path / "w", {"council-all": Counter({1: 1000})}, CONTESTS[:1])
     world.open()

@@ -129,7 +129,9 @@ def test_record_rebuilt_with_unchanged_drawing_of_lots_verifies(base: World, tmp
     assert retold(world, world.record.read(paths.lots_path("one"), Drawing)) == set()
 
 
-def test_replaced_lots_commitment_verifies_but_changes_announced_digest(base: World, tmp_path: Path) -> None:
+def test_commitment_swapped_in_drawing_of_lots_passes_audit_but_changes_announced_digest(
+    base: World, tmp_path: Path
+) -> None:
     """After all secrets are out, whoever runs the machine can choose one anew; what was read aloud is another line then."""
     world = base.copy(tmp_path / "w")
     drawing = world.record.read(paths.lots_path("one"), Drawing)

@@ -131,7 +131,7 @@ def test_specification_lists_every_hash_domain_separator() -> None:
     assert used == set(re.findall(r"`(?:evote/v1|…)/([a-z-]+)`", page)) - {"example"}
 
 
-def test_ballot_and_tally_documents_carry_no_keys_or_bases() -> None:
+def test_ballot_and_tally_documents_have_no_field_for_proof_verification_keys() -> None:
     """A45: verification keys and bases are derived; a proof that brought its own would verify anything."""
     from evote.record.ballot import Ballot, BallotProof
     from evote.record.keys import ProvenShare

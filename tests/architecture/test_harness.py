@@ -78,7 +78,7 @@ def test_closest_pytest_marker_selects_the_tier(tmp_path: Path) -> None:
 
 
 @pytest.mark.e2e
-def test_completeness_check_fails_passing_run_with_untested_features(tmp_path: Path) -> None:
+def test_pytest_complete_option_fails_run_that_leaves_features_untested(tmp_path: Path) -> None:
     done = run_pytest(tmp_path, PARTIAL, "-psupport.completeness", "--complete")
     assert (outcomes(done.stdout), done.returncode) == ({"some": "passed"}, 1)
     missed, rule = set(done.stdout.splitlines()), re.search(r"refused by (\S+)", done.stdout)[1]

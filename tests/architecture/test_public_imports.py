@@ -62,7 +62,7 @@ def private_names(source: str) -> set[str]:
 
 
 @pytest.mark.parametrize("folder", ["site", "examples", "benchmarks"])
-def test_front_end_uses_only_public_names(folder: str) -> None:
+def test_front_ends_use_only_public_evote_api(folder: str) -> None:
     sources = {path: path.read_text(encoding="utf-8") for path in (ROOT / folder).rglob("*.py")}
     found = {path: private_names(source) for path, source in sources.items() if "evote" in source}
     assert found
@@ -85,11 +85,11 @@ def test_front_end_uses_only_public_names(folder: str) -> None:
         "run('evote.web.app:create_app')",
     ],
 )
-def test_private_use_is_detected(source: str) -> None:
+def test_public_api_check_flags_use_of_private_names(source: str) -> None:
     assert private_names(source)
 
 
-def test_public_use_is_accepted() -> None:
+def test_public_api_check_accepts_use_of_public_names() -> None:
     source = "import evote.web\nfrom evote import keys, Office\nkeys.deal_keys, Office.open, 'evote.local', evote.__version__"
     assert not private_names(source)
 

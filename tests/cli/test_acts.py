@@ -71,7 +71,7 @@ def waits(folder: Path) -> list[dict[str, object]]:
     return json.loads(succeed("status", folder, "--json"))["waits"]
 
 
-def test_signed_rehearsal_needs_quorum_for_seal_opening_closing_and_minutes(at, tmp_path) -> None:
+def test_signed_test_election_needs_bureau_quorum_to_seal_open_close_and_finish(at, tmp_path) -> None:
     folder, home = at("ready"), tmp_path / "stick"
     said = refused("ACT-8", "seal", folder, "--signed")
     assert "the election 'Election of the tests, CSPM' is sealed, with a key of 512 bits." in said
@@ -161,7 +161,7 @@ def test_minutes_remarks_cannot_change_once_signed_unless_withdrawn(at, tmp_path
     assert run("tally", "finish", folder, "--remarks", "x", "--remarks-file", remarks).exit_code == 2
 
 
-def test_sign_command_signs_all_pending_acts(at) -> None:
+def test_sign_command_signs_both_pending_amendment_and_pending_closing(at) -> None:
     folder = at("voted")
     succeed("amend", "reference-key", folder, "--cause", "lost", "--reason", "r")
     refused("ACT-8", "close", folder, "--signed")
@@ -176,7 +176,7 @@ def test_sign_command_signs_all_pending_acts(at) -> None:
     assert "amendment" not in only
 
 
-def test_sign_shows_act_digest_and_election_id_in_groups_of_four(at) -> None:
+def test_sign_command_prints_document_digest_and_election_id_in_groups_of_four(at) -> None:
     folder = at("voted")
     refused("ACT-8", "close", folder, "--signed")
     act = RecordFolder(folder / "acts").read("close.json", Closing)
@@ -189,7 +189,7 @@ def test_sign_shows_act_digest_and_election_id_in_groups_of_four(at) -> None:
     assert said.index("What is signed") < said.index("Signed by")
 
 
-def test_sign_rejects_missing_or_altered_act_and_wrong_credentials(at, tmp_path, stages) -> None:
+def test_sign_command_rejects_missing_or_altered_document_and_wrong_credentials(at, tmp_path, stages) -> None:
     folder = at("voted")
     shares = folder / "shares"
     moreau = ("--share", shares / "moreau.share", "--code-file", shares / "moreau.code")
@@ -233,7 +233,9 @@ def test_sign_rejects_missing_or_altered_act_and_wrong_credentials(at, tmp_path,
     assert run("sign", folder, *moreau).exit_code == 1
 
 
-def test_sign_reports_unwritable_inbox_before_asking_for_activation_code(at, tmp_path) -> None:
+def test_sign_command_reports_unwritable_output_folder_before_asking_for_activation_code(
+    at, tmp_path
+) -> None:
     folder = at("voted")
     refused("ACT-8", "close", folder, "--signed")
     (folder / "inbox").write_text("a file where a folder should be: as good as read-only")
@@ -280,7 +282,7 @@ def test_withdrawing_proposed_closing_lets_voting_resume(at) -> None:
         pytest.param("finish", marks=pytest.mark.exhaustive),
     ],
 )
-def test_signed_act_completes_on_rerun_after_kill_at_any_step(at, tmp_path, step, every) -> None:
+def test_bureau_signed_operation_completes_on_rerun_after_kill_at_any_step(at, tmp_path, step, every) -> None:
     folder = at({"seal": "ready", "open": "sealed", "close": "voted", "finish": "quorum"}[step])
     command = ("tally", "finish") if step == "finish" else (step,)
     refused("ACT-8", *command, folder, "--signed")
@@ -378,7 +380,7 @@ def forged(folder: Path) -> Path:
     return folder
 
 
-def test_proposed_seal_without_weights_must_be_proposed_again_before_signing(at, monkeypatch) -> None:
+def test_trustee_cannot_sign_seal_proposal_that_omits_voter_weights(at, monkeypatch) -> None:
     def of_version_1(context):
         made = build_manifest(context)
         return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
@@ -397,7 +399,7 @@ def test_proposed_seal_without_weights_must_be_proposed_again_before_signing(at,
     assert RecordFolder(folder / "record").election().manifest.seals_weights
 
 
-def test_signing_seal_shows_minimum_ballot_count_and_exempt_contests(tmp_path) -> None:
+def test_signing_seal_shows_secrecy_minimum_and_contests_that_may_reveal_votes(tmp_path) -> None:
     contests = (contest("one", accept_small=False), contest("two", sections=("x", "y")))
     folder = set_up(tmp_path / "election", draft(contests, minimum=3))
     write_shares(folder)

@@ -69,7 +69,7 @@ def checked(folder: Path, text: str) -> dict[str, object]:
     return json.loads(run("check", text, "--record", folder / "record", "--json").stdout)
 
 
-def test_stolen_reference_key_can_be_replaced_while_vote_is_open(at) -> None:
+def test_stolen_receipt_signing_key_can_be_replaced_while_vote_is_open(at) -> None:
     """BOX-14"""
     folder = at("opened")
     before = cast(folder, "ada", "one")
@@ -89,7 +89,7 @@ def test_stolen_reference_key_can_be_replaced_while_vote_is_open(at) -> None:
     assert thief.note_key != load_key(folder / "private" / "reference.key", NoteSigner).note_key
 
 
-def test_lost_reference_key_can_be_replaced_by_amendment(at) -> None:
+def test_lost_receipt_signing_key_can_be_replaced_by_amendment(at) -> None:
     folder = at("opened")
     before = cast(folder, "ada", "one")
     (folder / "private" / "reference.key").unlink()
@@ -188,7 +188,7 @@ def test_amendment_can_be_withdrawn_before_quorum_has_signed(at) -> None:
     refused("ACT-8", "withdraw", folder, "recount")
 
 
-def test_signed_amendment_with_lost_key_can_be_withdrawn_and_replaced(at) -> None:
+def test_signed_key_amendment_can_be_withdrawn_and_redone_when_new_key_is_lost(at) -> None:
     folder = at("voted")
     name = proposed(folder)
     (folder / "private" / "reference.key.new").unlink()
@@ -201,7 +201,7 @@ def test_signed_amendment_with_lost_key_can_be_withdrawn_and_replaced(at) -> Non
 
 
 @pytest.mark.parametrize("stage", ["ready", "ended"])
-def test_key_amendment_is_rejected_before_sealing_and_after_tally(at, stage) -> None:
+def test_replacing_receipt_signing_key_is_rejected_before_sealing_and_after_tally(at, stage) -> None:
     refused("ACT-7", "amend", "reference-key", at(stage), "--cause", "lost", "--reason", "r")
 
 
@@ -222,7 +222,7 @@ def test_signed_amendment_replaces_reference_key_of_real_election(stages, tmp_pa
     assert keys(tmp_path / "real") == (True, False)
 
 
-def test_resealing_discards_pending_reference_key(at) -> None:
+def test_resealing_discards_proposed_replacement_of_receipt_signing_key(at) -> None:
     folder = at("sealed")
     propose(folder)
     manifest = folder / "manifest.json"
@@ -240,7 +240,7 @@ def test_resealing_discards_pending_reference_key(at) -> None:
 
 @pytest.mark.resilience
 @pytest.mark.parametrize("every", [7, SLOW])
-def test_key_amendment_applies_once_after_kill_at_any_step(at, tmp_path, every) -> None:
+def test_receipt_signing_key_amendment_applies_once_after_kill_at_any_step(at, tmp_path, every) -> None:
     folder = at("voted")
     proposed(folder)
     found = deaths("amend", folder, tmp_path / "work", every)
@@ -253,7 +253,7 @@ def test_key_amendment_applies_once_after_kill_at_any_step(at, tmp_path, every) 
 # The log of operations
 
 
-def test_events_lists_all_operations_of_finished_election(stages) -> None:
+def test_events_command_lists_all_operations_of_finished_election(stages) -> None:
     for place in (stages["ended"], stages["ended"] / "record"):
         rows = json.loads(succeed("events", place, "--json"))["events"]
         noted = [row["operation"] for row in rows]
@@ -274,7 +274,7 @@ def test_actor_option_is_recorded_in_operations_log(at) -> None:
     assert run("seal", folder, "--actor", "").exit_code == 1
 
 
-def test_operations_log_names_no_voter_or_counting_unit(stages) -> None:
+def test_operations_log_contains_no_voter_id_or_counting_unit_id(stages) -> None:
     text = succeed("events", stages["ended"], "--json")
     for word in ("ada", "bea", "dan", "one-all", "two-x"):
         assert not re.search(rf"\b{word}\b", text)  # «ada» and «bea» also occur within digests
@@ -293,7 +293,7 @@ def test_resealing_preserves_operations_log(at) -> None:
 
 
 @pytest.mark.parametrize("place", ["private", "record"])
-def test_events_rejects_operations_log_with_missing_entry(at, place) -> None:
+def test_events_command_rejects_operations_log_with_missing_entry(at, place) -> None:
     """EVT-3"""
     folder = at("ended")
     (folder / place / "events" / "2.json").unlink()

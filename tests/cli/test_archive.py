@@ -78,7 +78,7 @@ def findings(path: Path) -> list[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("kind", ["folder", "tar"])
-def test_archive_contains_verifiable_record_documents_and_operations(made, kind: str, tmp_path) -> None:
+def test_archive_contains_verifiable_record_minutes_and_operations_log(made, kind: str, tmp_path) -> None:
     assert findings(made[kind]) == []
     folder = made[kind]
     if kind == "tar":
@@ -412,7 +412,7 @@ def test_purge_deletes_known_ballot_copies_and_reports_unknown_ones(made, tmp_pa
         assert f"--done {left})" in said
 
 
-def test_purge_look_warns_that_unreadable_files_may_hold_ballots(made, tmp_path) -> None:
+def test_purge_ballot_search_warns_that_unreadable_files_may_hold_ballots(made, tmp_path) -> None:
     (tmp_path / "cut.gz").write_bytes(gzip.compress(b"ballots" * 1000)[:20])
     said = succeed("purge", made["office"], "--look", tmp_path, "--look", tmp_path / "unplugged")
     for name in ("cut.gz", "unplugged"):
@@ -465,7 +465,7 @@ def test_purge_on_legal_hold_raises_state_error(made, tmp_path) -> None:
     assert delete_due(folder, by="bea", now=due).done
 
 
-def test_manually_destroyed_item_is_removed_from_purge_list(made, tmp_path) -> None:
+def test_item_recorded_as_destroyed_leaves_list_of_items_to_purge(made, tmp_path) -> None:
     folder = copy(made["folder"], tmp_path / "copy")
     purge = record_destruction(folder, "share-media", by="bea", now=9, remark="six sticks cut")
     assert "share-media" not in {one.id for one in items_left(folder, purge)}

@@ -46,7 +46,7 @@ def refused(check: str, *arguments: object, status: int = 1) -> None:
 
 
 @pytest.mark.parametrize("stage", ["closed", "ended"])
-def test_attendance_check_reports_whether_voter_is_marked(at, stage) -> None:
+def test_attendance_check_reports_whether_voter_has_voted(at, stage) -> None:
     folder = at(stage)
     before = contents(folder)
     for voter, contest, sentence in (
@@ -63,7 +63,7 @@ def test_attendance_check_reports_whether_voter_is_marked(at, stage) -> None:
     assert contents(folder) == before
 
 
-def test_attendance_check_accepts_signed_note_and_rejects_altered_one(at, tmp_path) -> None:
+def test_attendance_check_accepts_signed_proof_of_voting_and_rejects_altered_one(at, tmp_path) -> None:
     """ATT-12"""
     folder, file = at("opened"), tmp_path / "attendance.txt"
     with BallotBox.open(folder) as box:
@@ -156,7 +156,7 @@ def test_attendance_list_salts_and_entries_match_specification(at) -> None:
     assert (sealed.unit, sealed.root) == ("two-y", root_of([leaf_hash(one) for one in sorted(entries)]))
 
 
-def test_attendance_list_before_opening_is_checked_against_seal_only(at) -> None:
+def test_attendance_list_check_before_opening_reports_that_no_attendance_was_checked(at) -> None:
     folder = at("sealed")
     out, _ = export(folder)
     said = succeed("attendance", "check-list", out, "--record", folder / "record")

@@ -40,7 +40,7 @@ def test_bench_measures_batches_of_100_and_1000_by_default() -> None:
     assert set(figures) == SINGLE | {"verify_batch_100", "verify_batch_1000"}
 
 
-def test_bench_table_names_every_measurement() -> None:
+def test_benchmark_report_lists_every_measurement() -> None:
     printed = succeed(*SMALL, "--ballots", 3)
     for words in (
         "using the table",
@@ -91,7 +91,7 @@ def test_bench_computes_correct_sum_and_valid_decryption_proof() -> None:
     verify_decryption(*bench.decrypt(*tally.products))
 
 
-def test_bench_interleaves_rounds_and_computes_speedup() -> None:
+def test_benchmark_alternates_timed_functions_and_computes_speedup() -> None:
     assert TimingComparison(seconds=2.0, naive=5.0).times == 2.5
     done: list[str] = []
     seen: list[tuple[int, int]] = []
@@ -105,7 +105,7 @@ def test_bench_interleaves_rounds_and_computes_speedup() -> None:
     assert set(least) == {"a", "b"}
 
 
-def test_bench_table_memory_exceeds_raw_size_of_precomputed_numbers() -> None:
+def test_benchmark_memory_estimate_exceeds_raw_size_of_precomputed_powers() -> None:
     key = Bench("toy-512", 2, 10).key
     rows = -(-(key.parameters.response_bits + 152) // 8)
     assert table_memory(key) > rows * 256 * 2 * key.parameters.number_bytes

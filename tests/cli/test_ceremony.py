@@ -35,7 +35,7 @@ def refused(result, check: str) -> None:
     assert f"[{check}]" in result.stderr
 
 
-def test_dealing_new_key_requires_again_flag_and_empty_folder(at, tmp_path) -> None:
+def test_generating_replacement_key_requires_again_flag_and_empty_output_folder(at, tmp_path) -> None:
     folder = at("ready")
     before = (folder / "ceremony" / "keys.json").read_bytes()
     refused(deal(folder, tmp_path), "KEY-8")
@@ -52,7 +52,7 @@ def test_dealing_new_key_requires_again_flag_and_empty_folder(at, tmp_path) -> N
 
 
 @pytest.mark.parametrize("stage", ["opened", "voted", "closed", "ended"])
-def test_key_dealing_is_rejected_after_vote_opens(at, tmp_path, stage: str) -> None:
+def test_election_key_generation_is_rejected_after_vote_opens(at, tmp_path, stage: str) -> None:
     folder = at(stage)
     before = tree(folder / "ceremony")
     refused(deal(folder, tmp_path, "--again"), "KEY-8")
@@ -60,20 +60,20 @@ def test_key_dealing_is_rejected_after_vote_opens(at, tmp_path, stage: str) -> N
     assert not (tmp_path / "out").exists()
 
 
-def test_key_dealing_rejects_duplicate_activation_codes(at, tmp_path) -> None:
+def test_election_key_generation_rejects_duplicate_activation_codes(at, tmp_path) -> None:
     folder = at("ready")
     same = "".join(f"{trustee}\tone code for all\n" for trustee in TRUSTEES)
     refused(deal(folder, tmp_path, "--again", text=same), "KEY-9")
     assert not (tmp_path / "out").exists()
 
 
-def test_open_rejects_key_dealt_after_sealing(at, tmp_path) -> None:
+def test_opening_vote_is_rejected_when_key_was_regenerated_after_sealing(at, tmp_path) -> None:
     folder = at("sealed")
     assert deal(folder, tmp_path, "--again").exit_code == 0
     refused(run("open", folder), "ACT-2")
 
 
-def test_drill_passes_after_all_trustees_contribute_and_post_shares(at, tmp_path) -> None:
+def test_key_drill_passes_after_all_trustees_contribute_and_post_decryption_shares(at, tmp_path) -> None:
     """Twice each: the first time a contribution, the second time the shares; then the drill opens."""
     folder = at("undrilled")
     shutil.rmtree(folder / "inbox", ignore_errors=True)
@@ -107,7 +107,7 @@ def test_drill_passes_after_all_trustees_contribute_and_post_shares(at, tmp_path
     assert dealt()[0].record.digest()
 
 
-def test_drill_names_trustee_with_invalid_share_and_passes_after_repost(at) -> None:
+def test_key_drill_names_trustee_with_invalid_decryption_share_and_passes_once_resent(at) -> None:
     folder = at("undrilled")
 
     def check(trustee: str) -> None:
@@ -195,7 +195,7 @@ def test_seal_proposal_shows_all_lists_and_candidates(at) -> None:
             assert f"{number}. {one.name}: {candidates}" in said
 
 
-def test_status_requires_drill_and_resealing_after_new_key(at, tmp_path) -> None:
+def test_status_asks_for_key_drill_and_resealing_after_key_is_regenerated(at, tmp_path) -> None:
     """BOX-18: what is advised is not refused."""
     folder = at("sealed")
     assert deal(folder, tmp_path, "--again").exit_code == 0

@@ -211,7 +211,7 @@ def test_ceremony_wizard_resumes_after_mistakes_and_kills(start, place: Path) ->
 
 
 @on_both_terminals()
-def test_ceremony_wizard_deals_new_key_after_lost_key_share(start, place: Path) -> None:
+def test_ceremony_wizard_generates_new_key_after_key_share_is_lost(start, place: Path) -> None:
     folder, called = place / "election", names(place)
     person = start(place)
     look_and_read_roll(person)
@@ -241,7 +241,7 @@ def test_ceremony_wizard_deals_new_key_after_lost_key_share(start, place: Path) 
 
 
 @on_both_terminals()
-def test_interrupted_dealing_removes_key_shares_from_usb_drives(start, place: Path) -> None:
+def test_interrupted_key_generation_removes_key_shares_from_usb_drives(start, place: Path) -> None:
     sticks = [place / trustee for trustee in HOLDERS]
     for stick in sticks:
         stick.mkdir()
@@ -275,7 +275,7 @@ def test_interrupted_dealing_removes_key_shares_from_usb_drives(start, place: Pa
 
 
 @on_both_terminals()
-def test_interrupted_redealing_keeps_previous_key(start, at) -> None:
+def test_interrupted_key_regeneration_keeps_previous_key(start, at) -> None:
     folder = at("undrilled")
     before = read_keys(folder)
     person = start(folder.parent)
@@ -289,7 +289,7 @@ def test_interrupted_redealing_keeps_previous_key(start, at) -> None:
     assert read_keys(folder) == before
 
 
-def test_roll_file_prompt_offers_sample_and_way_back(start, place: Path) -> None:
+def test_wizard_shows_sample_roll_after_failed_import_and_lets_user_quit(start, place: Path) -> None:
     person = start(place)
     person.answer("Is all of this correct? (yes/no)", "yes")
     person.answer("Electoral roll file (CSV or .xlsx):", "voter.csv")
@@ -303,7 +303,7 @@ def test_roll_file_prompt_offers_sample_and_way_back(start, place: Path) -> None
     assert person.end() == 1
 
 
-def test_ceremony_wizard_names_invalid_drill_share_and_accepts_repost(start, at) -> None:
+def test_wizard_names_trustee_with_invalid_key_drill_share_and_accepts_new_one(start, at) -> None:
     folder = at("undrilled")
     trustees = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
     for trustee in (*trustees, *trustees):

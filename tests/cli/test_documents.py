@@ -106,7 +106,7 @@ def test_minutes_for_one_contest_are_written_as_html_and_png(record, tmp_path) -
     assert (out / pictures[0]).read_bytes().startswith(b"\x89PNG")
 
 
-def test_minutes_operations_option_omits_count(record, tmp_path) -> None:
+def test_minutes_operations_option_writes_operations_log_without_tally_minutes(record, tmp_path) -> None:
     succeed("--lang", "en", "minutes", record, "--out", tmp_path / "out", "--operations", "--html")
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "Log of operations" in html
@@ -162,7 +162,7 @@ def test_pdf_minutes_warn_about_name_without_font(tmp_path, monkeypatch) -> None
     assert "apt install fonts-noto-core" in found.stderr
 
 
-def test_lists_print_shows_all_candidates_in_order_with_election_id(stages, tmp_path) -> None:
+def test_printed_candidate_lists_show_all_candidates_in_order_with_election_id(stages, tmp_path) -> None:
     """DOC-8"""
     succeed("--lang", "en", "lists", "print", stages["sealed"], "--out", tmp_path)
     assert made(tmp_path) == {"lists-en.html", "lists-en.pdf"}
@@ -249,7 +249,7 @@ def test_results_command_exports_json_csv_and_excel_csv(record, tmp_path) -> Non
     assert (tmp_path / "results.csv").read_bytes().startswith(b"\xef\xbb\xbfelection;")
 
 
-def test_results_table_has_human_readable_headings(record) -> None:
+def test_spreadsheet_export_of_results_has_human_readable_headings(record) -> None:
     lines = succeed("--lang", "en", "results", record, "--table").lstrip("\ufeff").splitlines()
     assert lines[0].startswith('"Contest","College","Question","Registered","Voters","Blank votes"')
     assert lines[1].startswith('"Contest one",')

@@ -81,7 +81,7 @@ def draw_again_says(folder: Path) -> str:
     return succeed(*step(folder, "finish"))
 
 
-def test_announced_commitments_digest_matches_stored_drawing(folder: Path) -> None:
+def test_drawing_of_lots_stores_the_commitments_whose_digest_was_announced(folder: Path) -> None:
     for person in PEOPLE:
         succeed(*step(folder, "commit", person))
     said = succeed(*step(folder, "announce"))
@@ -106,7 +106,7 @@ def test_seal_rejects_lists_reordered_after_drawing(folder: Path) -> None:
     succeed("seal", folder)
 
 
-def test_seal_rejects_altered_drawing_result(folder: Path) -> None:
+def test_sealing_rejects_altered_result_of_drawing_of_lots(folder: Path) -> None:
     draw(folder)
     path = folder / "manifest.json"
     fields = json.loads(path.read_text())
@@ -140,7 +140,7 @@ def test_draw_commands_out_of_order_are_rejected(folder: Path) -> None:
     assert len(drawing.attempts) == 2
 
 
-def test_draw_without_contest_option_draws_all_contests(folder: Path) -> None:
+def test_draw_command_without_contest_option_draws_list_order_of_all_contests(folder: Path) -> None:
     def everything(name: str, person: str = "") -> str:
         return succeed(*(one for one in step(folder, name, person) if one not in ("--contest", "one")))
 
@@ -164,7 +164,7 @@ def test_draw_without_contest_option_draws_all_contests(folder: Path) -> None:
     succeed("seal", folder)
 
 
-def test_draw_by_hand_stores_list_order_and_witnesses(folder: Path) -> None:
+def test_manual_drawing_of_lots_stores_list_order_and_witness_names(folder: Path) -> None:
     hand = [
         "draw",
         "by-hand",
@@ -184,7 +184,9 @@ def test_draw_by_hand_stores_list_order_and_witnesses(folder: Path) -> None:
     succeed("seal", folder)
 
 
-def test_draw_accepts_commitment_and_reveal_from_participant_machine(folder: Path, tmp_path: Path) -> None:
+def test_drawing_of_lots_accepts_commitment_and_reveal_from_participant_machine(
+    folder: Path, tmp_path: Path
+) -> None:
     own, salt = tmp_path / "own", tmp_path / "samir"
     succeed("export", folder, own)
     here = step(own, "commit", PEOPLE[1], secret=salt)
@@ -206,7 +208,9 @@ def test_draw_accepts_commitment_and_reveal_from_participant_machine(folder: Pat
     assert read_draft(folder).contest("one").drawing
 
 
-def test_draw_reveal_rejects_announcement_other_than_public_one(folder: Path, tmp_path: Path) -> None:
+def test_drawing_of_lots_refuses_reveal_when_commitments_differ_from_those_announced(
+    folder: Path, tmp_path: Path
+) -> None:
     """Announced to one person alone, it would let the bureau choose its own secret before the public drawing."""
     own, salt = tmp_path / "own", tmp_path / "samir"
     succeed("export", folder, own)
@@ -320,7 +324,7 @@ def test_tie_is_broken_by_commit_reveal_drawing_that_verifies(tied: Path) -> Non
     assert succeed("verify", record.path).count("Lots for the tie in one were drawn from the secrets of") == 1
 
 
-def test_tie_drawn_by_hand_is_shown_to_signers_and_recorded(tied: Path) -> None:
+def test_tie_broken_by_manual_drawing_of_lots_is_shown_to_signers_and_recorded(tied: Path) -> None:
     refusal("tally", "finish", tied)
     hand = ["draw", "by-hand", tied, "--witness", "Anne Lefèvre", "--witness", "Samir Roux"]
     assert "[LOT-6]" in refusal(*hand, "--contest", "two", "--order", "a,b")
@@ -341,7 +345,7 @@ def test_tie_drawn_by_hand_is_shown_to_signers_and_recorded(tied: Path) -> None:
     assert (drawing.method, drawing.witnesses, drawing.order) == ("by-hand", PEOPLE, ("c", "a"))
 
 
-def test_announced_drawing_must_be_voided_before_drawing_by_hand(tied: Path) -> None:
+def test_started_commit_reveal_drawing_must_be_cancelled_before_manual_drawing(tied: Path) -> None:
     """The office forgets what several people have announced, and draws by hand: the names stay in the drawing."""
     refusal("tally", "finish", tied)
     for person in PEOPLE:
@@ -359,7 +363,7 @@ def test_announced_drawing_must_be_voided_before_drawing_by_hand(tied: Path) -> 
     )
 
 
-def test_finished_drawing_cannot_be_redrawn_by_hand(tied: Path) -> None:
+def test_finished_drawing_of_lots_cannot_be_redone_manually(tied: Path) -> None:
     refusal("tally", "finish", tied)
     draw(tied)
     hand = ["draw", "by-hand", tied, "--contest", "one", "--witness", "Anne Lefèvre"]

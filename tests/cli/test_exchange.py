@@ -34,7 +34,7 @@ def refusals(found) -> dict[str, str]:
     return {name: error.check for name, error in found.refused}
 
 
-def test_drill_passes_with_files_exchanged_by_usb_drive(at, tmp_path) -> None:
+def test_key_drill_passes_with_files_exchanged_by_usb_drive(at, tmp_path) -> None:
     """One stick goes round for the contributions and again for the shares; the office holds the drill."""
     office, stick = at("undrilled"), tmp_path / "stick"
     shutil.rmtree(office / "inbox", ignore_errors=True)
@@ -49,7 +49,7 @@ def test_drill_passes_with_files_exchanged_by_usb_drive(at, tmp_path) -> None:
     assert "with every required quorum" in succeed("ceremony", "drill", office)
 
 
-def test_export_omits_key_share_left_in_ceremony_folder(at, tmp_path) -> None:
+def test_usb_export_does_not_copy_key_share_left_in_ceremony_folder(at, tmp_path) -> None:
     office, stick = at("undrilled"), tmp_path / "stick"
     shutil.copy(office / "shares" / "moreau.share", office / "ceremony" / "moreau.share")
     succeed("export", office, stick)
@@ -90,7 +90,7 @@ def test_share_check_refuses_to_write_through_symlinked_inbox(at, tmp_path) -> N
     assert not list(elsewhere.iterdir())
 
 
-def test_collect_imports_key_dealt_on_another_machine(at, tmp_path) -> None:
+def test_collect_command_imports_election_key_generated_on_another_machine(at, tmp_path) -> None:
     office, stick = at("ready"), tmp_path / "stick"
     shutil.rmtree(office / "ceremony")
     succeed("export", office, stick)
@@ -114,7 +114,7 @@ def test_collect_imports_key_dealt_on_another_machine(at, tmp_path) -> None:
     assert not (stick / "private").exists()
 
 
-def test_export_removes_files_posted_for_previous_key(drilled, tmp_path) -> None:
+def test_usb_export_removes_trustee_files_made_for_previous_election_key(drilled, tmp_path) -> None:
     office, stick = drilled
     collect_posts(office, stick)
     codes = write_codes(tmp_path / "codes")
@@ -125,7 +125,7 @@ def test_export_removes_files_posted_for_previous_key(drilled, tmp_path) -> None
     assert (again.brought, again.refused) == ([], [])
 
 
-def test_collect_skips_signatures_of_act_already_in_force(at, tmp_path) -> None:
+def test_collect_command_does_not_reimport_signatures_once_election_is_sealed(at, tmp_path) -> None:
     office, stick = at("ready"), tmp_path / "stick"
     run("seal", office, "--signed")
     export_election(office, stick)
@@ -232,7 +232,7 @@ def test_collect_replaces_damaged_inbox_file_with_valid_one(drilled) -> None:
     assert tree(office / "inbox") == before
 
 
-def test_collect_replaces_shares_of_earlier_drill_with_current_ones(drilled) -> None:
+def test_collect_command_replaces_outdated_key_drill_shares_with_current_ones(drilled) -> None:
     office, stick = drilled
     collect_posts(office, stick)
     earlier = inbox_folder(office, "petit") / "drill-shares.json"
@@ -348,7 +348,7 @@ def test_export_rejects_symlinks_on_usb_drive(at, tmp_path, where: str) -> None:
     assert not list(elsewhere.iterdir())
 
 
-def test_export_refuses_to_overwrite_office_folder_or_other_election(at, tmp_path) -> None:
+def test_export_refuses_to_overwrite_organiser_folder_or_another_election(at, tmp_path) -> None:
     office = at("opened")
     for target in (office, office / "below"):
         with pytest.raises(StateError) as refused:

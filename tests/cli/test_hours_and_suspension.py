@@ -259,7 +259,7 @@ def test_suspending_real_election_requires_quorum_of_signatures(stages, tmp_path
 # Software
 
 
-def test_software_amendment_clears_software_changed_alert(at, monkeypatch) -> None:
+def test_amendment_declaring_new_software_clears_software_changed_alert(at, monkeypatch) -> None:
 
     folder = at("voted")
     refused("AMD-2", "amend", "software", folder, "--reason", "the same")

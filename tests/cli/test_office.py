@@ -52,7 +52,7 @@ def test_changing_databases_after_sealing_is_rejected(at, tmp_path) -> None:
     assert not (tmp_path / "box.db").exists()
 
 
-def test_roll_show_digest_matches_seal_until_new_import(at, tmp_path) -> None:
+def test_displayed_roll_digest_matches_sealed_one_until_roll_is_reimported(at, tmp_path) -> None:
     folder = at("sealed")
     sealed = roll_digest(RecordFolder(folder / "record").election().manifest.roll).hex()
     shown = json.loads(succeed("roll", "show", folder, "--json"))
@@ -70,7 +70,7 @@ def test_roll_show_digest_matches_seal_until_new_import(at, tmp_path) -> None:
     assert json.loads(succeed("roll", "show", folder, "--json"))["digest"] != sealed
 
 
-def test_lists_profession_copies_statement_and_stores_digest(at, tmp_path) -> None:
+def test_attaching_campaign_statement_to_list_copies_file_and_stores_digest(at, tmp_path) -> None:
     folder, file = at("ready"), tmp_path / "statement.txt"
     file.write_bytes(b"Vote for us.")
     digest = hashlib.sha256(b"Vote for us.").digest()

@@ -115,7 +115,7 @@ def test_key_share_check_and_decryption_work_with_read_only_media(media, tmp_pat
 
 
 @pytest.mark.exhaustive  # always: a step of the drill among all that a trustee does, above
-def test_drill_works_with_read_only_media(at, tmp_path) -> None:
+def test_key_drill_passes_with_read_only_usb_drives(at, tmp_path) -> None:
     office, stick, safe, out = at("undrilled"), tmp_path / "stick", tmp_path / "safe", tmp_path / "out"
     shutil.rmtree(office / "inbox", ignore_errors=True)
     shutil.move(office / "shares", safe)
@@ -151,7 +151,7 @@ def test_writing_to_read_only_medium_exits_with_one_line_error(media, tmp_path) 
     assert tree(safe) == before
 
 
-def test_destroying_key_share_on_read_only_medium_requires_by_hand_flag(at, tmp_path) -> None:
+def test_destroying_key_share_on_read_only_drive_requires_manual_destruction_flag(at, tmp_path) -> None:
     office, safe = at("ended"), tmp_path / "safe"
     shutil.move(office / "shares", safe)
     own = MachineApart(tmp_path / "own", read_only=(safe,))

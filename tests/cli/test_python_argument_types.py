@@ -32,7 +32,7 @@ def test_python_api_accepts_paths_and_election_id_as_strings(at, tmp_path) -> No
         box.status(1001)
 
 
-def test_draft_make_accepts_lists_and_datetimes_and_fills_defaults() -> None:
+def test_election_draft_constructor_accepts_python_lists_and_datetimes_and_fills_defaults() -> None:
     model, now = present_draft(), datetime(2036, 6, 1, tzinfo=UTC)
     hours = Timetable.make(opens=now, closes=now + timedelta(hours=8))
     draft = Draft.make(

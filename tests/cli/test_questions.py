@@ -139,7 +139,7 @@ def test_second_verifier_accepts_works_council_record(council: Path) -> None:
     assert second_accepts(council)
 
 
-def test_results_cerfa_prints_figures_for_official_form(council: Path) -> None:
+def test_results_command_prints_figures_for_official_french_works_council_form(council: Path) -> None:
     lines = succeed("results", council, "--cerfa").splitlines()
     assert lines[1].startswith("TEST;")
     for line in (
@@ -247,7 +247,7 @@ def test_lists_import_accepts_individual_candidates_without_list(tmp_path: Path)
 
 
 @pytest.mark.parametrize("second_verifier", [False, pytest.param(True, marks=pytest.mark.e2e)])
-def test_candidate_tie_is_drawn_and_second_round_excludes_elected(
+def test_candidate_tie_is_broken_by_lot_and_second_round_excludes_elected_candidates(
     tmp_path: Path, second_verifier: bool
 ) -> None:
     folder = prepared(
@@ -309,7 +309,7 @@ def test_works_council_demo_with_300_voters_and_full_size_key_completes(tmp_path
     assert (tmp_path / "minutes-fr.pdf").exists()
 
 
-def test_lists_text_attaches_file_and_paragraph_to_motion(tmp_path: Path) -> None:
+def test_attachment_and_explanatory_paragraph_can_be_added_to_motion_by_command(tmp_path: Path) -> None:
     folder, file = tmp_path / "e", tmp_path / "accord.pdf"
     file.write_bytes(b"%PDF")
     succeed("new", folder, "--template", "referendum")

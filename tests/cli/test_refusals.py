@@ -270,7 +270,7 @@ def test_publish_now_publishes_ballots_immediately_in_test_election(at) -> None:
     assert "Traceback" not in result.stderr
 
 
-def test_decrypt_rejects_key_share_already_used_for_another_closing_root(at, tmp_path) -> None:
+def test_decrypt_rejects_key_share_already_used_on_a_different_closed_log(at, tmp_path) -> None:
     folder = at("closed")
     succeed(*with_share("tally", "decrypt", folder))
     served = next((folder / "shares").glob("moreau.share*.served"))

@@ -65,7 +65,7 @@ def verify_replay(folder: Path, plan: VotingPlan) -> None:
     assert audit_record(folder / "record").verified
 
 
-def test_published_2024_votes_give_proclaimed_seats() -> None:
+def test_published_2024_vote_counts_give_official_seat_allocation() -> None:
     first, second, _ = COLLEGES
     assert sum(college.electors for college in COLLEGES) == 94_379
     assert sum(second.votes) == 7_289
@@ -76,7 +76,7 @@ def test_published_2024_votes_give_proclaimed_seats() -> None:
     assert seats_of(first.votes) == seats_of(second.votes) == PROCLAIMED
 
 
-def test_full_size_replay_plan_matches_2024_counts() -> None:
+def test_full_size_simulation_of_2024_election_plans_the_published_vote_counts() -> None:
     draft, plan = replay_2024(OPENS, "evote-3072"), plan_for(None)
     assert plan.electors == 94_379
     assert len(plan.choices) == VOTERS == round(94_379 / 10)
@@ -87,7 +87,7 @@ def test_full_size_replay_plan_matches_2024_counts() -> None:
         assert plan.counts(contest) == turnout_2024().counts[contest.id]
 
 
-def test_replay_voters_vote_in_contests_of_own_college_and_discipline() -> None:
+def test_simulated_2024_voters_vote_only_in_contests_of_own_college_and_discipline() -> None:
     plan = plan_for(None)
     kinds = Counter(tuple(chosen) for chosen in plan.choices.values())
     assert len(kinds) == 7 + 7 + 1
@@ -111,7 +111,7 @@ def test_replay_roll_lists_every_elector_once() -> None:
     }
 
 
-def test_replay_seed_changes_individual_choices_but_not_counts() -> None:
+def test_election_simulation_seed_changes_individual_choices_but_not_counts() -> None:
     one, other = plan_for(300, 1), plan_for(300, 2)
     assert one == plan_for(300, 1)
     assert one.choices != other.choices
@@ -120,7 +120,7 @@ def test_replay_seed_changes_individual_choices_but_not_counts() -> None:
 
 
 @pytest.mark.parametrize("start", range(60, 80))
-def test_scaled_replay_keeps_size_list_ranking_and_proclaimed_seats(start: int) -> None:
+def test_scaled_down_2024_simulation_has_requested_voter_count_and_official_seats(start: int) -> None:
     for voters in (*range(start, 1_200, 20), *range(1_200 + start, VOTERS, 997)):
         turnout = turnout_2024(voters)
         assert sum(group.voters for group in turnout.groups) == voters
@@ -133,7 +133,7 @@ def test_scaled_replay_keeps_size_list_ranking_and_proclaimed_seats(start: int) 
 
 
 @pytest.mark.parametrize("voters", [0, FEWEST_VOTERS - 1, VOTERS + 1])
-def test_replay_turnout_rejects_voter_count_out_of_range(voters: int) -> None:
+def test_simulation_of_2024_election_rejects_voter_count_out_of_range(voters: int) -> None:
     with pytest.raises(ParameterError, match="60 to 9438 voters"):
         turnout_2024(voters)
 
@@ -145,7 +145,7 @@ def test_apportion_distributes_by_largest_remainder() -> None:
     assert apportion(7, (3, 4)) == (3, 4)
 
 
-def test_replay_draft_keeps_2024_contests_with_new_timetable() -> None:
+def test_simulation_of_2024_election_keeps_its_contests_with_new_timetable() -> None:
     real, replayed = cspm_2024(OPENS), replay_2024(OPENS, "evote-3072")
     verify_election(replayed)
     assert replayed.mode == "TEST"
@@ -157,7 +157,7 @@ def test_replay_draft_keeps_2024_contests_with_new_timetable() -> None:
 
 
 @pytest.mark.e2e
-def test_scaled_down_2024_replay_gives_proclaimed_seats(tmp_path: Path) -> None:
+def test_scaled_down_simulation_of_2024_election_gives_official_seats(tmp_path: Path) -> None:
     said = succeed(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
         "--voters", 120, "--parameters", "toy-512", "--seed", 1, "--workers", 1,
@@ -175,7 +175,7 @@ def test_scaled_down_2024_replay_gives_proclaimed_seats(tmp_path: Path) -> None:
 
 
 @pytest.mark.e2e
-def test_replay_fails_when_seats_differ_from_proclaimed(
+def test_simulation_of_2024_election_fails_when_seats_differ_from_official_result(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first, *rest = COLLEGES
@@ -191,7 +191,7 @@ def test_replay_fails_when_seats_differ_from_proclaimed(
 
 
 @pytest.mark.e2e
-def test_replay_with_worker_processes_gives_planned_counts(
+def test_election_simulation_with_worker_processes_gives_planned_counts(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(synthetic_voters, "_MIN_WORK_FOR_WORKERS", 1)
@@ -233,7 +233,7 @@ def test_demo_with_one_voter_ends_verified(tmp_path: Path) -> None:
         (("--lists", 5), 2, "omit --lists"),
     ],
 )
-def test_replay_rejects_out_of_range_voters_and_lists_option(
+def test_simulation_of_2024_election_rejects_invalid_options_without_creating_folder(
     tmp_path: Path, arguments, status: int, sentence: str
 ) -> None:
     result = run("demo", "--replay", "cspm-2024", tmp_path / "election", *arguments)
@@ -243,13 +243,13 @@ def test_replay_rejects_out_of_range_voters_and_lists_option(
 
 
 @pytest.mark.exhaustive
-def test_full_size_2024_replay_gives_planned_counts(tmp_path: Path) -> None:
+def test_full_size_simulation_of_2024_election_gives_planned_counts(tmp_path: Path) -> None:
     said = succeed("demo", "--replay", "cspm-2024", tmp_path / "election", "--seed", 1)
     assert "94,379 electors, 9,438 voters, 25,418 ballots." in said
     verify_replay(tmp_path / "election", plan_for(None))
 
 
-def test_demo_closing_raises_state_error_for_missing_ballot(at) -> None:
+def test_demo_raises_state_error_at_closing_when_a_ballot_is_missing(at) -> None:
     folder = at("voted")
     with pytest.raises(StateError) as caught:
         _close_vote(folder, ["made up"])

@@ -20,7 +20,7 @@ def screens(reading) -> tuple[str, list[str]]:
     return " ".join(seen.text.split()), list(winner_lines(manifest, manifest.contests, outcome))
 
 
-def test_works_council_summary_shows_double_wins_quorum_and_union_shares() -> None:
+def test_works_council_summary_shows_twice_elected_candidate_quorum_and_union_vote_shares() -> None:
     count, demo = screens(sample_question_results.works_council())
     for text in (count, " ".join(" ".join(demo).split())):
         assert "Agnès Curien (Alpha – Bêta) is elected as a full member" in text
@@ -30,7 +30,7 @@ def test_works_council_summary_shows_double_wins_quorum_and_union_shares() -> No
     assert "Epsilon: 9.91%, less than 10%." in count
 
 
-def test_general_meeting_summary_shows_rejected_motion_and_elected_pairs() -> None:
+def test_general_meeting_summary_shows_rejected_motion_and_elected_candidate_pairs() -> None:
     count, demo = screens(sample_question_results.general_meeting())
     assert "Abstention: 1 vote Rejected: 7 for, 3 against, 1 abstention, 8 needed." in count
     assert [line.strip() for line in demo[-3:]] == [

@@ -102,7 +102,9 @@ def second(rounds: Path, tmp_path: Path) -> Office:
     return Office(shutil.copytree(rounds / "first", tmp_path / "first")).second_round(tmp_path / "second")
 
 
-def test_box_neither_offers_nor_accepts_a_ballot_without_candidates(rounds: Path, tmp_path: Path) -> None:
+def test_ballot_box_neither_offers_nor_accepts_ballot_for_contest_without_candidates(
+    rounds: Path, tmp_path: Path
+) -> None:
     with BallotBox.open(shutil.copytree(rounds / "open", tmp_path / "open")) as box:
         assert ("suppleants-c" in box.status("v0"), box.without_candidates("v0")) == (
             False,
@@ -116,7 +118,7 @@ def test_box_neither_offers_nor_accepts_a_ballot_without_candidates(rounds: Path
             box.cast("v0", other.replace(contest="suppleants-c", unit="suppleants-c").to_bytes())
 
 
-def test_second_round_draft_accounts_for_paired_member_and_substitute_seats(second: Office) -> None:
+def test_second_round_draft_lists_vacant_full_member_and_substitute_member_seats(second: Office) -> None:
     draft, nobody = second.draft, ["À compléter"]
     assert standing(draft) == {
         "suppleants-a": (2, ["Cyd"]),
@@ -165,7 +167,9 @@ def test_lists_import_asks_before_removing_candidates(terminal, tmp_path: Path) 
     assert "Taken off the ballot: Cyd" in run("lists", "none", office.folder, "titulaires-a").output
 
 
-def test_second_round_resolves_double_mandates_of_version_2_record(tmp_path: Path, monkeypatch) -> None:
+def test_second_round_from_version_2_record_reassigns_seats_of_twice_elected_candidates(
+    tmp_path: Path, monkeypatch
+) -> None:
     """Ada's second seat goes to Cyd, who is next on her list; Eve's list has nobody else."""
     office = prepared(
         tmp_path / "first",

@@ -19,7 +19,7 @@ from .conftest import code_of, contents, on_both_terminals, run, share_options, 
 
 
 @on_both_terminals()
-def test_recode_offers_random_activation_code_and_clears_it_from_screen(terminal, at, tmp_path) -> None:
+def test_changing_activation_code_offers_random_one_and_clears_it_from_screen(terminal, at, tmp_path) -> None:
     """KEY-13"""
     share = at("ready") / "shares" / "moreau.share"
     holder = terminal(
@@ -47,7 +47,7 @@ def test_share_show_names_trustee_without_activation_code(at) -> None:
     assert code_of("moreau") not in said
 
 
-def test_recoded_key_share_opens_only_with_new_activation_code(at, tmp_path) -> None:
+def test_key_share_opens_only_with_new_activation_code_after_change(at, tmp_path) -> None:
     folder = at("sealed")
     share, old = folder / "shares" / "moreau.share", folder / "shares" / "moreau.code"
     (tmp_path / "new").write_text("a code that is new\n")
@@ -81,7 +81,7 @@ def test_ceremony_check_after_sealing_records_key_share_as_checked(at) -> None:
     assert "1 share checked" in succeed("status", folder)
 
 
-def test_share_check_rejects_key_share_of_unsealed_key(at, tmp_path) -> None:
+def test_share_check_rejects_key_share_of_key_regenerated_after_sealing(at, tmp_path) -> None:
     folder = at("sealed")
     codes = write_codes(tmp_path / "codes")
     succeed("ceremony", "deal", folder, "--out", tmp_path / "again", "--codes", codes, "--again")
@@ -93,7 +93,7 @@ def test_share_check_rejects_key_share_of_unsealed_key(at, tmp_path) -> None:
     assert not (inbox_folder(folder, "moreau") / "checked.json").exists()
 
 
-def test_share_status_ignores_forged_or_misfiled_statements(at) -> None:
+def test_share_status_ignores_forged_or_misfiled_key_share_check_statements(at) -> None:
     """A statement of another trustee's key, of another election, or filed under another name is as good as none."""
     folder = at("sealed")
     succeed("share", "check", folder, *share_options(folder, "moreau"))
@@ -109,7 +109,7 @@ def test_share_status_ignores_forged_or_misfiled_statements(at) -> None:
     assert list(json.loads(succeed("share", "status", folder, "--json"))["checked"]) == ["moreau"]
 
 
-def test_share_status_exits_with_1_when_destroyed_shares_leave_no_quorum(at) -> None:
+def test_share_status_exits_with_1_when_too_few_key_shares_remain_to_decrypt(at) -> None:
     """Both of the bureau or three of four delegates gone, and no count is possible; statements of others do not matter."""
     folder = at("sealed")
     election = bytes.fromhex(json.loads(succeed("status", folder, "--json"))["election"])

@@ -63,7 +63,9 @@ def hold(folder: Path, *answers: str) -> str:
     return seen.text
 
 
-def test_one_drawing_orders_all_contests_with_same_lists_and_informs_signers(folder: Path) -> None:
+def test_one_drawing_of_lots_orders_all_contests_with_same_lists_and_is_reported_as_shared(
+    folder: Path,
+) -> None:
     assert "List a, List b, List c, in " in hold(folder, *SECRETS)
     assert_one_order(folder)
     few, source, copy = drawings = read_draft(folder).drawings
@@ -79,7 +81,7 @@ def test_one_drawing_orders_all_contests_with_same_lists_and_informs_signers(fol
     assert refusal.value.check == "LOT-6"
 
 
-def test_correcting_shared_hand_drawing_reorders_all_contests(folder: Path) -> None:
+def test_correcting_shared_manual_drawing_of_lots_reorders_lists_in_all_contests(folder: Path) -> None:
     hold(folder, *HAT, "List e", "List c", "List a", "List d", "yes")
     assert orders(folder) == ["cab", "ecadb", "ecadb"]
     ((_, correct),) = correction_menu(folder, [one.subject for one in read_draft(folder).drawings], "bea")
@@ -101,7 +103,7 @@ def test_shared_list_order_drawing_resumes_after_pause(folder: Path) -> None:
     assert_one_order(folder)
 
 
-def test_draw_same_order_skips_contest_with_drawing_in_progress(folder: Path) -> None:
+def test_copying_drawn_list_order_leaves_out_contest_with_own_drawing_in_progress(folder: Path) -> None:
     (words := folder / "words").write_text("")
     for name in ("Anne", "Samir"):
         succeed("draw", "commit", folder, "--contest", "two", "--participant", name, "--phrase-file", words)
@@ -114,7 +116,7 @@ def test_draw_same_order_skips_contest_with_drawing_in_progress(folder: Path) ->
     assert (two.order, three.subject.contest) == (three.order, "three")
 
 
-def test_draw_by_hand_same_order_applies_to_contests_with_same_lists(folder: Path) -> None:
+def test_manual_drawing_of_lots_can_apply_one_order_to_contests_with_same_lists(folder: Path) -> None:
     succeed(
         "draw",
         "by-hand",

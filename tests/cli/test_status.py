@@ -62,7 +62,7 @@ def test_command_suggested_by_status_succeeds(at, stage: str) -> None:
         assert state_of(folder)["next"] != before
 
 
-def test_status_names_trustees_missing_from_drill(at) -> None:
+def test_status_names_trustees_who_have_not_contributed_to_key_drill(at) -> None:
     folder = at("undrilled")
     shutil.rmtree(folder / "inbox", ignore_errors=True)
     everybody = ["lefevre", "garnier", "moreau", "petit", "roux", "fontaine"]
@@ -110,7 +110,7 @@ def test_status_suggests_close_after_interrupted_closing(at) -> None:
         ("ended", "tallied", "verify"),
     ],
 )
-def test_status_on_exported_copy_suggests_trustee_command(
+def test_status_on_exported_copy_suggests_wizard_or_verify_command_for_current_phase(
     at, tmp_path, stage: str, phase: str, session: str
 ) -> None:
     stick = tmp_path / "stick"

@@ -49,7 +49,7 @@ def test_seal_open_and_close_print_figures_and_times(at) -> None:
     assert said.endswith(f"Next: evote tally start {folder}\n")
 
 
-def test_roll_import_suggests_key_dealing_or_checklist(at, tmp_path) -> None:
+def test_roll_import_suggests_key_generation_or_sealing_checklist_as_next_step(at, tmp_path) -> None:
     folder, roll = at("ready"), tmp_path / "roll.csv"
     roll.write_text(ROLL)
     assert f"Next: evote seal {folder} --check" in succeed("roll", "import", folder, roll)
@@ -57,7 +57,7 @@ def test_roll_import_suggests_key_dealing_or_checklist(at, tmp_path) -> None:
     assert "Next: evote ceremony deal" in succeed("roll", "import", folder, roll)
 
 
-def test_tally_commands_show_closing_root_and_missing_trustees(at) -> None:
+def test_tally_commands_show_log_root_hash_at_closing_and_missing_trustees(at) -> None:
     folder = at("closed")
     said = succeed("tally", "start", folder, "--workers", 1)
     assert shows(said, "Closing root, to compare aloud:", read_verified_closing(folder, 1, print).root)
@@ -73,7 +73,7 @@ def test_tally_commands_show_closing_root_and_missing_trustees(at) -> None:
         assert said.splitlines()[-1].startswith(last)
 
 
-def test_commands_after_tally_suggest_verify_or_refuse(at, terminal) -> None:
+def test_after_tally_close_command_suggests_verify_and_decrypt_command_is_rejected(at, terminal) -> None:
     folder = at("ended")
     for command in (["close"], ["tally", "start"]):
         assert succeed(*command, folder).endswith(f"Next: evote verify {folder / 'record'}\n")
@@ -93,7 +93,7 @@ def test_ceremony_wizard_after_opening_suggests_tally(at, terminal, stage: str) 
     assert person.end() == 0
 
 
-def test_share_show_and_status_print_index_key_and_check_time(at) -> None:
+def test_key_share_commands_print_share_index_key_fingerprint_and_last_check_time(at) -> None:
     folder = at("sealed")
     file, election = folder / "shares" / "roux.share", election_of(folder)
     header, said = read_share_file(file).header, succeed("share", "show", file)
@@ -137,7 +137,7 @@ def test_purge_shows_due_date_and_at_most_ten_unknown_files(at, tmp_path, unknow
     assert "No ballot of this election in" in said
 
 
-def test_purge_look_lists_files_containing_ballots(at) -> None:
+def test_purge_ballot_search_lists_files_containing_ballots(at) -> None:
     folder = at("ended")
     look = ("purge", folder, "--look", folder / "record")
     found, said = json.loads(succeed(*look, "--json")), succeed(*look)
@@ -155,7 +155,7 @@ def test_archiving_invalid_record_exits_with_1(at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize(("answer", "order"), [("no", ["a", "b", "c"]), ("yes", ["c", "a", "b"])])
-def test_draw_by_hand_records_order_only_after_confirmation(at, terminal, answer, order) -> None:
+def test_manual_drawing_of_lots_is_recorded_only_after_confirmation(at, terminal, answer, order) -> None:
     folder = at("ready")
     before = contents(folder)
     person = terminal(

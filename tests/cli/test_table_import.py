@@ -272,7 +272,7 @@ def test_table_import_rejects_ambiguous_weight_age_or_list(at) -> None:
         assert cause in load(folder, what, table).stderr
 
 
-def test_roll_imported_verbatim_matches_source_file() -> None:
+def test_verbatim_roll_import_keeps_voter_ids_and_names_unchanged() -> None:
     data = as_csv([ROLL[0], ["12.345", "Jean  Roux", "one"], ["aB", "", "one"], ["Ab", "-", "one"]]).encode()
     roll = parse_roll(data, present_draft(), verbatim=True)
     assert [(one.id, one.name) for one in roll.entries] == [("12.345", "Jean  Roux"), ("aB", ""), ("Ab", "-")]

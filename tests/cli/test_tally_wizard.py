@@ -234,7 +234,7 @@ def test_tally_wizard_lets_trustee_decrypt_on_own_machine(start, at, tmp_path) -
     assert "VERIFIED" in succeed("tally", "finish", folder)
 
 
-def test_ceremony_wizard_lets_trustee_contribute_to_drill_on_own_machine(start, at, tmp_path) -> None:
+def test_ceremony_wizard_lets_trustee_contribute_to_key_drill_on_own_machine(start, at, tmp_path) -> None:
     folder, stick = at("undrilled"), tmp_path / "stick"
     shutil.rmtree(folder / "inbox", ignore_errors=True)
     succeed("export", folder, stick)

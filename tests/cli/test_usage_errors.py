@@ -49,7 +49,7 @@ def test_mistyped_argument_exits_with_2_and_changes_nothing(at) -> None:
     assert contents(folder) == before
 
 
-def test_trustee_open_with_mistyped_folder_reports_not_an_election_folder(stages, tmp_path) -> None:
+def test_loading_trustee_from_mistyped_path_raises_not_an_election_folder_error(stages, tmp_path) -> None:
     with pytest.raises(StateError, match="elcetion is not an election folder"):
         Trustee.open(tmp_path / "elcetion", stages["sealed"] / "shares" / "moreau.share", code_of("moreau"))
 
@@ -94,14 +94,14 @@ def test_invalid_attendance_proof_prints_json_with_verified_false(at, tmp_path) 
     assert (result.exit_code, answer["verified"], answer["check"]) == (1, False, "ATT-6")
 
 
-def test_amend_apply_with_signed_flag_requires_signatures(at) -> None:
+def test_applying_amendment_with_signed_flag_requires_bureau_signatures(at) -> None:
     folder = at("opened")
     succeed("suspend", folder, "--reason", "A mistake")
     assert "[ACT-8]" in run("amend", "apply", folder, "--signed").stderr
 
 
 @pytest.mark.parametrize("name", ["close.json", "minutes.json", "end.json"])
-def test_tally_finish_restores_emptied_act_file(at, name) -> None:
+def test_tally_finish_command_repairs_emptied_record_file_and_verifies(at, name) -> None:
     folder = at("ended")
     (folder / "record" / name).write_bytes(b"")
     assert "\nVERIFIED" in succeed("tally", "finish", folder)

@@ -168,7 +168,7 @@ def test_repeating_tally_finish_changes_nothing(at) -> None:
     assert contents(folder) == before
 
 
-def test_tally_finish_without_log_key_writes_results_beside_record(at, stages) -> None:
+def test_tally_without_log_signing_key_writes_results_outside_unchanged_record(at, stages) -> None:
     folder = at("quorum")
     shutil.rmtree(folder / "private")
     before = contents(folder / "record")
@@ -228,7 +228,7 @@ def test_verify_verdict_is_independent_of_worker_count(at) -> None:
     assert answers[0][1]["failures"] == answers[1][1]["failures"]
 
 
-def test_verify_since_skips_previously_verified_entries(at, stages) -> None:
+def test_incremental_verification_reuses_result_of_earlier_verified_record(at, stages) -> None:
     older, newer = stages["voted"] / "record", at("ended") / "record"
     assert verdict(older, "--until", "open")[0] == 0
     status, answer = verdict(newer, "--since", str(older))

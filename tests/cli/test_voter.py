@@ -67,7 +67,7 @@ def test_check_finds_ballot_by_tracking_code_in_any_formatting(at) -> None:
     assert answer["ballots"][0]["contest"] == "one"
 
 
-def test_check_distinguishes_incomplete_foreign_and_mistyped_references(at, stages) -> None:
+def test_ballot_check_distinguishes_incomplete_mistyped_and_other_election_references(at, stages) -> None:
     folder = at("opened")
     text = cast(folder)[1].split()[1]
 
@@ -148,7 +148,7 @@ def test_check_finds_receipt_anywhere_in_stdin(at) -> None:
     assert CliRunner().invoke(main, command, input=saved + " " * (1 << 20)).exit_code == 2
 
 
-def test_vote_warns_about_rare_weight_and_omits_voter_name_when_piped(at) -> None:
+def test_vote_command_warns_about_rare_voter_weight_and_omits_voter_name_when_piped(at) -> None:
     folder = at("opened")
     for voter, rare in (("dan", True), ("ada", False)):
         result = run("vote", folder, "--voter", voter, "--contest", "two", "--choice", "a")
@@ -177,7 +177,7 @@ def test_dispute_check_exits_with_0_only_if_ballot_is_found_or_not_yet_due(at, t
     assert [one.stat().st_mode & 0o777 for one in (kept, dispute)] == [0o600, 0o600]
 
 
-def test_check_exits_1_for_unpublished_tracking_code_and_3_for_overdue_reference(at) -> None:
+def test_ballot_check_exits_1_for_unpublished_tracking_code_and_3_for_overdue_ballot(at) -> None:
     folder = at("opened")
     code, reference = cast(folder)
     assert checked(folder, code)[0] == 1

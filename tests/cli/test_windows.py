@@ -102,7 +102,7 @@ def share_of(trustee: str) -> str:
 
 
 @pytest.mark.usefixtures("without_flock")
-def test_server_commands_exit_with_3_and_write_nothing(tmp_path: Path) -> None:
+def test_server_commands_on_windows_exit_with_3_and_write_nothing(tmp_path: Path) -> None:
     for line in server_command_lines():
         result = run(*line)
         assert (result.exit_code, result.output) == (
@@ -114,7 +114,7 @@ def test_server_commands_exit_with_3_and_write_nothing(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("without_flock")
-def test_office_and_box_refuse_folder_but_accept_memory(tmp_path: Path) -> None:
+def test_office_and_ballot_box_on_windows_reject_folders_but_memory_storage_works(tmp_path: Path) -> None:
     for use in (require_posix, lambda: Office.create("new", present_draft()), lambda: Office.open("new"),
                 lambda: BallotBox.open("new"), lambda: Office(FolderStorage("new"))):  # fmt: skip
         with pytest.raises(CouldNotCheck, match="needs Linux or macOS"):
@@ -124,14 +124,16 @@ def test_office_and_box_refuse_folder_but_accept_memory(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("without_flock")
-def test_site_command_exits_with_3_and_writes_nothing(tmp_path: Path) -> None:
+def test_site_command_on_windows_exits_with_3_and_writes_nothing(tmp_path: Path) -> None:
     result = CliRunner().invoke(site_commands, ["desk", "new"])
     assert (result.exit_code, result.output, list(tmp_path.iterdir())) == (3, f"Error: {SENTENCE}\n", [])
 
 
 @pytest.mark.usefixtures("without_flock")
 @pytest.mark.parametrize(("first", "second"), [(True, True), (True, False), (False, True), (False, False)])
-def test_sqlite_lock_admits_only_readers_together(tmp_path: Path, first: bool, second: bool) -> None:
+def test_sqlite_file_lock_is_held_concurrently_only_in_shared_mode(
+    tmp_path: Path, first: bool, second: bool
+) -> None:
     storage = FolderStorage(tmp_path)
     with storage.lock("lock") as later:
         with storage.lock("lock") as earlier:
@@ -150,7 +152,7 @@ def test_sqlite_lock_reports_failures_as_os_errors(tmp_path: Path) -> None:
         assert is_about_the_file(raised.value) == is_verdict
 
 
-def test_console_events_become_text_without_arrows_or_key_releases(monkeypatch) -> None:
+def test_windows_console_input_ignores_arrow_keys_and_key_releases(monkeypatch) -> None:
     def event(character: str, *, down: int = 1, key: int = 0, repeats: int = 1, kind: int = 1) -> bytes:
         return bytes([kind, 0, 0, 0, down, 0, 0, 0, repeats, 0, key, 0, 0, 0]) + (
             character.encode("utf-16-le", "surrogatepass") + bytes(4)
@@ -191,13 +193,13 @@ def test_path_in_printed_command_is_quoted_for_windows(monkeypatch, path: str, q
 
 
 @pytest.mark.smoke
-def test_verify_accepts_record_and_keeps_its_cache(windows: WindowsMachine, stages) -> None:
+def test_verify_command_on_windows_accepts_record_and_creates_cache(windows: WindowsMachine, stages) -> None:
     assert json.loads(windows.evote("verify --json", stages["ended"] / "record"))["verified"]
     assert list(windows.folder.glob("state/verified/*/lock"))
 
 
 @pytest.mark.e2e
-def test_every_module_imports_and_posix_modules_do_not(windows: WindowsMachine) -> None:
+def test_library_modules_import_on_windows_without_posix_modules(windows: WindowsMachine) -> None:
     program = """if True:
         import evote, importlib.util, pkgutil
         assert not any(map(importlib.util.find_spec, ("fcntl", "termios", "resource", "pwd", "grp")))
@@ -209,12 +211,14 @@ def test_every_module_imports_and_posix_modules_do_not(windows: WindowsMachine) 
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("example", ["core.py", "in_memory.py"])
-def test_example_without_files_runs(windows: WindowsMachine, example: str) -> None:
+def test_in_memory_examples_run_on_windows(windows: WindowsMachine, example: str) -> None:
     assert windows.python(EXAMPLES / example)
 
 
 @pytest.mark.e2e
-def test_server_commands_leave_election_unchanged(windows: WindowsMachine, at, tmp_path: Path) -> None:
+def test_server_commands_on_windows_are_refused_and_leave_election_unchanged(
+    windows: WindowsMachine, at, tmp_path: Path
+) -> None:
     before, lines = tree(at("voted")), server_command_lines()
     program = """if True:
         import json, sys
@@ -231,7 +235,9 @@ def test_server_commands_leave_election_unchanged(windows: WindowsMachine, at, t
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("command", READING)
-def test_reading_command_works(windows: WindowsMachine, at, tmp_path: Path, command: str) -> None:
+def test_read_only_commands_print_expected_output_on_windows(
+    windows: WindowsMachine, at, tmp_path: Path, command: str
+) -> None:
     office, (arguments, words) = at("ended"), READING[command]
     if command.startswith("attendance"):
         succeed(
@@ -245,7 +251,9 @@ def test_reading_command_works(windows: WindowsMachine, at, tmp_path: Path, comm
 
 
 @pytest.mark.e2e
-def test_verify_uses_workers_and_cache_and_rejects_forgery(windows: WindowsMachine, tmp_path: Path) -> None:
+def test_verify_command_on_windows_uses_workers_and_cache_and_rejects_altered_record(
+    windows: WindowsMachine, tmp_path: Path
+) -> None:
     program = """if True:
         from evote.__main__ import main
         from evote.verify import local_workers
@@ -267,7 +275,7 @@ def test_verify_uses_workers_and_cache_and_rejects_forgery(windows: WindowsMachi
 
 
 @pytest.mark.e2e
-def test_check_finds_reference_in_argument_pipe_or_console(
+def test_ballot_check_on_windows_reads_receipt_from_argument_pipe_or_console(
     windows: WindowsMachine, at, tmp_path: Path
 ) -> None:
     office = at("opened")
@@ -286,7 +294,7 @@ def test_check_finds_reference_in_argument_pipe_or_console(
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("encoding", ["cp1252", "cp850"])
-def test_french_output_and_json_survive_code_page(
+def test_accented_text_and_json_output_stay_intact_under_windows_code_pages(
     windows: WindowsMachine, at, tmp_path: Path, encoding: str
 ) -> None:
     office = at("opened")
@@ -298,7 +306,7 @@ def test_french_output_and_json_survive_code_page(
 
 
 @pytest.mark.e2e
-def test_lock_excludes_other_process_until_it_is_killed(windows: WindowsMachine) -> None:
+def test_file_lock_on_windows_excludes_other_process_until_owner_dies(windows: WindowsMachine) -> None:
     start = "import os, sys, pathlib; from evote.storage.files import hold_lock, try_lock; lock = pathlib.Path('lock')\n"
     probe = start + "with try_lock(lock) as acquired: print(acquired)"
     with windows.start(
@@ -347,7 +355,9 @@ def run_election(office: Path, tmp_path: Path, on_windows) -> None:
 
 
 @pytest.mark.e2e
-def test_trustee_commands_work_from_drill_to_destruction(windows: WindowsMachine, at, tmp_path: Path) -> None:
+def test_trustee_commands_work_on_windows_from_key_drill_to_key_share_destruction(
+    windows: WindowsMachine, at, tmp_path: Path
+) -> None:
     def on_windows(step: str) -> None:
         if step == "share check":
             (tmp_path / "new").write_bytes("à l'été, œillets et granit\r\n".encode("cp1252"))
@@ -359,7 +369,9 @@ def test_trustee_commands_work_from_drill_to_destruction(windows: WindowsMachine
 
 
 @pytest.mark.e2e
-def test_guided_trustee_session_works_and_hides_code(windows: WindowsMachine, at, tmp_path: Path) -> None:
+def test_trustee_wizard_completes_on_windows_without_echoing_activation_code(
+    windows: WindowsMachine, at, tmp_path: Path
+) -> None:
     code = "voilà granit œillet lanterne"
 
     def on_windows(step: str) -> None:
@@ -390,7 +402,7 @@ def test_guided_trustee_session_works_and_hides_code(windows: WindowsMachine, at
 
 
 @pytest.mark.e2e
-def test_ctrl_c_in_guided_session_names_command_that_resumes(
+def test_ctrl_c_in_wizard_on_windows_prints_command_to_resume(
     windows: WindowsMachine, at, tmp_path: Path
 ) -> None:
     succeed("export", at("sealed"), tmp_path / "my stick")
@@ -402,7 +414,9 @@ def test_ctrl_c_in_guided_session_names_command_that_resumes(
 
 
 @pytest.mark.e2e
-def test_guided_session_in_office_folder_exits_with_3(windows: WindowsMachine, at, tmp_path: Path) -> None:
+def test_organiser_wizard_on_windows_exits_with_3_and_changes_nothing(
+    windows: WindowsMachine, at, tmp_path: Path
+) -> None:
     before = tree(at("closed"))
     for command in ("ceremony", "tally"):
         with closing(windows.console(f"{command} election")) as console:
@@ -412,7 +426,9 @@ def test_guided_session_in_office_folder_exits_with_3(windows: WindowsMachine, a
 
 
 @pytest.mark.e2e
-def test_participant_draws_lots_with_own_secret(windows: WindowsMachine, tmp_path: Path) -> None:
+def test_participant_on_windows_can_commit_and_reveal_in_drawing_of_lots(
+    windows: WindowsMachine, tmp_path: Path
+) -> None:
     office, stick = Office.create(tmp_path / "election", present_draft()).folder, tmp_path / "stick"
     (words := tmp_path / "words").write_text("some words")
     own = "stick --contest one --participant 'Anne Lefèvre' --secret secret --phrase-file words"
@@ -430,7 +446,7 @@ def test_participant_draws_lots_with_own_secret(windows: WindowsMachine, tmp_pat
 
 
 @pytest.mark.e2e
-def test_circle_gives_shares_to_participants_and_absent_trustee(
+def test_dkg_on_windows_gives_key_shares_to_participants_and_absent_trustee(
     windows: WindowsMachine, tmp_path: Path
 ) -> None:
     office = office_of(tmp_path / "election", bureau_of(4)).folder

@@ -312,7 +312,9 @@ def test_witness_commands_report_missing_witness_or_record(tmp_path) -> None:
     assert (refused.exit_code, "nosuch: there is no such record" in refused.stderr) == (1, True)
 
 
-def test_board_cosign_rejects_wrong_folder_empty_file_and_unknown_witness(at, tmp_path) -> None:
+def test_importing_witness_cosignature_rejects_wrong_folder_empty_file_and_unknown_witness(
+    at, tmp_path
+) -> None:
     election = at("closed")
     refused = run("board", "cosign", election / "record", tmp_path / "file")
     assert (refused.exit_code, "give the folder that contains it" in refused.stderr) == (1, True)
@@ -339,7 +341,7 @@ def test_publish_refuses_rolled_back_log_when_witness_is_ahead(serve, tmp_path) 
     succeed("status", backup)  # whom nobody can ask is not stopped
 
 
-def test_board_monitor_accepts_log_growth_and_reports_shrunk_log(tmp_path) -> None:
+def test_log_monitor_accepts_growing_log_and_reports_shrunk_log(tmp_path) -> None:
     election = set_up_election(tmp_path, [], quorum=0)
     record, saved = election / "record", tmp_path / "saved"
     key = load_key(election / "private" / "log.key", NoteSigner).note_key.to_text()
@@ -362,7 +364,7 @@ def test_board_monitor_accepts_log_growth_and_reports_shrunk_log(tmp_path) -> No
 
 
 @pytest.mark.e2e
-def test_board_monitor_of_unreachable_server_exits_with_2(tmp_path) -> None:
+def test_log_monitor_exits_with_2_when_server_is_unreachable(tmp_path) -> None:
     record, saved = set_up_election(tmp_path, [], quorum=0) / "record", tmp_path / "saved"
     succeed("board", "monitor", record, "--saved", saved)
     unseen = run("board", "monitor", f"http://127.0.0.1:{reserved_port()}", "--saved", saved)

@@ -143,7 +143,7 @@ def test_declining_draft_exits_ceremony_wizard(at) -> None:
     assert step(session, "as it is set up").done
 
 
-def test_checklist_step_completes_only_when_passing_and_approved(at) -> None:
+def test_wizard_checklist_step_completes_only_when_checks_pass_and_user_approves(at) -> None:
     folder = at("ready")
     session, before = ceremony_of(folder), read_keys(folder)
     checklist = step(session, "checklist")
@@ -172,14 +172,14 @@ def test_declining_to_open_vote_changes_nothing(at) -> None:
 @pytest.mark.parametrize(
     ("mode", "offset", "due"), [("REAL", -1, False), ("REAL", 0, True), ("TEST", -1, True)]
 )
-def test_wizard_offers_to_open_real_vote_only_from_sealed_time(at, mode, offset, due) -> None:
+def test_wizard_offers_to_open_real_vote_only_from_scheduled_opening_time(at, mode, offset, due) -> None:
     session = ceremony_of(at("sealed"))
     plan, agenda = session.office.draft.replace(mode=mode), session.office.agenda()
     with time_machine.travel(plan.timetable.opens + offset, tick=False):
         assert titled(session.sealing.steps(plan, agenda), "opening of the vote").done != due
 
 
-def test_wizard_does_not_replace_key_dealt_in_another_window(at) -> None:
+def test_wizard_does_not_replace_key_generated_in_another_window(at) -> None:
     folder = at("ready")
     before = read_keys(folder)
     with answering() as seen:
@@ -216,7 +216,7 @@ def test_declining_early_closing_changes_nothing(at) -> None:
     assert contents(folder) == before
 
 
-def test_decrypting_on_common_machine_requires_confirmation(at) -> None:
+def test_decrypting_with_all_trustees_on_one_machine_requires_confirmation(at) -> None:
     session = tally_of(at("closed"))
     for answer in ("no", "yes"):
         with answering("Trustees work at this machine", answer) as seen:
@@ -240,7 +240,9 @@ def test_declining_key_share_destruction_changes_nothing(at) -> None:
         ("verified once more", SimpleNamespace(verify=lambda **_: SimpleNamespace(verified=False))),
     ],
 )
-def test_tally_wizard_fails_on_unended_log_or_unverified_record(at, monkeypatch, words, office) -> None:
+def test_tally_wizard_fails_when_log_is_not_finalised_or_record_does_not_verify(
+    at, monkeypatch, words, office
+) -> None:
     counted = tally_of(at("ended")).counted
     last = titled(counted.steps(ended=True), words)
     counted.office = office
@@ -300,7 +302,7 @@ def test_trustee_wizard_requires_exactly_one_key_share_in_folder(at, stick, tmp_
     assert "holds 2 share files" in seen.text
 
 
-def test_key_share_prompt_rejects_other_trustees_file_and_changed_task(at) -> None:
+def test_key_share_prompt_rejects_other_trustees_file_and_aborts_on_concurrent_change(at) -> None:
     folder = at("sealed")
     keys, visitors = read_keys(folder), SharePrompt(folder)
     moreau = keys.trustee("moreau")[1]
@@ -321,7 +323,7 @@ def test_key_share_prompt_rejects_other_trustees_file_and_changed_task(at) -> No
         assert visitors.ask_share_file(keys, keys.trustee("petit")[1]) == share(folder, "petit")
 
 
-def test_opening_dkg_key_share_at_office_requires_confirmation(stages, monkeypatch) -> None:
+def test_unlocking_dkg_key_share_on_organiser_machine_requires_confirmation(stages, monkeypatch) -> None:
     keys, visitors = read_keys(stages["sealed"]), SharePrompt(stages["sealed"])
     monkeypatch.setattr(type(keys), "is_distributed", True)
     for answers in (["no"], ["no"], ["yes", "0"], ["0"]):
@@ -335,7 +337,9 @@ def table(tmp_path: Path) -> DrawingTable:
     return DrawingTable(tmp_path / "e", *lists_to_draw(tmp_path / "e", ()))
 
 
-def test_drawing_needs_two_commitments_and_confirmation_to_void(table, tmp_path) -> None:
+def test_drawing_of_lots_needs_two_participants_and_is_cancelled_only_after_confirmation(
+    table, tmp_path
+) -> None:
     commit = ("Each participant", "Anne", "x", "x")
     with answering(*commit, "Later") as seen, pytest.raises(QuitSession):
         run_drawings(tmp_path / "e", [table])
@@ -348,7 +352,7 @@ def test_drawing_needs_two_commitments_and_confirmation_to_void(table, tmp_path)
         assert bool(table.state().announced) == (answer == "no")
 
 
-def test_hand_drawn_order_is_asked_until_confirmed_and_can_be_corrected(table, tmp_path) -> None:
+def test_manually_drawn_list_order_is_asked_until_confirmed_and_can_be_corrected(table, tmp_path) -> None:
     folder = tmp_path / "e"
     assert correction_menu(folder, [table.subject], "bea") == []
     twice, denied, confirmed = ("List a", "List a"), ("List a", "List b", "no"), ("List c", "List a", "yes")

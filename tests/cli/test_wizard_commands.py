@@ -41,7 +41,7 @@ def test_ceremony_codes_prints_one_random_activation_code_per_line() -> None:
     assert all(len(line) == 19 for line in lines)
 
 
-def test_new_from_rehearsal_creates_real_election_without_key_or_record(at, tmp_path) -> None:
+def test_real_election_created_from_rehearsal_inherits_no_key_or_record(at, tmp_path) -> None:
     rehearsal, real = at("ended"), tmp_path / "real"
     said = succeed("new", real, "--from", rehearsal)
     assert "REAL mode" in said
@@ -54,7 +54,7 @@ def test_new_from_rehearsal_creates_real_election_without_key_or_record(at, tmp_
 
 
 @pytest.mark.parametrize("word", ["lefevre lefevre", "12345678", "azertyuiop12"])
-def test_ceremony_deal_rejects_weak_activation_code_from_file(at, tmp_path, word: str) -> None:
+def test_key_generation_command_rejects_weak_activation_code_from_file(at, tmp_path, word: str) -> None:
     codes = tmp_path / "codes.tsv"
     trustees = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
     codes.write_text("".join(f"{one}\t{word if one == 'roux' else code_of(one)}\n" for one in trustees))

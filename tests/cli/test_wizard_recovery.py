@@ -207,7 +207,7 @@ def test_changing_trustee_in_manifest_requires_new_key(sit, at, stage) -> None:
 
 
 @pytest.mark.parametrize("doing", ["dealing", "checking"])
-def test_ceremony_wizard_detects_key_dealt_in_another_window(sit, at, doing) -> None:
+def test_ceremony_wizard_detects_key_generated_in_another_window(sit, at, doing) -> None:
     folder = at("undrilled")
     person = sit(folder, "ceremony")
     if doing == "dealing":
@@ -285,7 +285,7 @@ def test_export_warns_when_usb_drive_holds_key_share(at) -> None:
     assert "do not give this stick to anyone else" in run("export", folder, stick).stderr
 
 
-def test_tally_wizard_does_not_end_log_without_confirmation(sit, at) -> None:
+def test_tally_wizard_does_not_finalise_log_without_confirmation(sit, at) -> None:
     folder = at("quorum")
     run("tally", "finish", folder, "--signed")
     sign(folder, *QUORUM)

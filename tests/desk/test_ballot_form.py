@@ -119,7 +119,7 @@ def test_ballot_form_never_removes_last_contest_question_or_list() -> None:
     ]
 
 
-def test_only_added_motion_defaults_to_majority_requirement() -> None:
+def test_new_motion_requires_majority_by_default_and_new_candidate_question_does_not() -> None:
     page = page_of(QUESTION_TEMPLATES["board"](NOW))
     assert [ballot_form.rearrange(page, f"{one} b0") for one in ("answers", "names")] == ["b0-1", "b0-2"]
     assert [(one.majority, one.quorum) for one in page[0].parts[1:]] == [("1/2", "0/1"), ("0/1", "0/1")]

@@ -47,7 +47,7 @@ def test_new_election_does_not_replace_edited_draft_with_same_name(at: Laptop) -
     assert at.elections == ["essai", "essai-2"]
 
 
-def test_practice_checkbox_switches_between_toy_key_and_real_mode(at: Laptop) -> None:
+def test_practice_checkbox_switches_between_test_mode_and_real_mode(at: Laptop) -> None:
     draft = at.begin("board", "Vraie", trial=False).office.draft
     assert (draft.mode, draft.parameters) == ("REAL", DEFAULT_PARAMETERS)
     office = at.begin("board").office
@@ -102,7 +102,7 @@ def test_timetable_is_saved_in_chosen_time_zone(at: Laptop) -> None:
     assert "not finished yet" in at.press("This is correct").alert
 
 
-def test_bureau_form_saves_role_based_key_policy_with_substitutes(at: Laptop) -> None:
+def test_bureau_form_saves_trustee_groups_with_substitute_sharing_a_key_share(at: Laptop) -> None:
     assert "open the box alone" in at.begin("lists").step("bureau/").name_the_bureau({"needed": "1"}).alert
     assert "Two separate groups" in at.save({"rule": "officer", "role-4": "substitute"}).alert
     groups = at.save({"rivals": True}).office.draft.policy.groups

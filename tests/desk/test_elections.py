@@ -43,7 +43,7 @@ def test_election_url_uses_hash_for_unusual_or_external_folder(at: Laptop) -> No
     assert all(re.fullmatch("_[0-9a-f]{12}", one) for one in others)
 
 
-def test_desk_notes_file_is_private_ordered_and_validated_on_read(at: Laptop) -> None:
+def test_desk_state_file_is_owner_only_keeps_steps_sorted_and_is_validated_on_read(at: Laptop) -> None:
     dossier = noted(at, "one", to_do=["hours", "review"])
     for step, done in (("bureau", False), ("ballots", False), ("hours", True)):
         dossier.mark_step(step, done=done)
@@ -63,7 +63,7 @@ def test_desk_secrets_differ_by_election_and_purpose(at: Laptop) -> None:
     assert re.fullmatch(" ".join(5 * ["[A-HJ-NP-Z2-9]{4}"]), encrypted_election_transfer.password_of(one))
 
 
-def test_usb_drives_are_listed_by_name_on_laptop_only(at: Laptop) -> None:
+def test_desk_lists_usb_drives_in_name_order_on_laptop_and_none_on_server(at: Laptop) -> None:
     at.plug_in("B", ".hidden", "A", "C")
     (at.sticks / "file").touch()
     assert [one.label for one in mounted_drives()] == ["A", "B", "C"]
@@ -106,7 +106,7 @@ def test_transfer_file_is_accepted_only_if_newer_than_every_local_copy(at: Lapto
             assert [one for one in range(1, 6) if is_taken(known, one)] == taken, (local, away)
 
 
-def test_superseded_election_copy_is_deleted_unless_edited_or_holding_key_share(at: Laptop) -> None:
+def test_outdated_election_copy_is_deleted_unless_edited_or_holding_key_share(at: Laptop) -> None:
     latest = noted(at, "latest", id="a", journey=4)
     left, with_share = (noted(at, name, id="a", journey=3, away=True) for name in ("left", "share"))
     worked_on = noted(at, "worked", id="a", journey=2)
@@ -119,7 +119,7 @@ def test_superseded_election_copy_is_deleted_unless_edited_or_holding_key_share(
     assert at.elections == ["latest", "other", "share", "worked", "x", "y"]
 
 
-def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) -> None:
+def test_transfer_file_includes_large_and_empty_files_but_no_key_shares_locks_or_links(at: Laptop) -> None:
     dossier, staying = (
         election_folders.create(DRAFT),
         ("a.share", "a.lock", "a.db-wal", "a.db-journal", ".hidden"),
@@ -155,7 +155,7 @@ def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop) -> None
     assert dossier.notes == DeskNotes()
 
 
-def test_starting_trial_site_stops_previous_trial_site(at: Laptop) -> None:
+def test_starting_local_test_site_stops_the_previous_one(at: Laptop) -> None:
     one, other = DeskElection(at.folder / "one"), DeskElection(at.folder / "other")
     local_test_site.start(one)
     first = local_test_site.site_of(one)
@@ -167,7 +167,7 @@ def test_starting_trial_site_stops_previous_trial_site(at: Laptop) -> None:
     assert local_test_site.site_of(other) is None
 
 
-def test_trial_site_inherits_no_settings_from_environment(at: Laptop) -> None:
+def test_local_test_site_inherits_no_settings_from_environment(at: Laptop) -> None:
     inherited = dict.fromkeys(local_test_site.NAMES, "inherited")
     with pytest.MonkeyPatch.context() as patch:
         for name, value in inherited.items():

@@ -72,7 +72,7 @@ def test_late_candidate_gets_age_rank_without_reentering_birth_dates(at: Laptop)
 
 
 @pytest.mark.parametrize("begun_as_trial", [False, True])
-def test_real_election_review_requires_choice_on_publishing_small_counts(
+def test_real_election_review_requires_choosing_whether_to_publish_low_turnout_results(
     at: Laptop, begun_as_trial: bool
 ) -> None:
     at.begin("referendum", trial=begun_as_trial).save({"b0-0-title": "Oui ?"})
@@ -86,7 +86,7 @@ def test_real_election_review_requires_choice_on_publishing_small_counts(
     assert at.page.select_one("[name=small][checked]")["value"] == "publish"
 
 
-def test_review_page_shows_barred_winner_as_error_instead_of_warning(
+def test_review_page_shows_already_elected_candidate_error_without_duplicate_warning(
     at: Laptop, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(

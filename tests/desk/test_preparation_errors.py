@@ -34,7 +34,7 @@ def roll(*weights: int) -> bytes:
     return "\n".join(("Matricule;Nom;Mail;Poids", *rows)).encode()
 
 
-def test_substitute_contest_is_paired_with_full_members_of_same_college(at: Laptop) -> None:
+def test_substitute_members_contest_is_linked_to_full_members_contest_of_same_college(at: Laptop) -> None:
     at.begin("works-council").fill(COUNCIL).press("Add another college")
     at.fill({name.replace("b0", "b2").replace("b1", "b3"): one for name, one in COUNCIL.items()})
     assert (
@@ -226,7 +226,7 @@ def chosen(at: Laptop) -> str:
     return at.page.select_one("[name=small][checked]")["value"]
 
 
-def test_withholding_small_counts_requires_ten_voters_on_roll(at: Laptop) -> None:
+def test_option_to_withhold_low_turnout_results_requires_ten_voters_on_roll(at: Laptop) -> None:
     office = at.open("meeting", QUESTION_TEMPLATES["referendum"](NOW))
     assert chosen(at.step("electors/").read(roll(*9 * [1])).press("Continue")) == "publish"
     assert "could never have a result" in at.fill(small="withhold").press("This is correct").alert
@@ -236,7 +236,7 @@ def test_withholding_small_counts_requires_ten_voters_on_roll(at: Laptop) -> Non
     assert not office.draft.contests[0].accept_small
 
 
-def test_revealing_vote_weights_require_organiser_consent_to_publish(at: Laptop) -> None:
+def test_results_are_withheld_unless_organiser_consents_when_voter_weights_reveal_votes(at: Laptop) -> None:
     office = at.open("weights", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read(roll(*(2**power for power in range(8))))
     assert not office.draft.contests[0].accept_small

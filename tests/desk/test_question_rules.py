@@ -116,7 +116,7 @@ def test_majority_election_replaces_empty_selection_with_blank_option(at: Laptop
     assert (question.least, question.blank) == (1, True)
 
 
-def test_list_affiliation_and_union_split_survive_later_saves(at: Laptop) -> None:
+def test_list_affiliation_and_vote_split_between_unions_survive_later_saves(at: Laptop) -> None:
     office = at.open("joint", small_list_election(NOW))
     assert "each union and its share" in at.step("ballots/").save({"b0-0-0-unions": "Alpha 70"}).alert
     assert "two unions or more" in at.save({"b0-0-0-unions": "Alpha ; 70"}).alert

@@ -56,7 +56,7 @@ def test_rehearsal_is_not_created_for_unedited_example_ballots(at: Laptop) -> No
     assert at.begin("board").post("do/rehearse/").elections == ["essai"]
 
 
-def test_desk_shows_trial_site_messages_and_stops_site_at_hand_over(stage) -> None:
+def test_desk_shows_messages_sent_by_test_site_and_stops_site_on_election_transfer(stage) -> None:
     with laptop(stage("open")) as at:
         from voting_site.desk import local_test_site
 
@@ -70,7 +70,7 @@ def test_desk_shows_trial_site_messages_and_stops_site_at_hand_over(stage) -> No
         assert not site.is_running
 
 
-def test_trial_site_prints_sign_in_code_for_desk(stage, tmp_path, capsys) -> None:
+def test_local_test_site_prints_working_sign_in_code_to_stdout(stage, tmp_path, capsys) -> None:
     with laptop(stage("open")) as at:
         from voting_site.accounts.account_import import sync_accounts
         from voting_site.desk import election_folders, local_test_site, voter_import

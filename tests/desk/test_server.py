@@ -160,7 +160,7 @@ def test_putting_election_online_asks_for_manual_restart_when_restart_fails(offi
     assert len(voters()) == 12
 
 
-def test_votes_transfer_to_laptop_and_old_server_copy_is_deleted_after_five_minutes(
+def test_votes_transfer_to_laptop_and_outdated_server_copy_is_deleted_after_five_minutes(
     machine: Path, site: Path
 ) -> None:
     with server(site) as office:
@@ -196,7 +196,7 @@ def test_tallied_election_put_online_shows_results(stage, tmp_path: Path) -> Non
     assert not list(site.rglob("*.share"))
 
 
-def test_putting_new_election_online_closes_previous_voter_accounts(office: Desk) -> None:
+def test_putting_new_election_online_clears_old_sign_in_identifiers_and_account_blocks(office: Desk) -> None:
     from django.contrib.auth.models import User
 
     page = office.path
@@ -213,7 +213,7 @@ def test_putting_new_election_online_closes_previous_voter_accounts(office: Desk
     assert (voters(), User.objects.get(username="1001").is_active) == ([], True)
 
 
-def test_handed_over_election_cannot_be_put_online_or_handed_over_again(office: Desk) -> None:
+def test_transferred_election_cannot_be_put_online_or_transferred_again(office: Desk) -> None:
     office.post("do/hand-over/").post("do/hand-over/").post("do/put-online/")
     assert (election_folders.DeskElection(office.office.folder).notes.journey, voters()) == (2, [])
     assert not (office.folder / ONLINE_FILE).exists()

@@ -87,7 +87,9 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
         ("tallied", "Count finished", 5),
     ],
 )
-def test_desk_progress_marks_match_election_stage(judged, election: str, state: str, stage: int) -> None:
+def test_desk_progress_indicator_matches_election_stage(
+    judged, election: str, state: str, stage: int
+) -> None:
     found = judged(election)
     assert (found.state, found.marks) == (state, [*stage * ["done"], "now", *(5 - stage) * [""]])
 
@@ -161,7 +163,7 @@ def test_server_desk_offers_next_step_for_each_stage(judged, election: str, step
         ("away server", ""),
     ],
 )
-def test_desk_allows_edit_delete_and_take_back_only_at_safe_stages(
+def test_desk_allows_editing_deleting_and_undoing_transfer_only_at_permitted_stages(
     judged, election: str, rights: str
 ) -> None:
     assert judged(election).rights == set(rights.split())
@@ -172,7 +174,7 @@ def test_open_vote_button_appears_only_from_opening_time(judged) -> None:
 
 
 @pytest.mark.parametrize("desk", ["laptop", "server online"])
-def test_desk_delays_tally_during_grace_period_while_voters_remain(judged, desk: str) -> None:
+def test_desk_delays_tally_during_grace_period_until_everyone_has_voted(judged, desk: str) -> None:
     hours = DRAFT.timetable
     waiting = judged(f"{desk} real grace voting", hours.closes + 1)
     assert (waiting.button, waiting.state) == ("", "Last votes")
@@ -181,7 +183,7 @@ def test_desk_delays_tally_during_grace_period_while_voters_remain(judged, desk:
     assert judged(f"{desk} real grace", hours.closes + 1).button
 
 
-def test_running_wizard_takes_priority_as_next_step(judged) -> None:
+def test_desk_shows_running_wizard_as_next_step(judged) -> None:
     assert judged("running copy").next == judged("running open").next == "session"
 
 

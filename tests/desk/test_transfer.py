@@ -45,7 +45,7 @@ def test_transfer_file_is_accepted_only_intact_once_and_without_key_shares(stage
         assert "Open the vote" in at.follow("The site never received it").press("Take it back").text
 
 
-def test_hand_over_of_open_real_election_cannot_be_undone(stage, monkeypatch) -> None:
+def test_transfer_of_open_real_election_to_server_cannot_be_undone(stage, monkeypatch) -> None:
     with laptop(stage("open")) as at:
         from voting_site.desk.election_stage_and_next_step import ElectionStatus
 
@@ -73,7 +73,7 @@ def test_transfer_file_with_forbidden_path_is_rejected(tmp_path: Path, name: str
     assert not list(tmp_path.rglob(Path(name).name))
 
 
-def test_hand_over_is_undone_only_once_and_after_confirmation(at: Laptop) -> None:
+def test_transfer_to_server_can_be_undone_only_once_and_after_confirmation(at: Laptop) -> None:
     dossier = DeskElection(at.open("small", small_list_election(NOW)).folder)
     at.post("do/hand-over/").step("take-back/")
     assert (dossier.notes.away, dossier.notes.journey) == (True, 1)

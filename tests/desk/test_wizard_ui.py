@@ -46,7 +46,7 @@ def test_wizard_back_button_discards_typed_secret(talk: WizardThread) -> None:
 
 
 @pytest.mark.parametrize("shape", ["digest", "list", "right", "wrong", "text"])
-def test_wizard_waits_for_confirmation_of_read_aloud_output_before_next_step(
+def test_wizard_waits_for_continue_click_after_output_to_be_read_aloud(
     talk: WizardThread, shape: str
 ) -> None:
     kinds = answering(talk, {})
@@ -111,7 +111,9 @@ def test_downloaded_key_share_is_deleted_once_trustee_continues(talk: WizardThre
     assert (kinds, share.exists()) == (["folder", "download"], False)
 
 
-def test_wizard_asks_for_known_key_share_file_only_after_failure(at: Laptop, talk: WizardThread) -> None:
+def test_wizard_asks_again_for_remembered_key_share_file_only_after_it_fails(
+    at: Laptop, talk: WizardThread
+) -> None:
     (known := at.machine / "known.share").touch()
     answering(talk, {"secret": "code"}, {"typed": "", "path": "other.share"})
     pages = WebWizardUI(talk)
@@ -135,7 +137,7 @@ def test_wizard_strips_blank_lines_from_observations(talk: WizardThread) -> None
     )
 
 
-def test_paused_wizard_interrupts_wait_with_leave_exception(talk: WizardThread) -> None:
+def test_waiting_in_wizard_raises_quit_session_after_user_leaves(talk: WizardThread) -> None:
     talk.rest(0)
     talk.ended = True
     talk.leave()

@@ -90,7 +90,7 @@ def test_wizard_resumes_after_desk_restart_at_every_step(stage) -> None:
     assert general_meeting.votes_in(at.office) == general_meeting.VOTES
 
 
-def test_observations_are_autosaved_and_survive_desk_restart(stage) -> None:
+def test_remarks_for_minutes_are_autosaved_and_survive_desk_restart(stage) -> None:
     with laptop(machine := stage("open")) as at:
         general_meeting.cast(at.go(general_meeting.PAGE).office.folder)
         room = general_meeting.room_of(at.press("Close and count"), counting=True)
@@ -181,7 +181,7 @@ def test_abandoned_download_does_not_delete_key_share(dealt: Laptop) -> None:
     assert not list((at.folder / ".desk").rglob("*.share"))
 
 
-def test_key_share_can_be_saved_to_late_usb_drive_or_typed_folder(dealt: Laptop) -> None:
+def test_key_share_can_be_saved_to_newly_plugged_usb_drive_or_typed_folder(dealt: Laptop) -> None:
     at, office = dealt, dealt.office
     at.press("Resume the session").press("Anne Lefèvre").press("Back").press("Anne Lefèvre")
     assert "No USB stick is plugged in." in at.text
@@ -212,7 +212,7 @@ def test_trustee_can_supply_key_share_by_upload_path_or_usb_drive(stage) -> None
         assert "Signed by Samir Roux" in at.text
 
 
-def test_trustee_desk_offers_only_pending_signature(stage, tmp_path) -> None:
+def test_desk_on_trustee_machine_hides_organiser_pages_and_lets_trustee_sign(stage, tmp_path) -> None:
     office = Office(stage("dealt") / "Elections" / "dealt")
     with pytest.raises(StateError, match="Signatures are missing"):
         Office(office.folder, signed=True).seal()
@@ -263,7 +263,7 @@ def test_wizard_shows_progress_and_crash_leaks_no_secret(at: Laptop, monkeypatch
     assert at.press("Continue").step("session/progress").response.json() == {"busy": False}
 
 
-def test_desk_warns_of_undistributed_key_shares_and_hides_own_usb_export(dealt: Laptop) -> None:
+def test_desk_warns_of_undistributed_key_shares_and_does_not_list_own_usb_export(dealt: Laptop) -> None:
     with pytest.raises(StateError, match="Signatures are missing"):
         Office(dealt.office.folder, signed=True).seal()
     dealt.plug_in("BUREAU")
@@ -274,7 +274,7 @@ def test_desk_warns_of_undistributed_key_shares_and_hides_own_usb_export(dealt: 
     assert "For a trustee" not in dealt.text
 
 
-def test_desk_serves_only_listed_documents_and_no_unoffered_key_share(stage) -> None:
+def test_desk_serves_result_documents_but_returns_404_for_other_files_and_key_shares(stage) -> None:
     with laptop(stage("counted")) as at:
         (at.go(general_meeting.PAGE).office.folder / "published" / "other.txt").touch()
         assert "Di Val" in at.text

@@ -18,7 +18,7 @@ def addresses(at: Laptop) -> list[str]:
     return [one["email"] for one in voter_import.accounts_of(DeskElection(at.office.folder)).values()]
 
 
-def test_works_council_tally_keeps_key_shares_for_expert(stage) -> None:
+def test_works_council_tally_says_to_consult_expert_before_destroying_key_shares(stage) -> None:
     heard = ((machine := stage("council")) / "heard.txt").read_text()
     assert "Ask the independent expert before destroying any." in heard
     assert "to be destroyed" not in heard
@@ -62,7 +62,7 @@ def test_second_round_created_outside_desk_inherits_voter_emails(stage) -> None:
         assert DeskElection(at.office.folder).notes.organiser == "Ateliers"
 
 
-def test_origin_suffix_alone_does_not_make_a_second_round(stage) -> None:
+def test_unrelated_election_with_second_round_style_origin_is_not_treated_as_second_round(stage) -> None:
     with laptop(stage("council")) as at:
         origin = at.go(works_council.PAGE).office.draft.origin
         other = Office.create(

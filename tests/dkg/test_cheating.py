@@ -192,7 +192,7 @@ def test_dkg_blame_names_participant_withholding_or_faking_secret() -> None:
     assert attempt.verdict() == BlameVerdict("lie", (3,), "keys")
 
 
-def test_dkg_participant_never_reveals_secret_after_signing_key() -> None:
+def test_dkg_participant_never_reveals_secret_after_signing_the_generated_key() -> None:
     attempt = Attempt(invited(3), EARLY[3]).run("joined")
     assert not [one for one in attempt.secrets.values() if one in b"".join(attempt.opened().openings)]
 
@@ -256,7 +256,7 @@ def test_dkg_record_signed_by_one_trustee_and_invented_observers_is_rejected() -
         assert refusal.value.check == "DKG-9"
 
 
-def test_dkg_record_rejects_absent_trustees_key_as_observer() -> None:
+def test_dkg_record_is_rejected_when_observer_uses_absent_trustees_signing_key() -> None:
     attempt = honest(4)
     made, own = attempt.participants[0].result, attempt.keys[4]
     *present, last = made.circle.participants
@@ -362,7 +362,9 @@ def test_dkg_rejects_modulus_chosen_by_one_participant(size: int) -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("size", [3, 6])
-def test_without_dkg_4_attacker_chosen_modulus_passes_all_other_checks(size: int, monkeypatch) -> None:
+def test_attacker_chosen_modulus_is_accepted_when_product_check_dkg_4_is_disabled(
+    size: int, monkeypatch
+) -> None:
     monkeypatch.setattr(joint_modulus_generation, "verify_product", lambda _: None)
     liar = OwnModulus(size)
     assert liar.attempt.run().refused == {}

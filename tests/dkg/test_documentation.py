@@ -22,7 +22,9 @@ def page(name: str) -> str:
     ("name", "of"),
     [("limitations.md", "of"), ("spec/circle.md", "of"), ("how-to/circle.md", "of"), ("fr/cercle.md", "sur")],
 )
-def test_docs_state_that_half_of_even_dkg_group_can_recover_key(name: str, of: str) -> None:
+def test_docs_state_that_half_of_an_even_number_of_dkg_participants_can_recover_key(
+    name: str, of: str
+) -> None:
     for size in (4, 6, 8):
         assert not AccessStructure(size).is_tolerated(range(1, size // 2 + 1))
         assert f"{size // 2} {of} {size}" in page(name)

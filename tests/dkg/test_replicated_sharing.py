@@ -41,7 +41,7 @@ def whole(pieces) -> mpz:
     return sum({one: piece for each in pieces for one, piece in each.items()}.values())
 
 
-def test_dkg_random_draw_and_prime_candidate_match_prototype_vectors() -> None:
+def test_dkg_seeded_random_number_and_prime_candidate_match_known_vectors() -> None:
     assert f"{draw(bytes(32), b'n', 1, 2, 132):x}" == "85f02c860fd8c8e8ab86a16a8981e81ee"
     p = whole(PrimeCandidates(one, 512).candidate(5)[0] for one in all_shares(3))
     assert f"{p:x}" == "c6000cf45dbf23e1f865ab4059a881d765ea7d7c9bb6a36105865a52ba0323c3"
@@ -112,7 +112,7 @@ def test_dkg_invitation_rejects_too_few_duplicate_or_unknown_participants(option
     assert refusal.value.check == "DKG-1"
 
 
-def test_dkg_with_threshold_20_keeps_share_size_and_gives_substitute_same_share() -> None:
+def test_dkg_with_threshold_20_keeps_key_share_size_and_gives_backup_trustee_a_copy() -> None:
     people = [Member.make(index=at, id=f"h{at}", name=f"Holder {at}", role="trustee") for at in range(1, 21)]
     people.append(Member.make(index=20, id="spare", name="Spare", role="substitute"))
     policy = KeyPolicy.make(

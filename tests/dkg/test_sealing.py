@@ -87,7 +87,7 @@ def check_of(action) -> str:
 
 
 @pytest.mark.parametrize("is_there", [False, True], ids=["missing", "unsigned"])
-def test_drill_rejects_dkg_key_without_signed_dkg_record(office, made, is_there: bool) -> None:
+def test_key_drill_rejects_dkg_key_without_signed_dkg_record(office, made, is_there: bool) -> None:
     put(VOUCHING, made.unsigned() if is_there else None)
     assert command(CHECK).status == 1
     assert check_of(Trustee.open(FOLDER, SHARE, code_of("mine"), keys=made.finished.keys).drill) == "DKG-9"
@@ -95,7 +95,7 @@ def test_drill_rejects_dkg_key_without_signed_dkg_record(office, made, is_there:
     assert not (FOLDER / "inbox").exists()
 
 
-def test_wizard_reports_missing_dkg_record_instead_of_blaming_usb_drive(office, monkeypatch) -> None:
+def test_trustee_wizard_reports_missing_dkg_record_when_asking_for_key_share(office, monkeypatch) -> None:
     put(VOUCHING, None)
     front = type("WizardUI", (), {"ask_share_file": lambda *_: SHARE.parent})
     monkeypatch.setattr("evote.wizard.trustee_machine_session.current_ui", front)
@@ -118,7 +118,7 @@ def test_seal_check_without_dkg_record_warns_that_it_was_not_checked(proposed) -
     assert ["could not be checked" in one for one in notices.sentences] == [True]
 
 
-def test_seal_proposal_not_binding_dkg_record_is_rejected_and_replaced(proposed) -> None:
+def test_seal_proposal_without_dkg_record_digest_is_rejected_and_replaced(proposed) -> None:
     bound = proposed.read("seal", Seal)
     fields = {name: value for name, value in bound if name not in ("version", "circle")}
     proposed.propose("seal", Seal.make(**fields))
@@ -151,7 +151,7 @@ def test_audit_rejects_dkg_record_rewritten_after_sealing(drilled, made) -> None
     assert "does not bind" not in " ".join(honest.notes)
 
 
-def test_legacy_seal_not_binding_dkg_record_verifies_with_a_note() -> None:
+def test_legacy_seal_without_dkg_record_digest_verifies_with_a_note() -> None:
     report = audit_record(unpacked()[0] / "circle-unbound")
     assert report.verified
     assert "The seal does not bind circle.json" in " ".join(report.notes)

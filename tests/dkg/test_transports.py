@@ -199,7 +199,9 @@ def test_dkg_rejects_symlink_on_usb_drive(tmp_path: Path) -> None:
 
 
 @pytest.mark.e2e
-def test_dkg_allows_joining_from_office_and_rejects_reused_absentee_keys(tmp_path: Path) -> None:
+def test_dkg_accepts_trustee_on_organiser_machine_and_rejects_reused_absent_trustee_keys(
+    tmp_path: Path,
+) -> None:
     with closing(CeremonyProcesses(tmp_path, bureau_of(4))) as machines:
         machines.succeed("h4", "ceremony", "expect", "election", "--as", "h4", *machines.own)
         absent = ("--absent", machines.base / "h4" / "election")

@@ -270,7 +270,7 @@ def test_integrity_check_repairs_tampered_bundle_and_keeps_evidence(before) -> N
     assert command("verify e/record --until open").status == 0
 
 
-def test_stale_checkpoint_or_emptied_location_marker_is_not_taken_for_rollback(before) -> None:
+def test_closing_tolerates_stale_checkpoint_and_reports_emptied_location_file_as_damaged(before) -> None:
     step = before("close")
     shutil.copy("older/checkpoint", "e/record")
     assert step.run().status == 0
@@ -293,7 +293,7 @@ def test_export_reports_truncated_record_file_as_damaged(before) -> None:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can")
-def test_root_does_not_chown_outside_election_or_follow_symlinks(before) -> None:
+def test_running_as_root_changes_no_ownership_outside_election_or_through_symlinks(before) -> None:
     step = before("archive open-roll")
     Path("drop").mkdir(0o755)
     os.chown("drop", 54321, 54321)

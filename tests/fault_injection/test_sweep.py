@@ -48,7 +48,7 @@ def try_faults(snapshots: list[Path], folder: Path, place: int, faults: int) -> 
 
 
 @pytest.mark.parametrize("step", SAMPLE)
-def test_fault_in_main_election_step_gives_normal_result_or_could_not_check(
+def test_system_fault_in_main_election_steps_gives_normal_or_inconclusive_result(
     snapshots, tmp_path, step
 ) -> None:
     with memoising():
@@ -59,7 +59,7 @@ def test_fault_in_main_election_step_gives_normal_result_or_could_not_check(
 @pytest.mark.parametrize(
     "faults", [pytest.param(1, marks=pytest.mark.resilience), pytest.param(3, marks=pytest.mark.exhaustive)]
 )
-def test_fault_in_any_election_step_gives_normal_result_or_could_not_check(
+def test_system_fault_in_any_election_step_gives_normal_or_inconclusive_result(
     snapshots, tmp_path, part, faults
 ) -> None:
     with memoising():
@@ -69,7 +69,7 @@ def test_fault_in_any_election_step_gives_normal_result_or_could_not_check(
 
 @pytest.mark.resilience
 @pytest.mark.parametrize("step", ["roll show", "board cosign", "share recode"])
-def test_forked_trials_have_same_outcomes_as_replayed_trials(snapshots, tmp_path, step) -> None:
+def test_fault_injection_gives_same_outcomes_by_forking_as_by_rerunning(snapshots, tmp_path, step) -> None:
     for name in ("work", "stash"):
         (tmp_path / name).mkdir()
     with memoising(), working_in(tmp_path / "work"):
@@ -149,7 +149,7 @@ def test_sources_check_file_existence_only_through_one_module() -> None:
     assert found == []
 
 
-def test_broad_exception_handlers_pass_on_could_not_check_or_have_comment() -> None:
+def test_broad_exception_handlers_propagate_inconclusive_errors_or_have_a_comment() -> None:
     found = []
     for path in SOURCES.rglob("*.py"):
         lines = path.read_text().split("\n")

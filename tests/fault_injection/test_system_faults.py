@@ -123,7 +123,7 @@ def test_log_fork_evidence_survives_upgrades_and_io_faults(before, monkeypatch) 
         assert "ANOTHER HISTORY" in command("verify fork/record --until open").out
 
 
-def test_ballot_is_declared_missing_by_signed_log_time_not_local_clock(before) -> None:
+def test_ballot_is_declared_missing_only_when_signed_log_time_is_past_its_deadline(before) -> None:
     check = before("check @reference")
     ahead, dispute = replace(check, at=NOW + DAY), Step("check --record e/record --dispute d", at=NOW + DAY)
     command(f"{check.name} --ballot ada.ballot --complain d")
@@ -163,7 +163,7 @@ def test_damaged_share_destruction_statement_blocks_withdrawing_minutes(before) 
 
 
 @pytest.mark.parametrize("act", ["open e", "amend apply", "close"])
-def test_interrupted_bureau_act_raises_no_alert_and_can_be_rerun(before, act) -> None:
+def test_interrupted_opening_amendment_or_closing_raises_no_alert_and_can_be_rerun(before, act) -> None:
     step = before(act)
     written = {"open e": "open.json", "amend apply": "amendments/1.json", "close": "close.json"}[act]
     with Faults(lambda _: os.access(f"e/record/{written}", os.F_OK)).armed():
@@ -220,7 +220,7 @@ def test_second_verifier_gives_no_verdict_when_worker_is_killed(before) -> None:
     )
 
 
-def test_verify_since_gives_no_verdict_on_stale_or_damaged_copy(before) -> None:
+def test_incremental_verification_is_inconclusive_on_stale_or_damaged_record_copy(before) -> None:
     before("close")
     assert command("verify older --until open --since e/record").status == 3
     Path("older/checkpoint").write_bytes(b"")

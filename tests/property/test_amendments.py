@@ -72,7 +72,7 @@ def amended(election: PublicElection, change: Change, time: int) -> PublicElecti
 
 
 @given(STEPS)
-def test_promised_publication_times_survive_any_amendments(world: World, steps) -> None:
+def test_promised_ballot_publication_times_stay_scheduled_after_any_amendments(world: World, steps) -> None:
     election, now, closed_until = world.election, OPENS, -1
     promised: set[int] = set()
     for seconds, change in steps:

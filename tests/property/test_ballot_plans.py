@@ -94,7 +94,7 @@ TOGETHER = [
 
 @pytest.mark.parametrize(("bits", "room"), [(1, 20), (2, 37), (3, 254), (17, 1534)])
 @pytest.mark.parametrize("group", [[(one,) for one in SINGLE], TOGETHER], ids=["single", "together"])
-def test_ballot_plan_clauses_admit_exactly_the_allowed_answers(group, bits: int, room: int) -> None:
+def test_ballot_proof_constraints_admit_exactly_the_allowed_answers(group, bits: int, room: int) -> None:
     for questions in group:
         plan = plan_ballot(contest(*questions), bits, room)
         answers = list(product(*(lawful(one, number) for number, one in enumerate(questions))))
@@ -103,7 +103,7 @@ def test_ballot_plan_clauses_admit_exactly_the_allowed_answers(group, bits: int,
 
 
 @pytest.mark.parametrize(("bits", "room"), [(1, 20), (2, 37)])
-def test_ballot_plan_encodes_each_allowed_answer_correctly(bits: int, room: int) -> None:
+def test_ballot_encoding_represents_each_allowed_answer_correctly(bits: int, room: int) -> None:
     for one in SINGLE:
         plan = plan_ballot(contest(one), bits, room)
         for vote, answer in lawful(one, 0):
@@ -124,7 +124,7 @@ def test_ballot_plan_encodes_each_allowed_answer_correctly(bits: int, room: int)
         question([0] * 3, least=0, most=2),
     ],
 )
-def test_ballot_plan_clauses_have_no_extra_solutions_modulo_a_prime(one: Question) -> None:
+def test_ballot_proof_constraints_have_no_extra_solutions_modulo_a_prime(one: Question) -> None:
     """Every vector is tried, so nothing is assumed about the shape of the clauses."""
     plan, prime = plan_ballot(contest(one), 1, 4), 17
     vectors = ((1, *rest) for rest in product(range(prime), repeat=plan.clauses.ciphertexts))
@@ -135,7 +135,7 @@ def test_ballot_plan_clauses_have_no_extra_solutions_modulo_a_prime(one: Questio
     assert found == solutions(plan)
 
 
-def test_ballot_plan_samples_cover_uneven_layouts_and_multiple_sums() -> None:
+def test_sample_questions_cover_uneven_ballot_encodings_and_one_to_three_sums() -> None:
     plans = [plan_ballot(contest(one), 2, 37) for one in SINGLE]
     assert any(
         len(set(labels)) < len(labels) and () not in labels for plan in plans for _, labels in plan.sums

@@ -239,7 +239,7 @@ def test_both_verifiers_match_independent_count_on_random_works_councils(number:
     assert {name for name in EXPECTED if seen[name] < number // 100} == set()
 
 
-def test_both_verifiers_pair_member_and_substitute_contests_identically() -> None:
+def test_both_verifiers_pair_full_member_and_substitute_member_contests_identically() -> None:
     """MAN-18"""
     source, found = random.Random(0), Counter()
     kinds = (

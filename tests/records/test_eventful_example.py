@@ -17,7 +17,7 @@ CIRCLE = RECORD.with_name("record-circle")
 
 
 @pytest.mark.parametrize("record", [RECORD, CIRCLE], ids=["eventful", "circle"])
-def test_both_verifiers_accept_eventful_and_dkg_example_records(record: Path) -> None:
+def test_both_verifiers_accept_example_records_with_amendments_and_with_dkg(record: Path) -> None:
     report = audit_record(record)
     assert report.verified, report.failures
     assert SECOND.Verifier(SECOND.Record(str(record)), "end", b"").verify()
@@ -30,7 +30,7 @@ def test_dkg_example_record_has_trustees_observer_and_absentees() -> None:
     assert len(circle["absent"]) == 2
 
 
-def test_eventful_example_has_amendments_merged_units_lots_and_signed_acts() -> None:
+def test_example_record_includes_every_amendment_kind_drawings_and_bureau_signatures() -> None:
     amendments = [load_json(path) for path in RECORD.glob("amendments/*.json")]
     kinds = {one["change"]["what"] for one in amendments}
     assert kinds == {"reference-key", "hours", "software", "suspend", "resume"}

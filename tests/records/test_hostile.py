@@ -68,7 +68,7 @@ def test_forged_record_is_rejected_first_by_its_intended_check(made, lie) -> Non
     assert report.failures[0].check in lie.checks.split(), report.failures
 
 
-def test_base_elections_of_forged_records_verify(tmp_path) -> None:
+def test_elections_used_to_build_forged_records_verify_before_forgery(tmp_path) -> None:
     """So a lie is the only thing that is wrong. Elections of RIGHT are verified above; here are the others."""
     crooked = {lie.start for lie in LIES} - set(RIGHT.values())
     assert {one.__name__ for one in crooked} == {
@@ -96,7 +96,7 @@ def test_base_elections_of_forged_records_verify(tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_edge_case_records_have_their_advertised_features(made) -> None:
+def test_edge_case_selftest_records_contain_the_cases_they_are_named_for(made) -> None:
     folder, told = made
 
     def read(name: str, file: str) -> dict:
@@ -199,7 +199,7 @@ def test_selftest_fails_external_verifier_with_constant_exit_status(
 
 
 @pytest.mark.e2e
-def test_selftest_passes_indexed_arguments_to_verifier_and_keeps_records(tmp_path) -> None:
+def test_selftest_passes_each_records_arguments_to_external_verifier_and_saves_records(tmp_path) -> None:
     verifier, asked = tmp_path / "verifier", tmp_path / "asked"
     verifier.write_text(f'#!/bin/sh\necho "$@" >> {asked}\n')
     verifier.chmod(0o700)

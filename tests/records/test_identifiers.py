@@ -50,7 +50,7 @@ def test_every_check_id_is_cited_by_a_test() -> None:
     assert catalogue() <= asserted
 
 
-def test_small_prime_uncached_audit_and_symlinked_inbox_raise_their_check_ids(tmp_path: Path) -> None:
+def test_small_prime_missing_audit_cache_and_symlinked_inbox_errors_carry_rule_ids(tmp_path: Path) -> None:
     with pytest.raises(ParameterError) as caught:
         safe_prime_pair(63)
     assert caught.value.check == "PAR-2"

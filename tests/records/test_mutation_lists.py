@@ -42,6 +42,6 @@ def test_mutation_results_page_lists_exactly_the_accepted_survivors(mutants) -> 
     }
 
 
-def test_each_planted_fault_quotes_source_that_occurs_once() -> None:
+def test_each_hand_written_mutation_matches_exactly_one_place_in_source() -> None:
     for fault in tomllib.loads((SCRIPTS / "planted.toml").read_text(encoding="utf-8"))["fault"]:
         assert (ROOT / fault["file"]).read_text(encoding="utf-8").count(fault["old"]) == 1, fault

@@ -397,5 +397,5 @@ def test_verify_command_rejects_mutated_records_with_check_id(world, tmp_path, c
         assert answer["failures"][0]["check"]
 
 
-def test_end_entry_digests_match_record_files(world) -> None:
+def test_file_digests_in_final_log_entry_match_record_files(world) -> None:
     assert world.record.read(paths.END, End).files == committed_files(world.record)

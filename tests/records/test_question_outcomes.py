@@ -324,7 +324,7 @@ def second_rules(manifest: Json) -> set[str]:
 @pytest.mark.parametrize(
     "number", [pytest.param(150, marks=pytest.mark.e2e), pytest.param(3000, marks=pytest.mark.exhaustive)]
 )
-def test_both_verifiers_agree_on_validity_and_ballot_plan_of_random_contests(number) -> None:
+def test_both_verifiers_agree_on_validity_and_ballot_encoding_of_random_contests(number) -> None:
     """Of several broken rules, the library may name any."""
     alone = Counter()
     for manifest in random_manifests(number, number):
@@ -355,7 +355,7 @@ def test_both_verifiers_agree_on_validity_and_ballot_plan_of_random_contests(num
         pytest.param("evote-4096", [(200, 0, 200)], [(200, 2, 2)], id="bytes"),
     ],
 )
-def test_both_verifiers_enforce_same_ballot_plan_size_limits(parameters, largest, too_large) -> None:
+def test_both_verifiers_enforce_same_size_limits_on_ballot_encoding(parameters, largest, too_large) -> None:
     """A question is given by its number of options, `least` and `most`."""
     plan = draft((contest(question([0, 0])),), parameters=parameters)
     manifest = json.loads(sealed_manifest(plan, {"one-all": Counter({1: 9})}).to_bytes())

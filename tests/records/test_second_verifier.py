@@ -152,7 +152,7 @@ def test_both_verifiers_agree_on_randomly_edited_manifests(number) -> None:
 
 
 @pytest.mark.parametrize("number", [200, pytest.param(10_000, marks=pytest.mark.exhaustive)])
-def test_both_verifiers_merge_small_units_identically(number, monkeypatch) -> None:
+def test_both_verifiers_merge_small_counting_units_identically(number, monkeypatch) -> None:
     """With and without sealed weights; small numbers, so that most units are too small."""
     source = random.Random(number)
     plan = SimpleNamespace(manifest=sealed_manifest(PLAN, {"one-all": (1, 1)}))

@@ -55,7 +55,7 @@ def test_selftest_record_gives_same_report_from_memory_as_from_disk(name: str) -
     assert in_memory.verified is specimens[name].right
 
 
-def test_skipping_dkg_checks_lets_forged_selftest_records_pass(monkeypatch) -> None:
+def test_forged_selftest_records_are_accepted_when_dkg_checks_are_disabled(monkeypatch) -> None:
     folder, told = unpacked()
 
     def accepted() -> set[str]:

@@ -33,7 +33,7 @@ WORDS = {
         pytest.param((5, 10), 5, ["unsealed"], id="version 1, perhaps all weigh 2"),
     ],
 )
-def test_both_verifiers_give_same_notes_on_small_electorates_and_weights(
+def test_both_verifiers_give_same_secrecy_warnings_for_small_electorates_and_weights(
     tmp_path, roll, minimum: int, expected: list[str]
 ) -> None:
     world = sealed(tmp_path, {"one-all": roll}, (contest("one"),), minimum=minimum)

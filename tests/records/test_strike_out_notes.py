@@ -24,7 +24,7 @@ from support.second_verifier import second_report
         pytest.param(Answer((), (1,)), True, id="a name on a blank vote"),
     ],
 )
-def test_both_verifiers_note_strike_outs_of_nonexistent_names(
+def test_both_verifiers_warn_when_ballots_strike_out_nonexistent_candidates(
     tmp_path, monkeypatch, answer: Answer, noted: bool
 ) -> None:
     world = sealed(tmp_path, {"one-all": Counter({1: 5})}, (contest(question([3, 2], strike=True)),))

@@ -27,7 +27,7 @@ from support.simulator import contest
         pytest.param(Counter({1: 1, 2: 1}), [1, 2], "open", "", id="open, all voted"),
     ],
 )
-def test_both_verifiers_reject_only_totals_impossible_for_the_roll(
+def test_both_verifiers_reject_ballot_totals_only_when_impossible_for_the_roll(
     tmp_path, roll, weights: list[int], until: str, rule: str
 ) -> None:
     world = sealed(tmp_path, {"one-all": roll}, (contest("one", lists=1, seats=1),))

@@ -111,7 +111,9 @@ def test_database_rollback_stops_box_until_current_data_returns(request, tmp_pat
 
 
 @pytest.mark.resilience
-def test_periodic_recount_detects_in_place_database_rollback(tmp_path, postgres, monkeypatch) -> None:
+def test_periodic_ballot_count_check_detects_in_place_database_rollback(
+    tmp_path, postgres, monkeypatch
+) -> None:
     """A restore that neither server nor connections notice."""
     urls = postgres.fresh_urls()
     folder = polling_place(tmp_path / "e", VOTERS, urls)
@@ -146,7 +148,7 @@ def test_rollback_check_uses_consistent_snapshot_during_concurrent_cast(
         assert box.turnout() == {CONTEST: 2}
 
 
-def test_casting_is_not_blocked_by_starting_worker_counting_ballots(tmp_path, monkeypatch) -> None:
+def test_casting_is_not_blocked_while_another_worker_counts_ballots_at_startup(tmp_path, monkeypatch) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, ("", ""))
     ballots, count = encrypted(folder, 2), SqlBox.count
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:

@@ -41,7 +41,7 @@ def woken_at_last(process: int) -> Iterator[None]:
 
 
 @pytest.mark.resilience
-def test_cancelled_wait_for_standby_gives_no_receipt_until_retry(
+def test_no_receipt_is_issued_until_standby_database_confirms_commit(
     tmp_path, servers, monkeypatch, caplog
 ) -> None:
     """At each of the three commits of a cast; the same ballot sent again gets its receipt once the standby is back."""

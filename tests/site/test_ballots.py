@@ -204,7 +204,7 @@ def test_sign_out_page_stops_listing_contests_after_timeout(
     assert "CSN, Médecine" not in anna.visit("/signed-out/").text
 
 
-def test_kiosk_sign_out_lists_only_missing_votes_once_and_briefly(
+def test_kiosk_sign_out_page_lists_only_contests_not_voted_then_returns_home(
     start_site: Callable[..., LocalSite],
 ) -> None:
     anna = signed_in(start_site("voted", KIOSK="1"), ANNA).visit("/scrutins/")
@@ -267,7 +267,7 @@ def test_session_cookie_is_httponly_secure_and_not_persistent(site: LocalSite) -
         ({"idle": ""}, "without activity", '"cache"'),
     ],
 )
-def test_sign_out_clears_browser_storage_unless_automatic(
+def test_manual_sign_out_clears_browser_storage_and_idle_sign_out_does_not(
     site: LocalSite, fields: dict[str, str], told: str, erased: str
 ) -> None:
     anna = signed_in(site, ANNA)

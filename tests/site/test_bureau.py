@@ -160,7 +160,7 @@ def test_attendance_lookup_is_rejected_after_closing(site: LocalSite, member: St
         ("published", CLOSES, None, "Nothing needs attention."),
     ],
 )
-def test_bureau_page_shows_step_that_is_due(
+def test_bureau_page_highlights_current_election_step(
     start_site: Callable[..., LocalSite], stage: str, moment: int, step: str | None, point: str
 ) -> None:
     site = start_site(stage)
@@ -408,7 +408,9 @@ def test_identical_alerts_are_deduplicated_for_ten_minutes(
     assert set(IntegrityReport.objects.values_list("time", "mail_due")) == {(time_at(NOW), None)}
 
 
-def test_integrity_check_distinguishes_rejection_from_storage_error(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_integrity_check_reports_invalid_data_as_refused_and_io_error_as_unchecked(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     for error, kind in (
         (ParameterError("It is wrong."), "refused"),
         (StorageError("It is away."), "unchecked"),

@@ -162,7 +162,7 @@ def test_ballot_choice_and_receipt_survive_language_switch(
 
 
 @pytest.mark.parametrize("meanwhile", ["the session expires", "the program fails"])
-def test_stored_ballot_choice_is_erased_when_next_page_cannot_restore(
+def test_stored_ballot_choice_is_erased_when_it_cannot_be_restored_after_language_switch(
     served: LocalSite, browser: Browser, meanwhile: str
 ) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")

@@ -213,7 +213,7 @@ def test_setup_writes_nginx_and_systemd_files_for_site(site: Path) -> None:
     assert "-HUP $MAINPID\n" in unit
 
 
-def test_check_command_stops_listing_resolved_items(copy: Path, tmp_path: Path) -> None:
+def test_site_readiness_check_no_longer_lists_problems_once_fixed(copy: Path, tmp_path: Path) -> None:
     others = "".join(f"{one},ID{one},5678,A Voter,+33600000009,,,,\n" for one in WITHOUT_ACCOUNT)
     (tmp_path / "accounts.csv").write_text(VOTERS + others, encoding="utf-8")
     assert "28 accounts." in evote_site("load-accounts", copy, tmp_path / "accounts.csv")
@@ -455,5 +455,5 @@ def test_version_option_prints_site_digest() -> None:
     assert evote_site("--version").endswith(f"  {grouped_hex(site_digest())}\n")
 
 
-def test_demo_count_option_requires_folder() -> None:
+def test_site_demo_tally_option_without_folder_is_a_usage_error() -> None:
     assert "--count needs the folder" in evote_site("demo", "--count", status=2)

@@ -79,7 +79,7 @@ def test_site_demo_fails_when_port_is_in_use(mocks: SimpleNamespace, tmp_path: P
     assert not (tmp_path / "demo").exists()
 
 
-def test_demo_count_option_tallies_and_publishes_results(
+def test_site_demo_can_close_and_tally_vote_and_publish_results(
     mocks: SimpleNamespace, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = shutil.copytree(stage(tmp_path_factory, "voted"), tmp_path / "demo")

@@ -15,7 +15,9 @@ from support.site_client import Stranger, signed_in
 from support.site_stages import count
 
 
-def test_voter_sees_contests_of_all_elections_in_event(start_site: Callable[..., LocalSite]) -> None:
+def test_voter_sees_own_contests_of_every_election_served_by_site(
+    start_site: Callable[..., LocalSite],
+) -> None:
     anna = signed_in(start_site(beside=("questions",)), PEOPLE["anna"])
     from voting_site.served_election_registry import served_elections
 
@@ -30,7 +32,7 @@ def test_voter_sees_contests_of_all_elections_in_event(start_site: Callable[...,
         assert anna.http.get(f"/scrutins/{place.name}/cspm-2/").status_code == 404
 
 
-def test_results_are_hidden_while_another_election_of_event_is_open(
+def test_results_are_hidden_while_another_election_on_site_is_open(
     start_site: Callable[..., LocalSite],
 ) -> None:
     visitor = Stranger(start_site("counted", beside=("questions",)))
@@ -38,7 +40,7 @@ def test_results_are_hidden_while_another_election_of_event_is_open(
     assert "once the votes have been counted" in visitor.visit("/results/").text
 
 
-def test_event_tally_completion_time_is_that_of_latest_minutes(
+def test_multi_election_results_page_shows_time_of_latest_tally(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site("counted", beside=("public-log",))
@@ -51,7 +53,7 @@ def test_event_tally_completion_time_is_that_of_latest_minutes(
         assert "completed on Tuesday 17 March 2026 at 10:11" in Stranger(site).visit("/results/").text
 
 
-def test_event_status_prefers_open_election_and_earliest_deadline(
+def test_multi_election_site_shows_status_of_open_election_with_earliest_deadline(
     django_alone: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     from voting_site import page_context

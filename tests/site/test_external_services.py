@@ -34,7 +34,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
 
 
 @pytest.mark.parametrize("healthy", [True, False])
-def test_external_call_over_concurrency_limit_waits_unless_service_is_slow(
+def test_external_call_over_concurrency_limit_waits_but_fails_fast_if_service_is_slow(
     monkeypatch: pytest.MonkeyPatch, clock: SimpleNamespace, answer: Event, healthy: bool
 ) -> None:
     service, begun, queued, patience = ExternalService(at_once=1, seconds=DEADLINE), Event(), Event(), []

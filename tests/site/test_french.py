@@ -54,7 +54,7 @@ def test_french_typography_check_detects_wrong_space(wrong: str) -> None:
     assert not wrong_spaces("Oui\u202f; l’urne\u00a0: «\u00a0oui\u00a0», https://example.org")
 
 
-def test_messages_always_qualify_sign_in_code_and_tracking_code() -> None:
+def test_site_messages_never_say_code_without_naming_which_kind() -> None:
     """«Code» never stands alone for either: voters who confuse them read their sign-in code out to a caller."""
     for english, french in pairs():
         for one, other in (("sign-in code", "de connexion"), ("tracking code", "de vérification")):

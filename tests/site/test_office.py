@@ -228,7 +228,9 @@ def test_kiosk_browser_keeps_no_voter_data_after_sign_out(kiosk: LocalSite, brow
 
 
 @pytest.mark.e2e
-def test_kiosk_shows_late_receipt_for_full_timeout(kiosk: LocalSite, browser: Browser) -> None:
+def test_kiosk_shows_delayed_receipt_for_full_display_time_after_idle_sign_out(
+    kiosk: LocalSite, browser: Browser
+) -> None:
     anna = Person(browser.new_context(locale="en-GB"), kiosk, "anna", "en")
     page, held = anna.page, []
     page.clock.install()

@@ -206,7 +206,7 @@ def test_first_of_two_started_openid_sign_ins_can_be_completed(
     assert anna.post("/sign-in/openid/number/", number=ANNA["rpps"]).url.path == "/scrutins/"
 
 
-def test_openid_number_step_rate_limits_only_wrong_attempts(
+def test_voter_number_entry_after_openid_sign_in_is_blocked_after_ten_wrong_attempts(
     site: LocalSite, at_provider: httpx.Client
 ) -> None:
     for _ in range(2):
@@ -274,7 +274,7 @@ def test_unresponsive_openid_provider_gets_at_most_six_connections(tmp_path: Pat
         assert 1 <= asked <= 6
 
 
-def test_seventh_request_to_slow_openid_provider_fails_fast(
+def test_request_to_hanging_openid_provider_fails_fast_when_six_are_pending(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     asked, over = Semaphore(0), Event()

@@ -190,7 +190,7 @@ def test_slow_sign_out_is_not_mistaken_for_sign_out_in_another_tab(
     assert anna.page.url == f"{served.url}/signed-out/"
 
 
-def test_idle_sign_out_leaves_keep_flagged_page_open_without_voter_name(
+def test_page_marked_to_stay_open_hides_voter_name_after_idle_sign_out(
     served: LocalSite, browser: Browser
 ) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")
@@ -283,7 +283,7 @@ CLIENT = """{
         ("WGT-4", "The voting service cannot show that this entry on the roll is yours."),
     ],
 )
-def test_ballot_page_shows_weight_and_rejection_reported_by_client(
+def test_ballot_page_shows_voter_weight_and_reason_for_ballot_rejection(
     served: LocalSite, browser: Browser, check: str, text: str
 ) -> None:
     answers = {

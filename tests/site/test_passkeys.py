@@ -114,7 +114,7 @@ def test_passkey_challenge_expires_after_five_minutes(
     assert accepted(anna, credential) == good
 
 
-def test_locked_unknown_cloned_or_wrong_origin_passkey_is_rejected(
+def test_unverified_unknown_cloned_or_wrong_origin_passkey_is_rejected(
     site: LocalSite, device: Authenticator
 ) -> None:
     assert not works(site, replace(device, unlocked=False))
@@ -126,7 +126,7 @@ def test_locked_unknown_cloned_or_wrong_origin_passkey_is_rejected(
     assert not works(site, replace(device, uses=0, step=0))
 
 
-def test_locked_duplicate_or_eleventh_passkey_cannot_be_registered(
+def test_unverified_duplicate_or_eleventh_passkey_cannot_be_registered(
     site: LocalSite, device: Authenticator
 ) -> None:
     assert Stranger(site).post("/profile/passkeys/options/").url.path == "/sign-in/"

@@ -41,7 +41,7 @@ def test_results_sort_candidates_by_votes_with_tie_winner_first() -> None:
     assert "B, C" in found.ties[0]
 
 
-def test_results_explain_tie_between_lists_under_seats() -> None:
+def test_seat_results_explain_how_tie_between_lists_was_broken() -> None:
     question = CONTESTS["titulaires"].questions[0]
     step = SimpleNamespace(seat=3, tied=question.ids[:2], winner=question.ids[1], decided_by="most-votes")
     outcome = shown(question, votes=(0,) * len(question.ids)).outcome.model_copy(update={"steps": (step,)})

@@ -34,7 +34,7 @@ from support.site_stages import (
 from voting_site.pages.seat_chart import draw_seat_chart
 
 
-def test_results_are_not_shown_or_published_before_record_ends(
+def test_results_are_not_shown_or_published_before_tally_is_finished(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site("voted")
@@ -143,7 +143,7 @@ def test_offline_check_page_verifies_ballot_references_without_network(
 
 
 @pytest.mark.e2e
-def test_ballot_in_withheld_contest_is_not_shown_as_counted(
+def test_ballot_is_not_shown_as_counted_when_contest_result_is_withheld(
     start_site: Callable[..., LocalSite], browser: Browser, tmp_path: Path
 ) -> None:
     site = start_site("questions")

@@ -195,7 +195,7 @@ def options(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
 
 @pytest.mark.parametrize("reused", [False, True], ids=["new", "reused"])
 @pytest.mark.parametrize("early", [0, 10, len(POST) - 3], ids=["nothing", "half a head", "half a body"])
-def test_a_request_that_arrives_during_a_stop_is_answered_as_the_last(
+def test_request_arriving_during_shutdown_is_answered_with_connection_close(
     options, monkeypatch: pytest.MonkeyPatch, reused: bool, early: int
 ) -> None:
     monkeypatch.setattr(graceful_shutdown, "GRACE_SECONDS", DEADLINE)
@@ -217,7 +217,7 @@ def test_a_request_that_arrives_during_a_stop_is_answered_as_the_last(
 
 
 @pytest.mark.parametrize("early", [0, 10], ids=["nothing", "half a head"])
-def test_a_silent_connection_does_not_prevent_a_stop(
+def test_idle_connection_does_not_block_server_shutdown(
     options, monkeypatch: pytest.MonkeyPatch, early: int
 ) -> None:
     monkeypatch.setattr(graceful_shutdown, "GRACE_SECONDS", 0)
@@ -231,7 +231,9 @@ def test_a_silent_connection_does_not_prevent_a_stop(
     assert asyncio.run(keep_silent()) == b""
 
 
-def test_a_request_under_way_outlasts_the_grace(options, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_request_in_progress_completes_after_shutdown_grace_period_expires(
+    options, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(graceful_shutdown, "GRACE_SECONDS", 0)
 
     async def ask() -> bytes:

@@ -143,7 +143,7 @@ def test_sign_in_code_falls_back_to_email_when_sms_fails(
 
 
 @pytest.mark.e2e
-def test_open_sign_in_page_shows_email_fallback_after_sms_provider_error(
+def test_sign_in_page_updates_to_announce_email_fallback_after_sms_failure(
     serve_site: Callable[..., LocalSite], browser: Browser
 ) -> None:
     with providers() as (texts, mails, settings):
@@ -207,7 +207,7 @@ def test_flood_of_sign_in_code_requests_does_not_lock_voter_out(site: LocalSite)
     assert len(Stranger(site).code_of(LINA)) == 19  # she signs in once more
 
 
-def test_rate_limited_voter_gets_long_sign_in_code_every_ten_minutes(
+def test_rate_limited_voter_still_gets_one_longer_sign_in_code_every_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("voting_site.accounts.views.MAX_CODES", 1)
@@ -243,7 +243,9 @@ def test_hanging_sms_provider_is_skipped_and_late_sign_in_code_works(
     assert paul.enters(later)
 
 
-def test_staff_sign_in_with_number_named_in_settings(start_site: Callable[..., LocalSite]) -> None:
+def test_voter_signs_in_with_staff_number_when_site_is_configured_for_it(
+    start_site: Callable[..., LocalSite],
+) -> None:
     site = start_site(NUMBER_NAME="Matricule | Staff number")
     (site.folder / "voters.csv").write_text(VOTERS.replace(",12345,", ",007-b,"), encoding="utf-8")
     site.manage("load_accounts", site.folder / "voters.csv")

@@ -44,7 +44,7 @@ def test_home_page_lists_questions_and_bodies_to_elect(start_site: StartSite) ->
     assert re.fullmatch(r"and \d more", listed[8])
 
 
-def test_advice_page_covers_padlock_antivirus_firewall_and_suspicious_emails(site: LocalSite) -> None:
+def test_security_advice_page_covers_https_antivirus_firewall_and_suspicious_emails(site: LocalSite) -> None:
     for language, subjects in {
         "en": ("padlock", "antivirus", "firewall", "suspicious emails"),
         "fr": ("cadenas", "antivirus", "pare-feu", "courriels suspects"),
@@ -179,7 +179,9 @@ def test_site_exposes_counting_unit_of_each_ballot_only_after_closing(start_site
     assert len([one for one in units if one >= 0]) == len(codes)
 
 
-def test_offline_check_page_has_no_counting_units_after_ballots_are_removed(start_site: StartSite) -> None:
+def test_offline_check_page_lists_no_counting_units_once_ballot_files_are_deleted(
+    start_site: StartSite,
+) -> None:
     site = start_site("counted")
     shutil.rmtree(site.election / "record" / "ballots")
     page = Stranger(site).visit("/proof/offline.html").page

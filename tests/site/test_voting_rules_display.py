@@ -84,7 +84,7 @@ def test_results_show_motions_adopted_or_rejected_with_votes_needed(results) -> 
     assert "Valid votes: 6 Blank votes: 4" in text_of(committee)
 
 
-def test_substitute_results_skip_candidate_elected_as_full_member(results) -> None:
+def test_candidate_elected_as_full_member_is_not_shown_as_elected_substitute_member(results) -> None:
     substitutes = results("suppleants")
     assert f"{TWICE.name} (Syndicat A) is elected as a full member" in text_of(substitutes)
     assert text_of(substitutes.select_one("th:has(.mark)")) == f"{NEXT.name} elected"

@@ -64,7 +64,7 @@ def test_times_are_formatted_in_election_time_zone(utc: str, english: str, frenc
         assert plain(time_formatting.day_and_time(time)) == french
 
 
-def test_utc_offset_is_omitted_within_a_day_of_daylight_saving_change() -> None:
+def test_fixed_utc_offset_is_not_given_within_a_day_of_daylight_saving_change() -> None:
     change = int(datetime.fromisoformat("2026-03-29T01:00+00:00").timestamp())
     offsets = [
         time_formatting.steady_offset(change + seconds) for seconds in (-86_401, -86_400, 86_399, 86_400)
@@ -106,14 +106,14 @@ def test_contest_summary_gives_number_of_seats_or_questions() -> None:
         assert question_text.subject_of(CONTESTS[one] for one in contests.split()) == subject
 
 
-def test_candidates_are_listed_unless_option_name_includes_them_all() -> None:
+def test_ballot_option_lists_candidate_names_unless_its_label_already_contains_them() -> None:
     candidates = [one.candidates[0] for one in NAMES.options[:2]]
     first, second = (one.name for one in candidates)
     for name, told in {f"{first} et {second}": "", first: f"{first}, {second}"}.items():
         assert question_text.candidate_names(Option.make(id="a", name=name, candidates=candidates)) == told
 
 
-def test_percentages_are_never_rounded_onto_a_threshold() -> None:
+def test_displayed_percentage_gains_decimals_rather_than_rounding_to_a_legal_threshold() -> None:
     assert [number_tags.percent_of(one, 100_000) for one in (9_999, 10_000, 50_001)] == [
         "9.999%",
         "10.0%",

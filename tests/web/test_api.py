@@ -382,7 +382,7 @@ def test_authentication_hook_returning_integer_gives_500_with_hint(site_of) -> N
     assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")
 
 
-def test_slot_and_receipt_responses_match_ballot_box(site) -> None:
+def test_api_returns_voter_section_and_weight_and_same_receipt_as_ballot_box(site) -> None:
     dan = site.device("dan")
     slot = dan.post("/slot", {"contest": "two"}).json()
     assert (slot["contest"], slot["section"], slot["weight"]) == ("two", "y", 3)

@@ -48,7 +48,9 @@ def test_create_app_rejects_host_with_path() -> None:
     assert caught.value.check == "REF-8"
 
 
-def test_only_file_descriptor_exhaustion_is_logged_without_traceback(monkeypatch, caplog) -> None:
+def test_event_loop_errors_keep_traceback_in_log_except_file_descriptor_exhaustion(
+    monkeypatch, caplog
+) -> None:
     monkeypatch.setattr(background_ballot_publisher, "log_for_operator", told := Mock())
 
     async def fail() -> None:

@@ -100,7 +100,7 @@ def test_background_publisher_is_off_by_default(site) -> None:
     assert presence(site.device(), receipt) == "pending"
 
 
-def test_publisher_in_host_app_lifespan_publishes_at_sealed_time(site, rounds) -> None:
+def test_publisher_started_by_host_app_publishes_ballot_at_scheduled_time(site, rounds) -> None:
     host = FastAPI(telemetry=SILENT, lifespan=lambda _: publishing(site.box, every=3))
     host.mount("/vote", site.app)
     due = site.box.public.manifest.publication.times[0]

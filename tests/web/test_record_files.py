@@ -168,7 +168,7 @@ def test_log_files_return_404_without_record_folder(site_of) -> None:
     assert site.device().get("/seal.json").status_code == 200
 
 
-def test_partial_tiles_of_earlier_checkpoint_are_still_served(site_of) -> None:
+def test_partial_merkle_log_tiles_of_earlier_checkpoint_are_still_served(site_of) -> None:
     site = site_of("public")
     reader = site.device()
     before = {

@@ -44,7 +44,9 @@ def authenticate(request) -> str:
 
 @pytest.mark.parametrize(("host", "silent"), [("alone", True), ("silent", True), ("talking", False)])
 @pytest.mark.on_disk
-def test_cast_emits_no_telemetry_when_host_app_is_set_silent(exporters, site_of, host, silent) -> None:
+def test_casting_emits_no_traces_unless_host_app_leaves_telemetry_enabled(
+    exporters, site_of, host, silent
+) -> None:
     app, url = site_of(authenticate=authenticate).app, f"http://{HOST}"
     if host != "alone":
         api, app, url = app, FastAPI(telemetry=SILENT if host == "silent" else None), f"{url}/vote"

@@ -80,7 +80,7 @@ def cast_all(folder, choices: list[str]) -> list[str]:
 
 
 @pytest.mark.exhaustive  # always: the replay of 2024 scaled down, in tests/cli/test_replay.py
-def test_election_at_tenth_of_2024_college_size_gives_proclaimed_seats(tmp_path) -> None:
+def test_election_at_tenth_of_2024_college_size_gives_official_seats(tmp_path) -> None:
     choices = [choice for choice, count in TENTH.items() for _ in range(count)]
     assert len(choices) == 749
     roll = "voter_id,name,contests\n" + "".join(

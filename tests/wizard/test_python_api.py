@@ -73,7 +73,7 @@ def test_python_tutorial_passes_type_checkers_and_runs_as_script(tutorial, tmp_p
     subprocess.run([node, checker, "--pythonpath", sys.executable, tutorial], cwd=tmp_path, check=True)
 
 
-def test_office_agenda_predicts_every_step_of_real_election(tmp_path, monkeypatch) -> None:
+def test_organiser_api_reports_correct_next_step_throughout_real_election(tmp_path, monkeypatch) -> None:
     monkeypatch.setitem(params._SETS, "toy-512", replace(params.parameter_set("toy-512"), toy=False))
     monkeypatch.setattr("evote.office.ceremony.dealer_key_generation.STANDARD_COST", TOY_COST)
     opens, stick = int(time.time()) - 60, tmp_path / "stick"
@@ -199,6 +199,6 @@ def test_contest_and_key_policy_errors_describe_expected_argument_shape() -> Non
         KeyPolicy.of(["a", "b"], threshold=2)
 
 
-def test_contest_of_lists_derives_ids_from_non_latin_and_long_names() -> None:
+def test_contest_and_list_ids_are_derived_from_non_latin_and_long_names() -> None:
     contest = Contest.of_lists("Совет", {"Вместе": ["A"], "Très " * 20 + "long": ["B"]}, seats=1)
     assert [one.id[:9] for one in (contest, *contest.lists)] == ["contest", "list-1", "tres-tres"]

@@ -37,7 +37,7 @@ def test_every_choice_encrypts_to_valid_ballot(world, choice) -> None:
     assert (read.election, read.contest, read.unit, read.weight) == (world.election.id, "one", "one-x", 2)
 
 
-def test_ballot_encrypted_without_precomputed_table_verifies(world) -> None:
+def test_ballot_encrypted_without_precomputed_exponentiation_table_verifies(world) -> None:
     ballot = encrypt_ballot(world.election, SLOT, Choice.list("a"), powers=plain_power(world.election.key))
     assert findings(world, ballot.to_bytes()) == []
 

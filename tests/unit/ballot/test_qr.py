@@ -67,7 +67,7 @@ def test_qr_png_decodes_to_ballot_reference_url() -> None:
     assert Reference.parse(text) == REFERENCE
 
 
-def test_qr_svg_and_png_have_same_modules() -> None:
+def test_qr_svg_and_png_have_same_dark_squares() -> None:
     dark = svg_modules(qr_svg(REFERENCE, HOST))
     assert len(dark) > 1000
     assert dark == png_modules(qr_png(REFERENCE, HOST, scale=3), 3)

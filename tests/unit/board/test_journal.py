@@ -57,7 +57,7 @@ def test_journal_times_are_whole_minutes_and_never_decrease(journal) -> None:
     assert times == [960, 960, 1020, 1020, 1980]
 
 
-def test_journal_record_with_once_flag_skips_duplicate_event(journal) -> None:
+def test_journal_event_recorded_with_once_flag_is_not_written_twice(journal) -> None:
     first = journal.record("opened", actor="a", now=60, detail="x", once=True)
     assert journal.record("opened", actor="b", now=900, detail="x", once=True) == first
     assert journal.record("opened", actor="b", now=900, detail="y", once=True).number == 2
@@ -105,7 +105,7 @@ def test_damaged_journal_is_rejected_until_repaired(journal, number, fault) -> N
     assert journal.record("opened", actor="a", now=600).number == 5
 
 
-def test_nearly_full_journal_reserves_space_for_bureau_acts(journal, monkeypatch) -> None:
+def test_nearly_full_journal_rejects_routine_events_but_accepts_closing_event(journal, monkeypatch) -> None:
     monkeypatch.setattr(paths, "MAX_EVENTS", 1003)
     for _ in range(3):
         journal.record("integrity-checked", actor="a", now=60)

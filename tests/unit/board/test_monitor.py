@@ -77,7 +77,7 @@ def test_a39_monitor_detects_forked_log_and_keeps_evidence(place, place_of, tmp_
         assert Checkpoint.from_note(path.read_bytes(), place.key).size == 302
 
 
-def test_monitor_raises_could_not_check_for_shorter_log_and_keeps_checkpoint(
+def test_log_monitor_raises_inconclusive_error_for_shorter_log_and_saves_its_checkpoint(
     place, place_of, tmp_path
 ) -> None:
     place.fill(list(place.opening), place.ballots(0, 10))

@@ -86,7 +86,7 @@ def test_empty_log_verifies_unless_stray_tile_exists(place) -> None:
 
 
 @IN_MEMORY
-def test_log_reader_returns_valid_roots_and_merkle_proofs(filled) -> None:
+def test_log_reader_returns_valid_merkle_roots_and_proofs(filled) -> None:
     log, hashes = reader(filled), leaves(filled)
     for size in (0, 1, 2, 200, 255, 256, 257, 306, 307):
         assert log.root_at(size) == root_of(hashes[:size])
@@ -350,7 +350,7 @@ def test_incremental_log_read_rejects_log_shorter_than_prefix(filled) -> None:
 
 
 @IN_MEMORY
-def test_incremental_log_read_rejects_ballots_after_closed_prefix(filled) -> None:
+def test_incremental_log_read_rejects_ballots_logged_after_closing(filled) -> None:
     """Ballots that follow a close are refused, though the close itself is not read again."""
     assert prefix_refused(filled, prefix_of(filled, 200, phase=Phase.CLOSED)) == "BRD-9"
 

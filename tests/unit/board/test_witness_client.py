@@ -360,7 +360,7 @@ def test_offline_witness_rejects_forked_or_older_log(scene, tmp_path) -> None:
     cosign_record(scene.witness(0), scene.record, scene.world.election)
 
 
-def test_imported_cosignatures_for_two_checkpoints_go_to_matching_checkpoint(scene) -> None:
+def test_imported_cosignatures_are_each_added_to_checkpoint_they_sign(scene) -> None:
     """When the log has gone on after the closing, each line goes to the checkpoint that it is of."""
     scene.world.close()
     lines = [cosign_record(scene.witness(n), scene.record, scene.world.election) for n in (0, 1)]

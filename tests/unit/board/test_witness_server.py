@@ -102,7 +102,7 @@ def test_a39_witness_rejects_forked_log_and_keeps_evidence(folder) -> None:
     cosigns(witness, FOREST.submission(10, 20))
 
 
-def test_witness_rejects_stale_old_size_or_shrinking_log(folder) -> None:
+def test_witness_rejects_submission_with_outdated_previous_size_or_shrinking_log(folder) -> None:
     witness = enter(folder)
     cosigns(witness, FOREST.submission(0, 10))
     for old, size in ((0, 5), (5, 8), (9, 10), (0, 10), (11, 12)):

@@ -89,7 +89,7 @@ def test_log_append_removes_leftovers_of_failed_append(place, monkeypatch: pytes
 
 
 @IN_MEMORY
-def test_log_writer_acts_returns_only_non_ballot_entries(place) -> None:
+def test_log_writer_lists_all_non_ballot_entries(place) -> None:
     lines = [*place.opening, *place.ballots(0, 600), *place.closing]
     place.fill(lines)
     with place.open() as log:

@@ -44,7 +44,7 @@ def _refused(box: BallotBox, act: str, error: type[EvoteError], check: str) -> s
 
 
 @pytest.mark.on_disk
-def test_opening_act_certifies_zero_ballots_and_attendance_marks(
+def test_vote_opening_certifies_empty_ballot_box_and_empty_attendance_list(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -202,7 +202,7 @@ def _opened_for_real(world: World) -> BallotBox:
     return box
 
 
-def test_real_vote_closes_only_after_closing_time_pending_voters_and_signatures(
+def test_real_vote_cannot_close_early_with_voters_in_progress_or_unsigned(
     world_of: Callable[[Path], World], sealed_for_real: Path
 ) -> None:
     world = world_of(sealed_for_real)
@@ -301,7 +301,7 @@ def test_closing_does_not_count_cast_interrupted_before_ballot_was_stored(world:
     assert sum(one.voters for one in box.close_vote().marks) == 0
 
 
-def test_attendance_proof_requires_vote_and_names_no_ballot(world: World) -> None:
+def test_attendance_proof_is_issued_only_after_voting_and_identifies_no_ballot(world: World) -> None:
     box = world.enter()
     with pytest.raises(StateError) as caught:
         box.attendance_proof("bea", "council")
@@ -322,7 +322,7 @@ def test_turnout_is_counted_by_contest_and_by_hour(world: World) -> None:
     assert box.turnout_by_hour() == {"council": {OPENS: 2}, "board": {OPENS: 1}}
 
 
-def test_closing_act_contains_hourly_turnout(world: World) -> None:
+def test_vote_closing_document_contains_hourly_turnout(world: World) -> None:
     box = world.enter()
     _vote(box)
     world.clock.now = OPENS + 3 * 3600
@@ -337,11 +337,11 @@ def test_closing_act_contains_hourly_turnout(world: World) -> None:
 
 
 @pytest.mark.on_disk
-def test_stored_opening_act_has_time_of_opening(world: World) -> None:
+def test_stored_vote_opening_document_has_time_of_opening(world: World) -> None:
     assert world.context().record.read(paths.OPEN, Opening).time == OPENS + 60
 
 
-def test_assert_empty_fails_once_voter_has_connected(world: World) -> None:
+def test_ballot_box_emptiness_check_fails_once_a_voter_has_connected(world: World) -> None:
     box = world.enter()
     box.assert_empty()
     encrypt(box, "bea", "board")
@@ -368,7 +368,7 @@ def test_opening_and_closing_are_journalled_once_with_actor(
 
 
 @pytest.mark.on_disk
-def test_closing_erases_connection_times_and_ballot_time_slots(world: World) -> None:
+def test_closing_erases_voter_connection_times_and_ballot_arrival_periods(world: World) -> None:
     """BOX-10"""
     box = world.enter()
     _vote(box)

@@ -12,7 +12,7 @@ from evote.phrases import Phrase
 PAGE = Path(__file__).parents[3] / "docs" / "spec" / "box.md"
 
 
-def test_integrity_report_with_alert_is_not_sound() -> None:
+def test_integrity_report_passes_only_without_alerts() -> None:
     alert = Alert(AlertKind.BALLOT_LOST, "box.db", Phrase("The log holds 1 ballot that the box does not."))
     assert IntegrityReport(7).sound
     assert not IntegrityReport(7, (alert,)).sound

@@ -55,7 +55,7 @@ def test_concurrent_async_casts_accept_one_ballot_per_voter(world: World) -> Non
     assert len(accepted) == box.turnout()["council"] == 4
 
 
-def test_async_cast_raises_the_errors_of_cast(world: World) -> None:
+def test_async_cast_raises_same_errors_as_synchronous_cast(world: World) -> None:
     box = world.enter()
     with pytest.raises(InvalidBallot):
         asyncio.run(box.cast_async("bea", b"{}"))
@@ -66,7 +66,7 @@ def test_async_cast_raises_the_errors_of_cast(world: World) -> None:
 
 
 @pytest.mark.parametrize("voter", ["bea", "nobody"])
-def test_cancellation_waits_for_running_cast(
+def test_cancelling_async_cast_waits_until_running_cast_finishes(
     world: World, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture, voter: str
 ) -> None:
     box, casts = world.enter(), PausedCasts(monkeypatch)
@@ -92,7 +92,7 @@ def test_cancellation_waits_for_running_cast(
         assert "never retrieved" not in caplog.text
 
 
-def test_cancellation_drops_queued_cast(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cancelling_queued_async_cast_stores_no_ballot(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("evote.box.service.ThreadPoolExecutor", lambda *_: ThreadPoolExecutor(1))
     box, casts = world.enter(), PausedCasts(monkeypatch)
     first, second = (encrypt(box, voter, "council").to_bytes() for voter in ("bea", "cyd"))

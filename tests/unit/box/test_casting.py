@@ -81,7 +81,9 @@ def test_cast_retry_after_closing_time_returns_receipt(world: World, steps: int)
 @pytest.mark.parametrize(
     ("voter", "contest"), [("zoe", "board"), ("eve", "board"), ("ada-lovelace", "senate")]
 )
-def test_slot_request_by_ineligible_voter_raises_not_eligible(world: World, voter: str, contest: str) -> None:
+def test_ballot_parameters_request_by_ineligible_voter_raises_not_eligible(
+    world: World, voter: str, contest: str
+) -> None:
     with pytest.raises(NotEligible) as caught:
         world.enter().slot(voter, contest)
     assert caught.value.check == "BOX-7"
@@ -221,7 +223,9 @@ def test_cast_before_opening_raises_not_open(world_of: Callable[[Path], World], 
     ("now", "slot"),
     [(OPENS, FIRST), (FIRST, FIRST), (FIRST + 0.5, SECOND), (SECOND, SECOND), (SECOND + 1, GRACE_ENDS)],
 )
-def test_receipt_publication_deadline_follows_arrival_time_slot(world: World, now: float, slot: int) -> None:
+def test_publication_deadline_on_receipt_depends_on_ballot_arrival_time(
+    world: World, now: float, slot: int
+) -> None:
     world.clock.now = now
     box = world.enter()
     assert (
@@ -230,7 +234,7 @@ def test_receipt_publication_deadline_follows_arrival_time_slot(world: World, no
     )
 
 
-def test_ballot_cast_in_already_published_time_slot_gets_next_slot(world: World) -> None:
+def test_ballot_cast_just_after_publication_gets_next_publication_deadline(world: World) -> None:
     world.clock.now = FIRST
     box = world.enter()
     assert box.publish() == 0
@@ -363,7 +367,7 @@ def test_new_ballot_after_crash_is_accepted_only_if_first_was_not_stored(
 
 
 @pytest.mark.on_disk
-def test_recovering_interrupted_cast_without_slot_key_raises_state_error(world: World) -> None:
+def test_recovering_interrupted_cast_without_publication_slot_key_raises_state_error(world: World) -> None:
     box = world.enter()
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), 2)
     (world.directory / "private" / "slot.key").unlink()
@@ -397,7 +401,7 @@ def test_interrupted_cast_of_duplicate_ballot_leaves_no_attendance_mark(world: W
 
 @pytest.mark.parametrize("by", ["cast", "receipt", "publication"])
 @pytest.mark.on_disk
-def test_interrupted_slot_key_rotation_is_completed_by_cast_restart_or_publication(
+def test_interrupted_ballot_key_rotation_is_completed_by_cast_restart_or_publication(
     world: World, by: str
 ) -> None:
     """The disk was full: slot.key is overwritten, and the right key waits beside it."""

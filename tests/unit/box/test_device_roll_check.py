@@ -61,6 +61,6 @@ def test_device_rejects_malformed_roll_proof(world: World, change) -> None:
     assert refused(box, dataclasses.replace(box.slot("bea", "council"), **change)) == "WGT-4"
 
 
-def test_slot_repr_omits_voter_identity() -> None:
+def test_repr_of_voter_ballot_parameters_hides_voter_identity() -> None:
     slot = Slot("one", "all", "one-all", 1, "ada", "salt", 7, ("hash",))
     assert repr(slot) == "Slot(contest='one', section='all', unit='one-all', weight=1)"

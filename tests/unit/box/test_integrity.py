@@ -145,7 +145,7 @@ def test_clock_set_back_raises_alert(world: World) -> None:
     assert _kinds(box) == [AlertKind.CLOCK_WENT_BACK]
 
 
-def test_missing_spare_key_folder_raises_alert(world: World, tmp_path: Path) -> None:
+def test_unmounted_backup_key_folder_raises_alert(world: World, tmp_path: Path) -> None:
     spare = tmp_path / "spare"
     spare.mkdir()
     mark_spare(spare)
@@ -210,7 +210,7 @@ def test_overdue_ballot_publication_raises_alert(world: World) -> None:
     assert _kinds(box) == []
 
 
-def test_missing_slot_key_raises_alert(world: World) -> None:
+def test_missing_publication_slot_key_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     (world.directory / "private" / "slot.key").unlink()
@@ -273,7 +273,7 @@ def test_weight_mismatch_between_attendance_marks_and_ballots_raises_alert(world
         assert alert.detail == f"Marks: 1, of weight {weight}. Ballots: 1, of weight 3."
 
 
-def test_missing_service_keys_raise_one_alert_each_and_one_journal_alert(world: World) -> None:
+def test_missing_service_keys_raise_one_alert_each_but_one_journal_event(world: World) -> None:
     box, private = world.enter(), world.directory / "private"
     (private / "reference.key").replace(private / "register.key")
     report = box.check_integrity(actor="anne", reason="routine")
@@ -315,7 +315,7 @@ def test_unreachable_witness_raises_alert(tmp_path: Path, local_web: LocalWeb) -
         assert _found(box) == [(AlertKind.WITNESSES_MISSING, "checkpoint")]
 
 
-def test_incomplete_integrity_check_raises_error_or_returns_alerts_found(
+def test_integrity_check_with_unreadable_record_raises_error_unless_it_found_alerts(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box, journal = world.enter(), Journal(world.directory / "private")
@@ -330,7 +330,7 @@ def test_incomplete_integrity_check_raises_error_or_returns_alerts_found(
     assert _kinds(box) == [AlertKind.SERVICE_KEY_MISSING]
 
 
-def test_integrity_check_of_unlogged_opening_raises_could_not_check(
+def test_integrity_check_raises_inconclusive_error_if_opening_is_not_yet_logged(
     world_of: Callable[[Path], World], sealed: Path, opened: Path
 ) -> None:
     world = world_of(sealed)

@@ -85,7 +85,7 @@ def test_waiting_exclusive_lock_is_not_starved_by_later_casts(
     assert events == ["earlier cast", "publication", "later cast"]
 
 
-def test_publication_yields_to_casts_for_bounded_time(
+def test_ballot_publication_pauses_for_running_casts_only_for_bounded_time(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     pauses: list[float] = []

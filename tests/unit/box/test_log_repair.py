@@ -67,7 +67,7 @@ def test_ballot_bundle_is_not_rebuilt_from_altered_ballot(world: World, box: Bal
 
 @pytest.mark.parametrize("name", ["seal.json", "manifest.json", "keys.json", "open.json"])
 @pytest.mark.parametrize("length", [0, 50])
-def test_emptied_or_truncated_act_file_is_repaired(world: World, name: str, length: int) -> None:
+def test_emptied_or_truncated_bureau_act_file_is_repaired(world: World, name: str, length: int) -> None:
     whole = (world.record / name).read_bytes()
     (world.record / name).write_bytes(whole[:length])
     assert world.enter().check_integrity().sound
@@ -93,7 +93,7 @@ def test_emptied_closing_proposal_is_repaired_and_signatures_still_count(world: 
     assert world.enter().close_vote().replace(signatures=()) == proposed
 
 
-def test_act_file_is_not_repaired_from_tampered_copy(world: World) -> None:
+def test_bureau_act_file_is_not_repaired_from_tampered_copy(world: World) -> None:
     copy = world.directory / "private" / "copies" / "record" / "open.json"
     copy.write_bytes(copy.read_bytes().replace(b'"early":false', b'"early":true'))
     (world.record / "open.json").write_bytes(b"")

@@ -64,7 +64,7 @@ def test_ballots_in_memory_survive_reopening_and_are_freed_with_storage(
     assert storage() is None
 
 
-def test_interrupted_transaction_in_memory_keeps_database(world: World) -> None:
+def test_in_memory_database_keeps_its_data_after_interrupted_transaction(world: World) -> None:
     register = world.context().register
     with register.transaction() as connection:
         connection.exec_driver_sql("DELETE FROM entitlements")
@@ -73,13 +73,13 @@ def test_interrupted_transaction_in_memory_keeps_database(world: World) -> None:
     assert set(register.rights("bea")) == {"council", "board"}
 
 
-def test_copy_of_files_without_databases_is_refused(world: World) -> None:
+def test_opening_ballot_box_from_file_copy_without_databases_raises_storage_error(world: World) -> None:
     with pytest.raises(StorageError) as caught:
         BallotBox.open(MemoryStorage(read_files(world.directory)))
     assert caught.value.check == "BOX-2"
 
 
-def test_other_storage_needs_both_databases(opened: Path, tmp_path: Path) -> None:
+def test_ballot_box_on_custom_storage_requires_both_database_urls(opened: Path, tmp_path: Path) -> None:
     storage = OtherStorage(shutil.copytree(opened, tmp_path / "election"))
     urls = {name: f"sqlite:///{storage.root}/private/{name}.db" for name in ("register", "box")}
     for given in ({}, {"box": urls["box"]}, {"register": urls["register"]}):
@@ -90,14 +90,14 @@ def test_other_storage_needs_both_databases(opened: Path, tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("url", ["sqlite://", "sqlite:///:memory:", "sqlite:///file:x?mode=memory&uri=true"])
-def test_sqlite_in_memory_is_refused_beside_folder(opened: Path, url: str) -> None:
+def test_in_memory_sqlite_database_is_rejected_for_election_stored_on_disk(opened: Path, url: str) -> None:
     for given in (url, create_engine(url, poolclass=NullPool)):
         with pytest.raises(ParameterError) as caught:
             BallotBox.open(opened, box=given)
         assert caught.value.check == "BOX-2"
 
 
-def test_proof_worker_receives_election_from_memory(world: World) -> None:
+def test_proof_worker_verifies_ballot_of_election_stored_in_memory(world: World) -> None:
     class Pickling(Executor):
         def submit(self, call: object) -> Future:
             (future := Future()).set_result(pickle.loads(pickle.dumps(call))())
@@ -107,5 +107,5 @@ def test_proof_worker_receives_election_from_memory(world: World) -> None:
         assert box.cast("bea", encrypt(box, "bea", "council").to_bytes())
 
 
-def test_places_is_former_name_of_store_locations() -> None:
+def test_places_class_is_alias_of_store_locations_class() -> None:
     assert Places is StoreLocations

@@ -67,7 +67,7 @@ def test_late_publication_publishes_all_overdue_ballots_at_once(world: World) ->
 
 
 @pytest.mark.on_disk
-def test_slot_key_is_rotated_at_every_publication(world: World) -> None:
+def test_key_encrypting_unpublished_ballots_is_rotated_at_every_publication(world: World) -> None:
     box, path = world.enter(), world.directory / "private" / "slot.key"
     seen = {path.read_bytes()}
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
@@ -251,7 +251,7 @@ def test_reference_is_still_found_after_ballot_bundles_are_removed(world: World)
     assert (verdict.presence, verdict.section) == ("found", "")
 
 
-def test_reference_check_after_follow_log_uses_cache(world: World, monkeypatch) -> None:
+def test_ballot_reference_check_does_not_reread_already_cached_log(world: World, monkeypatch) -> None:
     box = world.enter()
     reference = str(box.cast("bea", encrypt(box, "bea", "board").to_bytes()).reference)
     box.publish(forced=True)
@@ -267,7 +267,7 @@ def test_reference_check_after_follow_log_uses_cache(world: World, monkeypatch) 
 
 
 @pytest.mark.on_disk
-def test_late_publication_leaves_next_time_slot_unpublished(world: World) -> None:
+def test_late_publication_does_not_publish_ballots_that_are_not_yet_due(world: World) -> None:
     box = world.enter()
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
     world.clock.now = FIRST + 1

@@ -71,7 +71,7 @@ def test_attendance_proof_does_not_read_whole_roll(world: World, monkeypatch: py
     assert [box.prove_attendance(voter, "council").present for voter in ("bea", "eve")] == [True, False]
 
 
-def test_cached_roll_trees_are_owner_only_and_hold_no_voter_id(world: World) -> None:
+def test_cached_roll_merkle_trees_are_owner_only_and_hold_no_voter_id(world: World) -> None:
     files = _trees(world)
     assert len(files) == 3
     for path in files:
@@ -97,7 +97,9 @@ def _cut(path: Path) -> None:
 
 
 @pytest.mark.parametrize("harm", [_remove, _empty, _damage, _cut])
-def test_missing_or_damaged_cached_roll_trees_are_rebuilt(world: World, harm: Callable[[Path], None]) -> None:
+def test_missing_or_damaged_cached_roll_merkle_trees_are_rebuilt(
+    world: World, harm: Callable[[Path], None]
+) -> None:
     before = {path: path.read_bytes() for path in _trees(world)}
     for path in before:
         if path.exists():
@@ -108,7 +110,7 @@ def test_missing_or_damaged_cached_roll_trees_are_rebuilt(world: World, harm: Ca
     assert {path: path.read_bytes() for path in _trees(world)} == before
 
 
-def test_unreadable_cached_roll_tree_raises_storage_error_without_rebuild(
+def test_unreadable_cached_roll_merkle_tree_raises_storage_error_without_rebuild(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*_: object) -> int:
@@ -134,7 +136,7 @@ def test_roll_proof_fails_if_register_entry_differs_from_seal(world: World) -> N
     _verify(context, "cyd", "council")
 
 
-def test_resealing_removes_cached_trees_of_previous_roll(
+def test_resealing_removes_cached_merkle_trees_of_previous_roll(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -145,7 +147,7 @@ def test_resealing_removes_cached_trees_of_previous_roll(
     _verify(world.context(), "bea", "council")
 
 
-def test_startup_builds_missing_cached_roll_trees(world: World) -> None:
+def test_startup_builds_missing_cached_roll_merkle_trees(world: World) -> None:
     shutil.rmtree(world.directory / "private" / "trees")
     with BallotBox.open(world.directory, clock=world.clock):
         assert len(_trees(world)) == 3
@@ -153,7 +155,9 @@ def test_startup_builds_missing_cached_roll_trees(world: World) -> None:
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7, 8, 100])
-def test_cached_merkle_tree_gives_same_inclusion_proofs_as_reference(tmp_path: Path, size: int) -> None:
+def test_cached_merkle_tree_gives_same_inclusion_proofs_as_direct_computation(
+    tmp_path: Path, size: int
+) -> None:
     entries = sorted(leaf_hash(bytes([number])) for number in range(size))
     leaves = [leaf_hash(entry) for entry in entries]
     root = root_of(leaves)

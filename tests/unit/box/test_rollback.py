@@ -52,7 +52,7 @@ def test_missing_database_raises_storage_error_and_is_not_recreated(world_of, op
     assert not path.exists()
 
 
-def test_interrupted_cast_is_not_recovered_with_wrong_slot_key(world_of, opened) -> None:
+def test_interrupted_cast_is_not_recovered_with_wrong_publication_slot_key(world_of, opened) -> None:
     """With a foreign key the ballot's own ticket would look like a cast that never reached the box."""
     world = world_of(opened)
     box = world.enter()
@@ -122,7 +122,7 @@ def test_voter_id_with_lone_surrogate_raises_not_eligible(world_of, opened) -> N
     assert caught.value.check == "BOX-7"
 
 
-def test_database_rollback_within_one_time_slot_blocks_startup(world_of, opened) -> None:
+def test_database_rollback_between_two_publications_blocks_startup(world_of, opened) -> None:
     """No publication was done between, the slot key is the right one, and marks and ballots agree."""
     world = world_of(opened)
     box = world.enter()
@@ -149,7 +149,7 @@ def test_database_rollback_to_before_opening_blocks_startup(world_of, sealed) ->
 
 
 @pytest.mark.parametrize("left", ["slot.key", "slot.key.next", ".slot.key.0123456789abcdef.tmp"])
-def test_leftover_slot_key_is_erased_at_startup_after_closing(world_of, opened, left) -> None:
+def test_leftover_publication_slot_key_is_erased_at_startup_after_closing(world_of, opened, left) -> None:
     world = world_of(opened)
     world.enter().close_vote()
     path = world.directory / "private" / left
@@ -158,7 +158,7 @@ def test_leftover_slot_key_is_erased_at_startup_after_closing(world_of, opened, 
     assert not path.exists()
 
 
-def test_undone_cast_is_not_reported_as_lost_ballot(world_of, opened) -> None:
+def test_interrupted_cast_rolled_back_at_startup_is_not_reported_as_lost_ballot(world_of, opened) -> None:
     """It was under way while another cast noted how many ballots there are."""
     world = world_of(opened)
     box = world.enter()
@@ -239,7 +239,7 @@ def test_ballot_high_water_counter_never_decreases(tmp_path) -> None:
 
 
 @pytest.mark.parametrize(("marks", "ballots"), [(1, 2), (2, 1)])
-def test_rollback_watch_fails_until_counts_recover_and_rate_limits_alerts(
+def test_rollback_detector_fails_until_ballot_counts_recover_and_rate_limits_alerts(
     world, monkeypatch, marks: int, ballots: int
 ) -> None:
     private, alerts, clock = world.directory / "private", [], Clock(0)

@@ -74,7 +74,9 @@ def test_duplicate_ballot_is_rejected_before_and_after_publication(urn: SealedBa
     assert _put(urn, BODIES[0]) == "copy"
 
 
-def test_slot_key_rotation_reencrypts_unpublished_ballots_and_invalidates_old_key(urn: SealedBallots) -> None:
+def test_publication_slot_key_rotation_reencrypts_unpublished_ballots_and_invalidates_old_key(
+    urn: SealedBallots,
+) -> None:
     for body in BODIES:
         _put(urn, body)
     old = urn.keys.current()
@@ -90,7 +92,7 @@ def test_slot_key_rotation_reencrypts_unpublished_ballots_and_invalidates_old_ke
     assert urn.put(old, old.seal(b"late", bytes(32), 20), b"late", bytes(32)) == "stale"
 
 
-def test_reading_swapped_unpublished_ballot_raises_state_error(urn: SealedBallots) -> None:
+def test_reading_unpublished_ballot_swapped_in_database_raises_state_error(urn: SealedBallots) -> None:
     key = urn.keys.current()
     row = key.seal(BODIES[0], bytes(32), 10)
     other = key.seal(BODIES[1], bytes(32), 10)  # another good ballot under this one's name

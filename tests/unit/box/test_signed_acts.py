@@ -70,7 +70,9 @@ def test_seal_takes_effect_only_after_quorum_signs(world_of: Callable[[Path], Wo
     assert _seal(world) == election.id  # done again
 
 
-def test_changed_seal_proposal_loses_signatures(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_editing_draft_invalidates_signatures_on_proposed_seal(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     world = world_of(drafted)
     before = _waits(world, signed=True)
     world.sign("seal")
@@ -119,7 +121,7 @@ def test_seal_is_replaced_only_after_new_seal_is_signed(
     assert _verified(world, "open")
 
 
-def test_withdrawn_reseal_proposal_only_adds_log_event(
+def test_withdrawing_reseal_proposal_changes_record_by_one_event_only(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -141,7 +143,7 @@ def test_withdrawn_reseal_proposal_only_adds_log_event(
 # Opening
 
 
-def test_signed_opening_waits_for_signatures_and_keeps_proposal_time(
+def test_vote_opening_waits_for_bureau_signatures_and_keeps_time_of_proposal(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -275,7 +277,7 @@ def test_closing_time_cannot_be_amended_while_closing_is_pending(world: World) -
     propose_change(world.directory, later, reason="r", now=OPENS + 60)
 
 
-def test_software_amendment_during_pending_closing_is_included_in_verified_closing(world: World) -> None:
+def test_closing_still_verifies_if_software_is_amended_while_signatures_are_pending(world: World) -> None:
     """The closing states an earlier time than an amendment before it in the log: no clock was wrong."""
     box = world.enter()
     waiting = box.propose_closing()
@@ -305,7 +307,7 @@ def _interrupted_withdrawal(world: World, name: str, monkeypatch: pytest.MonkeyP
             withdraw_act(world.directory, name, now=world.clock.now)
 
 
-def test_act_proposed_again_after_withdrawal_has_different_signed_bytes(
+def test_bureau_act_proposed_again_after_withdrawal_has_different_signed_bytes(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     """Within the same second, too: signatures of the first proposal never count for the second."""
@@ -329,7 +331,7 @@ def test_act_proposed_again_after_withdrawal_has_different_signed_bytes(
 
 
 @pytest.mark.parametrize("name", ["close", "amend-1"])
-def test_act_cannot_take_effect_after_interrupted_withdrawal(
+def test_bureau_act_cannot_take_effect_after_interrupted_withdrawal(
     world: World, name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box = world.enter()
@@ -361,7 +363,7 @@ def test_act_cannot_take_effect_after_interrupted_withdrawal(
 # Signatures
 
 
-def test_invalid_act_signatures_are_reported_and_do_not_block_quorum(world: World) -> None:
+def test_invalid_trustee_signatures_are_reported_and_do_not_block_quorum(world: World) -> None:
     world.enter().propose_closing()
     world.sign("close", ("garnier", "moreau"))
     folder = ActsFolder(world.directory)
@@ -386,7 +388,7 @@ def test_invalid_act_signatures_are_reported_and_do_not_block_quorum(world: Worl
     assert world.enter().close_vote().signers == ("garnier", "moreau", "petit")
 
 
-def test_act_signed_by_quorum_ignores_further_signatures(world: World) -> None:
+def test_bureau_act_signed_by_quorum_ignores_further_signatures(world: World) -> None:
     world.enter().propose_closing()
     world.sign("close")
     folder = ActsFolder(world.directory)
@@ -397,7 +399,7 @@ def test_act_signed_by_quorum_ignores_further_signatures(world: World) -> None:
     assert Closing.from_bytes(folder.path("close").read_bytes()).signers == LAWFUL
 
 
-def test_forged_signatures_embedded_in_act_are_rejected(world: World) -> None:
+def test_forged_signatures_embedded_in_bureau_act_are_rejected(world: World) -> None:
     world.enter().propose_closing()
     world.sign("close")
     folder = ActsFolder(world.directory)

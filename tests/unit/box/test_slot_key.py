@@ -18,7 +18,7 @@ SQUARE = hashlib.sha256(b"square").digest()
 BODY = b"a ballot" * 100
 
 
-def test_slot_key_encryption_matches_specification() -> None:
+def test_publication_slot_key_encryption_matches_specification() -> None:
     sealed = KEY.seal(BODY, SQUARE, 7)
     digest = hashlib.sha256(BODY).digest()
     assert sealed.key == hmac.digest(KEY.key, b"ballot\x00" + digest, "sha256") == KEY.name(digest)
@@ -34,7 +34,7 @@ def test_slot_key_encryption_matches_specification() -> None:
 
 
 @pytest.mark.parametrize("change", ["key", "byte", "short", "name"])
-def test_slot_key_decryption_rejects_altered_ballot_or_wrong_key(change: str) -> None:
+def test_publication_slot_key_decryption_rejects_altered_ballot_or_wrong_key(change: str) -> None:
     sealed, key = KEY.seal(BODY, SQUARE, 7), KEY
     if change == "key":
         key = SlotKey(bytes(32))
@@ -49,7 +49,7 @@ def test_slot_key_decryption_rejects_altered_ballot_or_wrong_key(change: str) ->
     assert caught.value.check == "BOX-4"
 
 
-def test_slot_key_repr_hides_secret() -> None:
+def test_publication_slot_key_repr_hides_secret() -> None:
     assert KEY.key.hex() not in repr(KEY)
     assert repr(KEY.key) not in repr(KEY)
 
@@ -72,7 +72,9 @@ def _files(folders: list[Path]) -> dict[str, bytes]:
     }
 
 
-def test_slot_key_files_are_created_rotated_and_destroyed_in_both_folders(folders: list[Path]) -> None:
+def test_publication_slot_key_is_created_rotated_and_destroyed_in_main_and_backup_folder(
+    folders: list[Path],
+) -> None:
     keys = SlotKeyFiles(*folders)
     with pytest.raises(StateError) as caught:
         keys.current()
@@ -94,7 +96,7 @@ def test_slot_key_files_are_created_rotated_and_destroyed_in_both_folders(folder
 @pytest.mark.parametrize(
     "lost", ["", "private/slot.key", "spare/slot.key", "private/slot.key.next", "spare/slot.key.next"]
 )
-def test_slot_key_recovery_after_crash_keeps_only_committed_key(
+def test_publication_slot_key_recovery_after_crash_keeps_only_committed_key(
     folders: list[Path], decided: str, lost: str
 ) -> None:
     keys = SlotKeyFiles(*folders)
@@ -108,7 +110,7 @@ def test_slot_key_recovery_after_crash_keeps_only_committed_key(
     assert _files(folders) == {"private/slot.key": right.key, "spare/slot.key": right.key}
 
 
-def test_temporary_slot_key_files_are_erased(folders: list[Path]) -> None:
+def test_temporary_publication_slot_key_files_are_erased(folders: list[Path]) -> None:
     keys = SlotKeyFiles(*folders)
     key = keys.prepare()
     for name in (".slot.key.0011223344556677.tmp", ".slot.key.next.0011223344556677.tmp"):
@@ -121,7 +123,7 @@ def test_temporary_slot_key_files_are_erased(folders: list[Path]) -> None:
 
 
 @pytest.mark.parametrize("damage", ["gone", "zeroed", "short", "other"])
-def test_slot_key_recovery_without_matching_key_fails_and_changes_nothing(
+def test_publication_slot_key_recovery_without_matching_key_fails_and_changes_nothing(
     folders: list[Path], damage: str
 ) -> None:
     keys = SlotKeyFiles(folders[0])
@@ -139,7 +141,7 @@ def test_slot_key_recovery_without_matching_key_fails_and_changes_nothing(
     assert _files(folders) == before
 
 
-def test_unmounted_spare_key_folder_is_skipped_and_never_created(folders: list[Path]) -> None:
+def test_key_rotation_works_without_unmounted_backup_folder_and_never_creates_it(folders: list[Path]) -> None:
     private, spare = folders
     keys = SlotKeyFiles(private, spare)
     first = keys.prepare()
@@ -161,7 +163,7 @@ def test_unmounted_spare_key_folder_is_skipped_and_never_created(folders: list[P
     assert _files(folders) == {"private/slot.key": third.key, "spare/slot.key": third.key}
 
 
-def test_marking_nonexistent_spare_folder_raises_storage_error(tmp_path: Path) -> None:
+def test_designating_nonexistent_backup_key_folder_raises_storage_error(tmp_path: Path) -> None:
     with pytest.raises(StorageError) as caught:
         mark_spare(tmp_path / "nowhere")
     assert caught.value.check == "BOX-15"

@@ -15,7 +15,7 @@ COUNTS = (
 )
 
 
-def test_attendance_marks_are_summed_by_unit_and_by_contest() -> None:
+def test_voter_turnout_is_summed_by_counting_unit_and_by_contest() -> None:
     assert list(marks_by_unit(make_draft(), COUNTS).items()) == [
         ("council-north", Marks(4, 10)),
         ("council-south", Marks(5, 6)),
@@ -24,7 +24,7 @@ def test_attendance_marks_are_summed_by_unit_and_by_contest() -> None:
     assert turnout_by_contest(make_draft(), COUNTS) == {"council": 9, "board": 0}
 
 
-def test_hourly_turnout_omits_hours_below_minimum_voters() -> None:
+def test_hourly_turnout_does_not_show_hours_with_too_few_voters() -> None:
     draft = make_draft()
     draft = draft.replace(counting=draft.counting.replace(minimum=3))
     assert turnout_by_hour(draft, COUNTS) == {"council": {OPENS: 3, SECOND: 4}, "board": {}}

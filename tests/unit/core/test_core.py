@@ -67,7 +67,7 @@ def raised(kind, call, *arguments):
     return caught.value
 
 
-def test_core_example_counts_without_io_in_30_lines(capsys) -> None:
+def test_core_api_example_tallies_election_without_io_in_at_most_30_lines(capsys) -> None:
     assert len(EXAMPLE.read_text(encoding="utf-8").splitlines()) <= 30
     with without_io():
         runpy.run_path(str(EXAMPLE))
@@ -84,7 +84,7 @@ def test_core_example_counts_without_io_in_30_lines(capsys) -> None:
         lambda _: subprocess.Popen(["/bin/true"]),
     ],
 )
-def test_audit_hook_fails_even_if_refusal_is_caught(attempt, tmp_path) -> None:
+def test_no_io_test_guard_fails_even_if_code_catches_the_blocked_io_error(attempt, tmp_path) -> None:
     with pytest.raises(AssertionError), without_io(), suppress(OSError):
         attempt(tmp_path / "new")
     assert not (tmp_path / "new").exists()
@@ -99,7 +99,7 @@ def test_importing_encrypt_ballot_loads_at_most_60_modules_and_no_storage() -> N
     assert not [name for name in loaded if name.startswith(("evote.storage", "evote.board", "evote.verify"))]
 
 
-def test_tally_counts_weights_and_gives_seats() -> None:
+def test_tally_applies_ballot_weights_and_allocates_seats() -> None:
     election, (_, result) = sealed().election, counted()
     assert result.votes["council"] == {"a": 5, "b": 7}
     assert list(result.votes["meeting.budget"].values())[:2] == [2, 0]
@@ -108,7 +108,7 @@ def test_tally_counts_weights_and_gives_seats() -> None:
     assert [(won.list, won.elected) for won in lists] == [("a", ()), ("b", ("Second",))]
 
 
-def test_sealed_draft_has_valid_key_and_drill() -> None:
+def test_sealing_draft_yields_valid_key_record_and_test_decryption() -> None:
     election = sealed().election
     verify.verify_key_record(election.keys, election.manifest)
     verify.verify_drill(election.keys, sealed().drill)
@@ -116,7 +116,7 @@ def test_sealed_draft_has_valid_key_and_drill() -> None:
     assert "x" not in repr(sealed())
 
 
-def test_finish_drill_without_every_position_raises_parameter_error() -> None:
+def test_finishing_key_drill_with_missing_trustee_shares_raises_parameter_error() -> None:
     drill = sealed().drill
     error = raised(
         errors.ParameterError, keys.finish_drill, dealt().record, drill.contributions, drill.shares[:2]
@@ -124,7 +124,7 @@ def test_finish_drill_without_every_position_raises_parameter_error() -> None:
     assert error.check == "DRL-3"
 
 
-def test_seal_draft_refuses_real_mode_and_key_of_other_policy() -> None:
+def test_seal_draft_rejects_real_election_and_key_dealt_for_another_key_policy() -> None:
     assert (
         raised(errors.ParameterError, keys.seal_draft, DRAFT.replace(mode="REAL"), dealt(), "x").check
         == "ACT-8"
@@ -140,11 +140,11 @@ def test_malformed_roll_raises_parameter_error(voters) -> None:
     assert raised(errors.ParameterError, keys.seal_draft, DRAFT, dealt(), voters).check == "BOX-1"
 
 
-def test_slot_of_unknown_voter_raises_not_eligible() -> None:
+def test_ballot_parameters_request_for_unknown_voter_raises_not_eligible() -> None:
     assert raised(errors.NotEligible, sealed().slot, "nobody", "council").check == "BOX-7"
 
 
-def test_encrypted_share_opens_only_with_its_code() -> None:
+def test_encrypted_key_share_decrypts_only_with_its_activation_code() -> None:
     record, share = dealt().record, dealt().shares["clerk"]
     data = keys.encrypt_share(record, share, "a long code")
     opened = keys.decrypt_share(record, data, "a long code")
@@ -159,7 +159,7 @@ def forged() -> bytes:
     return first.replace(proof=second.proof).to_bytes()
 
 
-def test_invalid_ballot_is_refused_alone_and_in_a_batch_with_its_index() -> None:
+def test_invalid_ballot_is_rejected_and_batch_error_gives_its_index() -> None:
     election = sealed().election
     for data, rule in ((forged(), "SEL"), (b"{}", "ENC")):
         assert raised(errors.InvalidBallot, ballot.verify_ballot, election, data).check.startswith(rule)
@@ -167,7 +167,7 @@ def test_invalid_ballot_is_refused_alone_and_in_a_batch_with_its_index() -> None
         assert (error.check[:3], error.subject) == (rule, "1")
 
 
-def test_add_ballots_refuses_duplicate_and_more_ballots_than_voters() -> None:
+def test_adding_ballots_to_tally_rejects_duplicates_and_more_ballots_than_voters() -> None:
     election = sealed().election
     error = raised(errors.InvalidBallot, tally.add_ballots, election, [*ballots(), ballots()[1]])
     assert (error.check, error.subject) == ("BAL-4", "4")
@@ -175,7 +175,7 @@ def test_add_ballots_refuses_duplicate_and_more_ballots_than_voters() -> None:
     assert raised(errors.TallyMismatch, tally.add_ballots, election, stuffed).check == "ACT-4"
 
 
-def test_receipt_names_its_ballot_and_needs_the_reference_key() -> None:
+def test_receipt_identifies_its_ballot_and_must_be_signed_with_reference_key() -> None:
     election, signers = sealed().election, sealed().service_keys
     accepted = ballot.verify_ballot(election, ballots()[3])
     reference = ballot.sign_receipt(election, signers.reference, accepted).reference
@@ -187,7 +187,7 @@ def test_receipt_names_its_ballot_and_needs_the_reference_key() -> None:
     assert raised(errors.VerificationError, ballot.verify_reference, election, other).check == "REF-2"
 
 
-def test_share_decrypts_one_set_of_ballots_only() -> None:
+def test_key_share_refuses_to_decrypt_second_different_set_of_ballots() -> None:
     election, usage = sealed().election, tally.MemoryUsageLog()
     decrypt(counted()[0], "chair", usage=usage)
     decrypt(tally.add_ballots(election, ballots()[::-1]), "chair", usage=usage)
@@ -197,7 +197,7 @@ def test_share_decrypts_one_set_of_ballots_only() -> None:
 
 
 @pytest.mark.parametrize("changed", ["modulus", "share_bits"])
-def test_share_computes_nothing_for_another_key_record_that_lists_its_trustee(changed) -> None:
+def test_key_share_refuses_to_decrypt_under_another_key_record_naming_same_trustee(changed) -> None:
     """A power of the share modulo a chosen number, or a proof with a shorter mask, would reveal the share."""
     election, share = sealed().election, dealt().shares["chair"]
     other = election.keys.replace(share_bits=election.keys.share_bits - 8)
@@ -217,7 +217,7 @@ def test_receipt_is_not_signed_for_ballot_of_another_election() -> None:
     assert raised(errors.ParameterError, ballot.sign_receipt, election, signer, foreign).check == "BAL-2"
 
 
-def test_wrapper_passed_for_its_contents_raises_parameter_error() -> None:
+def test_core_api_given_container_object_instead_of_its_field_raises_parameter_error() -> None:
     election, signer = sealed().election, sealed().service_keys.reference
     receipt = ballot.sign_receipt(election, signer, ballot.verify_ballot(election, ballots()[0]))
     raised(errors.ParameterError, ballot.verify_reference, election, receipt)
@@ -239,7 +239,7 @@ def test_own_usage_log_is_told_the_root_before_decryption_and_can_refuse() -> No
     assert caught.value.args == (election.keys.digest(), election.id, sums.root)
 
 
-def test_decrypt_sums_refuses_bare_sums_and_they_cannot_be_changed() -> None:
+def test_encrypted_sums_are_immutable_and_decryption_rejects_plain_dict() -> None:
     sums = counted()[0]
     raised(errors.ParameterError, decrypt, dict(sums.sums), "chair")
     with pytest.raises(TypeError):
@@ -248,14 +248,14 @@ def test_decrypt_sums_refuses_bare_sums_and_they_cannot_be_changed() -> None:
         sums.sums = {}
 
 
-def test_real_election_is_not_decrypted_without_the_time() -> None:
+def test_decrypting_real_election_without_current_time_raises_parameter_error() -> None:
     election = sealed().election
     manifest = election.manifest.replace(mode="REAL")
     real = replace(election, manifest=manifest, seal=election.seal.replace(manifest=manifest.digest()))
     assert raised(errors.ParameterError, decrypt, tally.add_ballots(real, []), "chair").check == "SHR-5"
 
 
-def test_contest_below_minimum_is_withheld_from_votes() -> None:
+def test_tally_gives_no_result_for_contest_with_too_few_ballots() -> None:
     draft = Draft.make(**{name: getattr(DRAFT, name) for name in ("title", "origin", "parameters", "timetable", "policy")}, contests=[LISTS])  # fmt: skip
     strict = keys.seal_draft(draft, dealt(), [f"voter-{number}" for number in range(12)])
     cast = [encrypt("voter-0", "council", "a", strict)]
@@ -265,7 +265,7 @@ def test_contest_below_minimum_is_withheld_from_votes() -> None:
     verify.verify_tally(strict.election, cast, result)
 
 
-def test_open_sums_needs_a_quorum_and_names_trustee_of_invalid_share() -> None:
+def test_combining_decryption_shares_needs_quorum_and_names_trustee_of_invalid_share() -> None:
     sums = counted()[0]
     chair, clerk = decrypt(sums, "chair", "clerk")
     assert raised(errors.StateError, tally.open_sums, sums, [chair]).check == "RES-3"
@@ -275,7 +275,7 @@ def test_open_sums_needs_a_quorum_and_names_trustee_of_invalid_share() -> None:
     assert error.subject == "council/clerk"
 
 
-def test_verify_tally_rejects_every_altered_part() -> None:
+def test_verify_tally_rejects_altered_counts_decryptions_or_ballot_set() -> None:
     election, result = sealed().election, counted()[1]
     council, opening = result.counts[0], result.openings["council"]
     swapped = replace(council, questions=(replace(council.questions[0], votes=(7, 5)),))
@@ -303,12 +303,12 @@ def test_verify_tally_rejects_every_altered_part() -> None:
 
 
 @pytest.mark.parametrize("field", ["counts", "shares"])
-def test_tally_result_with_list_for_tuple_raises_parameter_error(field) -> None:
+def test_tally_result_built_with_list_instead_of_tuple_raises_parameter_error(field) -> None:
     with pytest.raises(errors.ParameterError):
         replace(counted()[1], **{field: list(getattr(counted()[1], field))})
 
 
-def test_tie_needs_drawing_of_lots_whose_subject_find_ties_gives() -> None:
+def test_tied_seat_is_allocated_only_after_drawing_of_lots() -> None:
     tied = keys.seal_draft(DRAFT, dealt(), ["x", "y"])
     election, cast = tied.election, [encrypt("x", "council", "a", tied), encrypt("y", "council", "b", tied)]
     sums = tally.add_ballots(election, cast)
@@ -322,7 +322,7 @@ def test_tie_needs_drawing_of_lots_whose_subject_find_ties_gives() -> None:
     ]
 
 
-def test_wrong_arguments_for_outcomes_draft_and_log_raise_parameter_error() -> None:
+def test_seat_allocation_draft_and_merkle_log_raise_parameter_error_on_bad_arguments() -> None:
     election, result = sealed().election, counted()[1]
     for arguments in (
         (election, []),
@@ -355,7 +355,7 @@ def test_merkle_log_proves_inclusion_and_consistency_at_every_size() -> None:
     assert Checkpoint.from_note(log.checkpoint().sign(signer), signer.note_key) == checkpoints[-1]
 
 
-def test_log_proofs_fail_for_other_entry_history_or_origin() -> None:
+def test_merkle_proofs_fail_for_wrong_entry_forked_log_or_wrong_origin() -> None:
     log, entries, checkpoints = filled_log(6)
     old, new = checkpoints[3], checkpoints[6]
     inclusion, consistency = log.prove_inclusion(2, new), log.prove_consistency(old, new)
@@ -372,12 +372,12 @@ def test_log_proofs_fail_for_other_entry_history_or_origin() -> None:
         assert raised(errors.ParameterError, log.prove_inclusion, 0, foreign).check == "BRD-7"
 
 
-def test_stale_checkpoint_is_no_evidence_against_the_log() -> None:
+def test_consistency_check_with_checkpoints_in_reverse_order_raises_parameter_error() -> None:
     log, _, (_, old, new) = filled_log(2)
     raised(errors.ParameterError, verify.verify_consistency, new, old, log.prove_consistency(old, new))
 
 
-def test_core_tutorial_prints_what_it_shows(capsys) -> None:
+def test_core_tutorial_code_prints_its_documented_output(capsys) -> None:
     page = (EXAMPLE.parents[1] / "docs" / "tutorial" / "core.md").read_text(encoding="utf-8")
     steps, names = re.findall(r"(?s)```python\n(.*?)```\n\n```text\n(.*?)```", page), {}
     assert len(steps) == page.count("```python")

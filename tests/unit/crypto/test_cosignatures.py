@@ -92,7 +92,7 @@ def test_only_cosignatures_of_known_witnesses_are_returned() -> None:
         (OTHER.cosign(TEXT, TIME), LINE, LINE),
     ],
 )
-def test_invalid_cosignature_of_known_witness_rejects_note(lines) -> None:
+def test_signed_note_with_invalid_cosignature_of_known_witness_is_rejected(lines) -> None:
     assert read_cosignatures(with_lines(LINE), KEYS)
     with pytest.raises(InvalidSignature) as caught:
         read_cosignatures(with_lines(*lines), KEYS)

@@ -101,7 +101,7 @@ def test_a31_same_bytes_split_differently_give_different_digests(data: bytes, cu
     assert framed_digest("d", [*split, b""]) != framed_digest("d", split)
 
 
-def test_hash_to_unit_returns_distinct_invertible_values() -> None:
+def test_hashing_to_multiplicative_group_returns_distinct_invertible_values() -> None:
     key = factored_key()[0]
     values = [hash_to_unit(key.n, 64, label, index) for label in (b"a", b"b") for index in range(20)]
     assert len(set(values)) == 40
@@ -155,18 +155,20 @@ def powers_of_base(request):
 @example(exponent=1)
 @example(exponent=2**200 - 1)
 @example(exponent=2**200)
-def test_fixed_base_table_and_chain_match_plain_exponentiation(powers_of_base, exponent: int) -> None:
+def test_precomputed_fixed_base_exponentiation_matches_plain_exponentiation(
+    powers_of_base, exponent: int
+) -> None:
     key = factored_key()[0]
     assert powers_of_base(mpz(exponent)) == power(key.base, mpz(exponent), key.square)
 
 
-def test_chain_power_is_correct_at_both_ends_of_response_range() -> None:
+def test_fixed_base_exponentiation_chain_is_correct_for_smallest_and_largest_exponent() -> None:
     key = factored_key()[0]
     for exponent in (mpz(0), (mpz(1) << key.parameters.response_bits) - 1):
         assert chain_power(key)(exponent) == plain_power(key)(exponent)
 
 
-def test_fixed_base_table_is_cached_per_key() -> None:
+def test_fixed_base_exponentiation_table_is_cached_per_key() -> None:
     key = factored_key()[0]
     assert base_table(key) is base_table(key)
     assert base_table(key)(mpz(12345)) == plain_power(key)(mpz(12345))
@@ -256,7 +258,7 @@ def test_multi_exponentiation_rejects_non_invertible_base() -> None:
 
 
 @given(st.integers(1, 2**1000), st.integers(1, 2**1000))
-def test_split_residue_arithmetic_matches_arithmetic_modulo_n_squared(a: int, b: int) -> None:
+def test_two_digit_base_n_arithmetic_matches_arithmetic_modulo_n_squared(a: int, b: int) -> None:
     key = factored_key()[0]
     residues = SquareResidues(key.n)
     x, y = (divmod(mpz(v) % key.square, key.n)[::-1] for v in (a, b))
@@ -354,7 +356,7 @@ def test_a33_only_demo_imports_non_cryptographic_randomness() -> None:
     assert {path.name for path in sources if imported(path) & {"random", "numpy"}} == {"demo.py"}
 
 
-def test_service_builds_fixed_base_table_only_after_repeated_use(monkeypatch) -> None:
+def test_fixed_base_exponentiation_table_is_built_only_after_repeated_use(monkeypatch) -> None:
     key, built = factored_key()[0], []
     monkeypatch.setattr(
         fixed_base_exponentiation, "base_table", lambda of: built.append(of) or plain_power(of)

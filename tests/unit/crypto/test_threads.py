@@ -132,7 +132,7 @@ def test_prime_sieve_keeps_exactly_candidates_without_small_factors(monkeypatch)
     assert safe_prime_generation._search_window(64, threading.Event()) == first
 
 
-def test_service_reuses_already_built_fixed_base_table(monkeypatch) -> None:
+def test_adaptive_exponentiation_reuses_already_built_fixed_base_table(monkeypatch) -> None:
     key = factored_key()[0]
     expected = fixed_base_exponentiation.base_table(key)(mpz(3))
     monkeypatch.setattr(fixed_base_exponentiation, "plain_power", lambda _: pytest.fail)

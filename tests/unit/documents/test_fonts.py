@@ -27,7 +27,7 @@ def test_missing_font_check_names_package_for_each_script() -> None:
     assert "apt install fonts-noto-cjk" in str(missing_fonts(printed_texts(contest))[0])
 
 
-def test_font_check_skips_typst_for_french_names(monkeypatch) -> None:
+def test_font_check_of_french_names_passes_without_running_typst(monkeypatch) -> None:
     monkeypatch.delattr(typst, "compile")
     assert missing_fonts(["Œuvrard", "Liste « Çà et là » – d’union"]) == []
 

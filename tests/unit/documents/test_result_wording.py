@@ -102,7 +102,7 @@ def test_printed_lists_spell_out_required_majority(part, english, french) -> Non
     assert french in words(paper, "fr")
 
 
-def test_minutes_of_older_record_say_empty_ballots_count_as_valid() -> None:
+def test_minutes_of_older_record_version_state_that_empty_ballots_count_as_valid() -> None:
     people, rule = [option(one, one) for one in ("Ada", "Bea")], MostVotesRule.make(seats=1, majority=HALF)
     question = Question.make(id="comite", title="Comité", options=people, least=0, result=rule)
     text = minutes(read(meeting(12, (question, votes(4, 1, valid=10)))))
@@ -139,7 +139,7 @@ def test_minutes_of_older_record_warn_of_candidate_elected_twice() -> None:
     assert sum("Attention : Agnès Curien est élu(e) à la fois" in line for line in cerfa(reading)) == 2
 
 
-def test_minutes_name_skipped_substitute_candidate_with_reason(council) -> None:
+def test_minutes_explain_why_substitute_candidate_was_passed_over(council) -> None:
     text = minutes(council)
     assert "Caution" not in text
     assert "Étienne Noël 2 1. Alpha – Bêta Héloïse Ümit 3 1. Alpha – Bêta" in text
@@ -176,7 +176,7 @@ def test_minutes_never_round_percentage_across_threshold() -> None:
     )
 
 
-def test_union_audience_in_minutes_sums_full_member_votes_of_all_colleges() -> None:
+def test_minutes_sum_union_representativeness_over_all_electoral_colleges() -> None:
     managers = {option("Delta", "Ada"): 9, option("Epsilon", "Bea"): 2}
     reading = read(*sample_question_results.first_college(), college("titulaires", "Cadres", 30, managers, 1))
     text = minutes(reading)
@@ -185,7 +185,7 @@ def test_union_audience_in_minutes_sums_full_member_votes_of_all_colleges() -> N
     assert json.loads(results_json(reading))["audience"]["unions"][1]["votes"] == [77, 2]
 
 
-def test_minutes_omit_union_audience_when_college_is_withheld() -> None:
+def test_minutes_give_no_union_representativeness_if_a_college_result_is_withheld() -> None:
     unopened = college("titulaires", "Cadres", 30, {option("Delta", "Ada"): 0})._replace(counts=())
     text = minutes(read(*sample_question_results.first_college(), unopened))
     assert (

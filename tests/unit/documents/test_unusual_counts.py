@@ -67,7 +67,7 @@ def test_minutes_do_not_claim_withheld_contest_was_decrypted() -> None:
     assert "key shares opened the result" not in text
 
 
-def test_minutes_explain_list_with_fewer_candidates_than_quotient_seats() -> None:
+def test_minutes_explain_list_with_fewer_candidates_than_seats_won_by_quotient() -> None:
     reading = read(college("titulaires", "Cadres", 30, {NORD: 20, SUD: 3}, 4))
     text = minutes(reading)
     assert "Nord has the votes for 3 seats by quotient, but only 2 candidates." in text
@@ -83,19 +83,21 @@ def test_minutes_explain_list_running_out_of_candidates_after_quotient() -> None
     assert "Sud has no candidate left" not in text
 
 
-def test_minutes_explain_seats_left_vacant_by_short_list() -> None:
+def test_minutes_explain_seats_left_vacant_by_list_with_too_few_candidates() -> None:
     held = ruled(college("titulaires", "Cadres", 30, {NORD: 20, SUD: 3}, 4), incomplete="vacant")
     assert "Nord wins 4 seats, but has only 2 candidates." in minutes(read(held))
 
 
-def test_cerfa_form_shows_no_quotient_seats_without_quorum() -> None:
+def test_official_cerfa_results_form_shows_no_seats_when_turnout_quorum_is_missed() -> None:
     reading = read(college("titulaires", "Cadres", 30, {NORD: 3}, 4))
     assert row_of(reading, "Ada")[8] == ""
     assert "Le quorum n’est pas atteint : aucun siège n’est attribué." in cerfa(reading)
 
 
 @pytest.mark.parametrize(("affiliation", "shown"), [("Sans étiquette", ""), ("CGT", "CGT")])
-def test_cerfa_form_shows_no_affiliation_for_non_union_list(affiliation: str, shown: str) -> None:
+def test_official_cerfa_results_form_shows_no_affiliation_for_non_union_list(
+    affiliation: str, shown: str
+) -> None:
     first = NORD.replace(name=affiliation, affiliation=affiliation)
     reading = read(college("titulaires", "Cadres", 10, {first: 5, SUD.replace(affiliation="Gamma"): 3}))
     assert (row_of(reading, "Ada")[2], row_of(reading, "Cyd")[2]) == (shown, "Gamma")
@@ -152,19 +154,19 @@ def test_candidate_tie_is_reported_in_results_table_and_announcement() -> None:
     ]
 
 
-def test_french_results_table_avoids_ungrammatical_union_weight_phrase() -> None:
+def test_french_results_table_avoids_ungrammatical_phrase_for_union_vote_share() -> None:
     table = results_table(read(college("titulaires", "Cadres", 10, {NORD: 7, SUD: 1})), "fr").decode()
     assert "soit pas plus" not in table
 
 
 @pytest.mark.parametrize(("count", "both"), [(votes(8, 4), True), (votes(9, 3), False)])
-def test_minutes_state_both_conditions_for_majority_below_half(count, both) -> None:
+def test_minutes_state_motion_with_threshold_below_half_also_needs_more_for_than_against(count, both) -> None:
     question = motion("Statuts", majority=Threshold(numerator=1, denominator=3))
     said = "The motion needs at least 4 votes, and also more votes for than against."
     assert (said in minutes(read(meeting(12, (question, count)), version=3))) == both
 
 
-def test_secrecy_summary_omits_contest_without_candidates() -> None:
+def test_ballot_minimum_summary_does_not_mention_contest_without_candidates() -> None:
     empty = college("suppléants", "Cadres", 2, {})
     empty = empty._replace(contest=empty.contest.replace(accept_small=True))
     manifest = read(college("titulaires", "Cadres", 30, {NORD: 20}), empty, version=3).election.manifest

@@ -92,7 +92,7 @@ def test_activation_code_rejection_does_not_echo_secret(code: str) -> None:
     assert code not in repr(refused.value.phrase.values)
 
 
-def test_activation_code_with_name_is_rejected_only_for_same_bureau() -> None:
+def test_activation_code_containing_name_of_any_bureau_member_is_rejected() -> None:
     code, other = "lefevre anne dauphin bleu", ("roux", "Samir Roux", "delegate")
     verify_new_code(code, other)
     for holder, around in ((HOLDER, ()), (other, HOLDER)):  # but not in one bureau

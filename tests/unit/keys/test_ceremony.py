@@ -173,7 +173,7 @@ def test_a21_key_record_with_invalid_commitments_fails_public_verification() -> 
     refused(keys.replace(groups=(keys.groups[0], lower)), "KEY-8")
 
 
-def test_drill_verification_rejects_each_tampered_field_and_names_its_position() -> None:
+def test_key_drill_verification_rejects_each_tampered_field_and_names_faulty_trustee() -> None:
     deal, _, drill = dealt()
     keys = deal.record
     verify_drill(keys, Drill.from_bytes(drill.to_bytes()))
@@ -203,7 +203,7 @@ def test_drill_verification_rejects_each_tampered_field_and_names_its_position()
     wrong(drill.replace(contributions=(foreign, *drill.contributions[1:])), "DRL-1")
 
 
-def test_a20_drill_with_wrong_key_share_names_only_that_trustee() -> None:
+def test_a20_key_drill_with_wrong_key_share_names_only_that_trustee() -> None:
     deal, shares, drill = dealt()
     liar = dataclasses.replace(shares["roux"], secret=shares["roux"].secret + 1)
     posted = list(drill.shares)

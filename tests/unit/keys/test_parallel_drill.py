@@ -34,14 +34,14 @@ class TestSameVerdicts:
         with thread_pool.thread_limit(1):
             verify_key_record(keys, PLAN)
 
-    def test_drill_repeated_with_fresh_shares_gives_same_roots(self) -> None:
+    def test_key_drill_repeated_with_fresh_decryption_shares_gives_same_nth_roots(self) -> None:
         deal, shares, drill = dealt()
         remade = make_drill_shares(deal.record, shares["lefevre"], drill.contributions)
         again = finish_drill(deal.record, drill.contributions, (remade, *drill.shares[1:]))
         assert again.roots == drill.roots
         verify_drill(deal.record, again)
 
-    def test_drill_names_first_faulty_trustee(self) -> None:
+    def test_key_drill_names_first_faulty_trustee(self) -> None:
         deal, _, drill = dealt()
         posted = list(drill.shares)
         for place in (3, 5):
@@ -50,14 +50,14 @@ class TestSameVerdicts:
             finish_drill(deal.record, drill.contributions, posted)
         assert (refused.value.check, refused.value.subject) == ("DEC-3", "2.2")
 
-    def test_drill_with_swapped_roots_raises_invalid_proof(self) -> None:
+    def test_key_drill_with_swapped_nth_roots_raises_invalid_proof(self) -> None:
         deal, _, drill = dealt()
         with pytest.raises(InvalidProof) as refused:
             verify_drill(deal.record, with_swapped_roots(drill))
         assert refused.value.check == "DRL-4"
 
 
-def test_drill_verification_cache_is_used_only_with_trusting_flag(monkeypatch) -> None:
+def test_key_drill_verification_is_cached_only_when_caller_trusts_cache(monkeypatch) -> None:
     deal, _, drill = dealt()
     verified = []
     monkeypatch.setattr(drill_module, "_valid", set())
@@ -67,7 +67,7 @@ def test_drill_verification_cache_is_used_only_with_trusting_flag(monkeypatch) -
         assert len(verified) == times
 
 
-def test_drill_verification_cache_does_not_accept_different_transcript_or_key() -> None:
+def test_key_drill_verification_cache_does_not_accept_different_transcript_or_key() -> None:
     deal, _, drill = dealt()
     verify_drill(deal.record, drill)
     for _ in range(2):  # a refused transcript is not remembered
@@ -78,7 +78,7 @@ def test_drill_verification_cache_does_not_accept_different_transcript_or_key() 
     assert refused.value.check == "DRL-1"
 
 
-def test_record_audit_verifies_drill_every_time(tmp_path, monkeypatch) -> None:
+def test_record_audit_reverifies_key_drill_every_time(tmp_path, monkeypatch) -> None:
     record, verified = small_world(tmp_path / "election", votes={}).record.path, []
     monkeypatch.setattr(audit, "verify_drill", verify_drill)  # without the tests' own cache
     monkeypatch.setattr(drill_module, "verify_drill_shares", lambda *_: verified.append(1))

@@ -39,7 +39,7 @@ class Example(NullTranslations):
         )
 
 
-def test_nested_phrase_renders_in_english_and_translation() -> None:
+def test_nested_translatable_message_renders_in_english_and_french() -> None:
     """LNG-1"""
     ballots = Phrase("{number} ballot", "{number} ballots", 0)
     text = Phrase("The list {list} is wrong: {reason}.", list="a", reason=ballots)
@@ -47,36 +47,36 @@ def test_nested_phrase_renders_in_english_and_translation() -> None:
     assert text.render(Example()) == "Liste a fausse : 0 bulletin."
 
 
-def test_empty_phrase_translates_to_empty_string() -> None:
+def test_empty_message_translates_to_empty_string() -> None:
     """In a catalogue its header stands under it."""
     assert translate("fr", Phrase("{empty}", empty=Joined("", ["", Phrase("")]))) == ""
 
 
-def test_phrase_formats_numbers_per_language() -> None:
+def test_translatable_message_formats_numbers_per_language() -> None:
     """LNG-5"""
     text = Phrase("{seats} seats of {voters:,} voters", seats=1.5, voters=94379)
     assert str(text) == "1.5 seats of 94,379 voters"
     assert text.render(Example()) == "1,5 sièges pour 94 379 électeurs"
 
 
-def test_phrase_repr_placeholder_quotes_strings_but_not_numbers() -> None:
+def test_repr_placeholder_in_translatable_message_quotes_strings_but_not_numbers() -> None:
     """LNG-5"""
     text = Phrase("{rank!r} and {name!r}", rank=2, name="a")
     assert str(text) == text.render(Example()) == "2 and 'a'"
 
 
-def test_error_nested_in_phrase_is_translated() -> None:
+def test_error_nested_in_translatable_message_is_translated() -> None:
     inner = ParameterError("The list {list} is wrong: {reason}.", list="b", reason=Joined(" and ", "cd"))
     outer = StateError("{error} Stop.", error=inner, check="LNG-1")
     assert str(outer) == "The list b is wrong: c and d. Stop."
     assert outer.phrase.render(Example()) == "Liste b fausse : c et d. Stop."
 
 
-def test_phrase_without_values_keeps_literal_braces() -> None:
+def test_translatable_message_without_values_keeps_literal_braces() -> None:
     assert str(Phrase("write {contest}")) == "write {contest}"
 
 
-def test_empty_phrase_is_falsy() -> None:
+def test_empty_translatable_message_is_falsy() -> None:
     assert not Phrase("")
     assert not Joined(", ", ())
     assert Joined(", ", ("a",))

@@ -8,7 +8,7 @@ import hashlib
 from evote.manifest.lot_drawing_model import announcements_digest
 
 
-def test_drawing_announcements_are_hashed_together_only_when_several() -> None:
+def test_digests_of_drawings_of_lots_are_hashed_together_only_if_more_than_one() -> None:
     first, second = b"1" * 32, b"2" * 32
     assert announcements_digest([first]) == first
     domain = b"evote/v1/drawing-announcements"

@@ -31,7 +31,7 @@ GOOD = {"one-x": Counter({1: 9, 4: 3}), "one-y": Counter()}
 
 
 @pytest.mark.parametrize(("people", "check"), [(LONE, "WGT-7"), (RARE, "WGT-1")])
-def test_small_unit_or_rare_weight_is_rejected_unless_bureau_accepts(people, check) -> None:
+def test_small_counting_unit_or_rare_vote_weight_is_rejected_unless_explicitly_allowed(people, check) -> None:
     assert refused(sealed(people)) == check
     verify_manifest(sealed(people, accept_small=True))
     verify_manifest(sealed(GOOD))
@@ -96,7 +96,7 @@ def joined(plan, **voters: int) -> list[tuple[tuple[str, ...], str]]:
     return [(unit.sections, unit.merge_into) for unit in found.units]
 
 
-def test_unit_with_small_roll_is_merged_into_its_target() -> None:
+def test_counting_unit_with_too_few_voters_is_merged_into_designated_unit() -> None:
     plan = plan_of(("a", "b"), ("b", "c"), ("c", ""))
     assert joined(plan, a=9, b=9, c=9) == [(("a",), "b"), (("b",), "c"), (("c",), "")]
     assert joined(plan, a=2, b=9, c=9) == [(("a", "b"), "c"), (("c",), "")]
@@ -104,11 +104,11 @@ def test_unit_with_small_roll_is_merged_into_its_target() -> None:
     assert joined(plan, a=1, b=1, c=9) == [(("a", "b", "c"), "")]
 
 
-def test_unit_with_empty_roll_is_not_merged() -> None:
+def test_counting_unit_without_voters_is_not_merged() -> None:
     assert len(joined(plan_of(("a", "b"), ("b", "")), a=0, b=9)) == 2
 
 
-def test_accept_small_keeps_small_units_unmerged() -> None:
+def test_small_counting_units_stay_unmerged_if_manifest_allows_small_counts() -> None:
     assert len(joined(plan_of(("a", "b"), ("b", ""), accept_small=True), a=1, b=9)) == 2
 
 
@@ -134,7 +134,7 @@ def test_altered_counting_plan_is_not_accepted_as_merge_of_original() -> None:
 # Saying it
 
 
-def test_small_unit_warning_names_ten_units_and_counts_rest() -> None:
+def test_small_counting_unit_warning_lists_ten_units_and_number_of_others() -> None:
     plan = plan_of(*((f"u{number}", "") for number in range(14)))
     roll = sealed_manifest(plan, {f"u{number}": Counter({1: 2}) for number in range(14)}).roll
     told = str(describe_small_groups(plan.counting.units, roll))
@@ -142,7 +142,7 @@ def test_small_unit_warning_names_ten_units_and_counts_rest() -> None:
     assert told.endswith("u9 (2 voters), and 4 more")
 
 
-def test_rare_weight_warning_names_only_units_with_mixed_weights() -> None:
+def test_rare_vote_weight_warning_names_only_counting_units_with_mixed_weights() -> None:
     manifest = sealed({"one-x": Counter({1: 9, 4: 3}), "one-y": Counter({2: 5})})
     units = manifest.counting.units
     assert str(describe_small_groups(units, manifest.roll)) == "one-x, weight 4 (3 voters)"

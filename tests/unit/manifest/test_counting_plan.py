@@ -36,28 +36,28 @@ def merged(election, *ballots: int) -> list[list[str]]:
     return [[unit.id.removeprefix("c-") for unit in group] for group in groups]
 
 
-def test_units_meeting_ballot_minimum_are_not_merged() -> None:
+def test_counting_units_meeting_ballot_minimum_are_not_merged() -> None:
     assert merged(plan(5), 5, 6, 7, 8, 9) == [["s1"], ["s2"], ["s3"], ["s4"], ["s5"]]
 
 
-def test_unit_below_ballot_minimum_merges_into_planned_target() -> None:
+def test_counting_unit_below_ballot_minimum_merges_into_designated_unit() -> None:
     targets = ("", "s3", "s1", "s5", "s4")
     assert merged(plan(5, targets), 9, 1, 9, 9, 9) == [["s1"], ["s2", "s3"], ["s4"], ["s5"]]
     assert merged(plan(5, targets), 9, 1, 1, 1, 1) == [["s1", "s2", "s3", "s4", "s5"]]
     assert merged(plan(5, targets), 9, 9, 9, 1, 4) == [["s1"], ["s2"], ["s3"], ["s4", "s5"]]
 
 
-def test_small_units_targeting_each_other_merge_into_large_unit() -> None:
+def test_small_counting_units_set_to_merge_into_each_other_join_large_unit() -> None:
     assert merged(plan(5, ("", "s3", "s2")), 9, 1, 1) == [["s1", "s2", "s3"]]
 
 
-def test_contest_below_ballot_minimum_is_withheld_unless_accept_small() -> None:
+def test_result_below_ballot_minimum_is_withheld_unless_small_counts_are_allowed() -> None:
     assert merged(plan(50), 9, 9, 9, 9, 9) == []
     assert merged(plan(50, accept_small=True), 9, 9, 9, 9, 9) == [list(SECTIONS)]
     assert merged(plan(50), 0, 0, 0, 0, 0) == [list(SECTIONS)]  # nothing to hide
 
 
-def test_unit_merging_treats_missing_counts_as_zero() -> None:
+def test_counting_unit_merging_treats_missing_ballot_counts_as_zero() -> None:
     groups = merge_small_units(plan(5), "c", Counter({"c-s1": 9, "c-s2": 9}))
     assert [[unit.id for unit in group] for group in groups] == [
         ["c-s1", "c-s3", "c-s4", "c-s5"],
@@ -66,7 +66,9 @@ def test_unit_merging_treats_missing_counts_as_zero() -> None:
 
 
 @given(st.lists(st.integers(0, 12), min_size=5, max_size=5), st.integers(1, 15))
-def test_a16_merged_groups_partition_units_and_meet_minimum(ballots: list[int], minimum: int) -> None:
+def test_a16_merging_puts_each_counting_unit_in_one_group_meeting_ballot_minimum(
+    ballots: list[int], minimum: int
+) -> None:
     groups = merged(plan(minimum), *ballots)
     if not groups:
         assert 0 < sum(ballots) < minimum
@@ -79,7 +81,7 @@ def test_a16_merged_groups_partition_units_and_meet_minimum(ballots: list[int], 
 
 
 @pytest.mark.parametrize("minimum", [1, 3])
-def test_single_counting_unit_forms_single_group(minimum: int) -> None:
+def test_merging_leaves_sole_counting_unit_unchanged(minimum: int) -> None:
     election = draft((contest("c", accept_small=False),), minimum=minimum)
     groups = merge_small_units(election, "c", {"c-all": 3})
     assert [[unit.id for unit in group] for group in groups] == [["c-all"]]

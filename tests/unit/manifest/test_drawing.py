@@ -162,7 +162,7 @@ def test_drawing_of_lots_with_copied_commitment_is_rejected() -> None:
 
 
 @pytest.mark.parametrize("name", ["Ada", "Bea"])
-def test_each_participant_secret_can_produce_every_drawn_order(name: str) -> None:
+def test_any_one_participant_secret_can_lead_to_every_order_in_drawing_of_lots(name: str) -> None:
     """With the others fixed, one participant's secret alone makes every order come."""
     found = set()
     for number in range(100):
@@ -184,5 +184,5 @@ def test_drawn_order_is_a_permutation(seed: bytes, count: int) -> None:
     assert sorted(derived_order(seed, count)) == list(range(count))
 
 
-def test_tidy_name_normalises_participant_name() -> None:
+def test_participant_name_in_drawing_of_lots_is_normalised() -> None:
     assert tidy_name("  Ele\u0301a   Roux ") == "El\u00e9a Roux"

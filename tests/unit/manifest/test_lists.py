@@ -50,7 +50,9 @@ def test_candidate_list_added_or_removed_after_drawing_is_rejected() -> None:
 @pytest.mark.parametrize(
     "changes", [{"contest": "two"}, {"origin": "other"}, {"purpose": "tie", "election": b"e" * 32}]
 )
-def test_list_order_drawing_for_other_subject_is_rejected(changes: dict[str, object]) -> None:
+def test_list_order_using_drawing_of_lots_made_for_another_purpose_is_rejected(
+    changes: dict[str, object],
+) -> None:
     with refused(VerificationError, "LOT-1", "one"):
         check(ordered(drawn("cab", **changes), "cab"))
 
@@ -88,7 +90,7 @@ def test_joint_list_requires_two_distinct_unions() -> None:
 
 
 @pytest.mark.parametrize("parts", [0, -1, MAX_UNION_PARTS + 1])
-def test_joint_list_union_parts_out_of_range_are_rejected(parts: int) -> None:
+def test_joint_list_with_out_of_range_union_vote_share_is_rejected(parts: int) -> None:
     with pytest.raises(EncodingError) as caught:
         common(("X", parts), ("Y", 1))
     assert caught.value.check == "ENC-5"

@@ -108,7 +108,7 @@ def test_manifest_is_rejected_when_roll_size_overflows_ballot_capacity() -> None
         verify_manifest(sealed_manifest(plan, {"one-all": Counter({1: 256})}))
 
 
-def test_strike_outs_require_single_unit_and_equal_weights() -> None:
+def test_striking_out_candidates_requires_single_counting_unit_and_equal_vote_weights() -> None:
     sections = [Section.make(id=one, name=one) for one in "xy"]
     with refused(ParameterError, "QST-5"):
         verify_election(draft([contest(COUNCIL).replace(sections=sections)]))

@@ -267,7 +267,7 @@ def test_witness_quorum_must_be_strict_majority(count: int, quorums) -> None:
             refused("MAN-13", witnesses=named, witness_quorum=quorum)
 
 
-def test_duplicate_malformed_or_log_named_witness_is_rejected() -> None:
+def test_witness_key_that_is_duplicate_malformed_or_named_like_the_log_is_rejected() -> None:
     good = witnesses("w1", "w2")
     verify_election(draft(CONTESTS, witnesses=good, witness_quorum=2))
     same_key = WitnessKey("w3", good[0].witness_key.public).to_text()

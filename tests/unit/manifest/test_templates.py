@@ -54,7 +54,7 @@ def test_small_template_is_short_enough_to_edit_by_hand(tmp_path) -> None:
     assert [member.role for _, member in small_list_election(OPENS).policy.members].count("substitute") == 1
 
 
-def test_small_template_sets_accept_small_and_cspm_template_does_not() -> None:
+def test_small_election_template_allows_small_counts_and_cspm_2024_template_does_not() -> None:
     """SUM-2"""
     assert not any(one.accept_small for one in cspm_2024(OPENS).contests)
     assert all(one.accept_small for one in small_list_election(OPENS).contests)

@@ -134,7 +134,7 @@ def test_draft_with_invalid_version_3_fields_is_rejected(check, contests) -> Non
         verify_election(draft(contests))
 
 
-def test_ambiguous_candidate_name_across_paired_contests_is_rejected() -> None:
+def test_ambiguous_candidate_name_across_full_member_and_substitute_contests_is_rejected() -> None:
     with refused(ParameterError, "MAN-18"):
         complete_draft(draft([lists("Titulaires", "Prénom Nom"), lists("Suppléants", "NOM Prenom")]))
 
@@ -148,7 +148,9 @@ def test_ambiguous_candidate_name_across_paired_contests_is_rejected() -> None:
         (HALF.replace(numerator=0), "valid", 0),
     ],
 )
-def test_empty_ballots_become_blank_only_if_they_would_raise_majority(majority, of, least) -> None:
+def test_draft_makes_empty_ballots_blank_only_if_they_would_raise_required_majority(
+    majority, of, least
+) -> None:
     asked = question([1, 1], least=0, most=2, result=MostVotesRule.make(seats=2, majority=majority, of=of))
     (found,) = complete_draft(draft([contest(asked)])).questions.values()
     assert (found.least, found.blank) == (least, bool(least))

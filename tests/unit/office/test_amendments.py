@@ -97,7 +97,7 @@ def test_vote_extension_keeps_publication_deadlines_of_earlier_receipts(world) -
     assert failures(world, "closed") == []
 
 
-def test_vote_extension_leaves_earlier_publication_slots_unchanged(world) -> None:
+def test_ballots_cast_after_vote_extension_keep_original_next_publication_time(world) -> None:
     box = world.enter()
     amend(world, hours())
     assert promised(box, "cyd", "council") == FIRST

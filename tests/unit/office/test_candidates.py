@@ -55,7 +55,7 @@ def ranks(office: Office) -> dict[str, int]:
     return {each.name: each.age_rank for one in options for each in one.candidates}
 
 
-def test_unattended_list_import_reports_removed_candidates() -> None:
+def test_non_interactive_list_import_reports_removed_candidates() -> None:
     office = council()
     with collect_notices() as told:
         found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n")
@@ -106,7 +106,7 @@ def test_second_round_import_adds_new_candidate_to_existing_list() -> None:
     assert office.import_lists(HEAD + "titulaires,Sud,Eve,1\n").removed == {"titulaires.listes": ("Cyd",)}
 
 
-def test_origin_ending_in_2_is_not_treated_as_second_round() -> None:
+def test_election_whose_log_origin_ends_in_2_is_not_treated_as_second_round() -> None:
     office = Office.create(
         MemoryStorage(), small_list_election(OPENS).replace(origin="vote.example.org/college/2")
     )
@@ -114,7 +114,7 @@ def test_origin_ending_in_2_is_not_treated_as_second_round() -> None:
     assert office.import_lists(HEAD + "comite,Sud,Bea,1\n").removed == {"comite": ("Ada",)}
 
 
-def test_additive_list_import_drops_template_lists() -> None:
+def test_list_import_in_add_mode_removes_template_placeholder_lists() -> None:
     """They would get other age ranks, and so pass for real candidates."""
     office = Office.create(MemoryStorage(), small_list_election(OPENS))
     office.import_lists(HEAD + "comite,Nord,Ada,1\n", add=True)
@@ -180,7 +180,7 @@ def test_real_candidate_may_share_name_with_template_placeholder() -> None:
 
 
 @pytest.mark.parametrize(("template", "contest"), [(small_list_election, "comite"), (board, "conseil")])
-def test_no_candidates_declaration_empties_contest_until_next_import(template, contest: str) -> None:
+def test_declaring_no_candidates_empties_contest_until_next_list_import(template, contest: str) -> None:
     office = Office.create(MemoryStorage(), template(OPENS))
     table = HEAD + f"{contest},a,Ada,1\n"
     office.import_lists(table)
@@ -237,11 +237,11 @@ def test_all_templates_require_selection_and_offer_explicit_blank() -> None:
     )
 
 
-def test_works_council_template_links_substitutes_to_full_members() -> None:
+def test_works_council_template_links_substitute_contest_to_full_member_contest() -> None:
     assert [one.substitutes_of for one in works_council(OPENS).contests] == [None, "titulaires"]
 
 
-def test_checklist_shows_short_voting_period_in_minutes() -> None:
+def test_checklist_shows_voting_period_under_one_hour_as_number_of_minutes() -> None:
     draft = small_list_election(OPENS)
     short = draft.replace(timetable=draft.timetable.replace(closes=OPENS + 1800, grace_ends=OPENS + 1800))
     assert str(Office.create(MemoryStorage(), short).check_list()[3].found).endswith("30 minutes of voting")

@@ -47,7 +47,7 @@ def test_checklist_passes_valid_setup_and_modifies_no_file(
     seal_election(world.directory)
 
 
-def test_checklist_names_contests_opened_below_minimum_ballots(
+def test_checklist_names_contests_to_be_decrypted_despite_too_few_voters(
     world_of: Callable[[Path], World], drafted: Path
 ) -> None:
     """BOX-17"""

@@ -80,7 +80,7 @@ def test_list_import_strips_spaces_around_cells(folder: StoragePath) -> None:
     assert imported(folder, spaced) == imported(folder, GOOD)
 
 
-def test_list_import_gives_unions_without_number_equal_parts(folder: StoragePath) -> None:
+def test_list_import_gives_equal_vote_shares_to_unions_without_stated_share(folder: StoragePath) -> None:
     one = imported(folder, GOOD.replace("Union A:3;Union B:2", "Union A; Union B ;CGT: santé:1"))
     assert [(union.name, union.parts) for union in one.lists[0].unions] == [
         ("Union A", 1),
@@ -222,7 +222,7 @@ def test_list_import_keeps_drawn_order_unless_set_of_lists_changes(folder: Stora
     assert read_draft(folder).contest("one").drawing == ()
 
 
-def test_list_import_and_statements_are_rejected_after_vote_opens(tmp_path: Path) -> None:
+def test_list_import_and_campaign_statements_are_rejected_after_vote_opens(tmp_path: Path) -> None:
     folder = open_office(StoragePath(MemoryStorage()))
     statement = tmp_path / "statement.pdf"
     statement.write_bytes(b"%PDF")
@@ -235,7 +235,9 @@ def test_list_import_and_statements_are_rejected_after_vote_opens(tmp_path: Path
 # Professions de foi
 
 
-def test_list_statement_is_copied_and_bound_by_digest(folder: StoragePath, tmp_path: Path) -> None:
+def test_campaign_statement_is_copied_and_bound_to_list_by_digest(
+    folder: StoragePath, tmp_path: Path
+) -> None:
     statement = tmp_path / "Notre Programme.PDF"
     statement.write_bytes(b"%PDF our programme")
     made = bind_profession(folder, "one", "b", statement)
@@ -250,7 +252,7 @@ def test_list_statement_is_copied_and_bound_by_digest(folder: StoragePath, tmp_p
     assert read_draft(folder).contest("one").lists[1].professions == (again,)
 
 
-def test_list_reimport_keeps_attached_statement(folder: StoragePath, tmp_path: Path) -> None:
+def test_list_reimport_keeps_attached_campaign_statement(folder: StoragePath, tmp_path: Path) -> None:
     imported(folder, GOOD)
     statement = tmp_path / "statement"
     statement.write_bytes(b"words")
@@ -266,7 +268,7 @@ def test_list_reimport_keeps_attached_statement(folder: StoragePath, tmp_path: P
         ("one", "blank", ParameterError, "MAN-1"),
     ],
 )
-def test_attaching_statement_rejects_unknown_list_or_missing_file(
+def test_attaching_campaign_statement_rejects_unknown_list_or_missing_file(
     folder: StoragePath, tmp_path: Path, contest: str, entry: str, kind: type[EvoteError], check: str
 ) -> None:
     statement = tmp_path / "statement.txt"

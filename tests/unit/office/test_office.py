@@ -52,7 +52,7 @@ def test_draft_can_be_revised_only_before_vote_opens(office: Office, world: Worl
     assert draft_of(opened) == before
 
 
-def test_added_statement_is_bound_to_list_by_digest(office: Office, tmp_path: Path) -> None:
+def test_added_campaign_statement_is_bound_to_list_by_digest(office: Office, tmp_path: Path) -> None:
     write_durably(file := tmp_path / "statement.txt", b"Vote for us.")
     added = office.add_profession("council", "y", file)
     assert added.digest == hashlib.sha256(b"Vote for us.").digest()
@@ -81,7 +81,9 @@ def test_finished_drawing_of_lots_sets_list_order(office: Office) -> None:
     assert (council.drawing, tuple(one.id for one in council.lists)) == ((drawing,), drawing.order)
 
 
-def test_trustee_duties_on_usb_drive_and_in_office_advance_agenda_to_opening(office: Office) -> None:
+def test_election_becomes_ready_to_open_after_trustees_work_via_usb_drive_and_in_office(
+    office: Office,
+) -> None:
     clock, stick = office.clock, StoragePath(MemoryStorage())
     office.draw_by_hand("council", ["x", "y"], witnesses=["Holder a"])
     files = office.deal_keys(CODES, MemoryStorage())

@@ -81,7 +81,7 @@ def test_election_folder_is_created_with_service_keys_only_once(tmp_path: Path) 
     assert caught.value.check == "BOX-12"
 
 
-def test_service_keys_are_renamed_when_origin_changes(tmp_path: Path) -> None:
+def test_service_keys_are_renamed_when_log_origin_changes(tmp_path: Path) -> None:
     before = create_service_keys(tmp_path, "vote.example/a")
     after = create_service_keys(tmp_path, "vote.example/b")
     assert after.log.note_key == NoteKey("vote.example/b", before.log.key.public)
@@ -126,7 +126,7 @@ def test_sealing_creates_verifiable_record_and_is_idempotent(
 
 
 @pytest.mark.parametrize("missing", ["keys.json", "drill.json"])
-def test_sealing_without_key_ceremony_or_drill_is_rejected(
+def test_sealing_without_key_ceremony_or_key_drill_is_rejected(
     world_of: Callable[[Path], World], drafted: Path, missing: str
 ) -> None:
     world = world_of(drafted)

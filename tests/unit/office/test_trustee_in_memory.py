@@ -63,7 +63,7 @@ def test_trustees_complete_election_in_memory_without_touching_state_folder(offi
     assert list(tmp_path.iterdir()) == []  # it holds the state folder
 
 
-def test_deal_keys_passes_each_share_file_to_function_before_saving_key(office) -> None:
+def test_key_generation_hands_each_share_file_to_callback_before_saving_public_key(office) -> None:
     drives = {name: StoragePath(MemoryStorage()) for name in CODES}
 
     def write(file):
@@ -75,7 +75,7 @@ def test_deal_keys_passes_each_share_file_to_function_before_saving_key(office) 
     assert read_share_file(files["bea"]).header.keys == read_keys(office.folder).digest()
 
 
-def test_deal_keys_saves_no_key_if_share_file_cannot_be_stored(office) -> None:
+def test_key_generation_saves_no_key_if_share_file_cannot_be_stored(office) -> None:
     def unplugged(_):
         raise OSError
 
@@ -84,7 +84,7 @@ def test_deal_keys_saves_no_key_if_share_file_cannot_be_stored(office) -> None:
     assert not is_key_dealt(office.folder)
 
 
-def test_deal_keys_removes_share_files_of_key_that_was_not_saved(office, monkeypatch) -> None:
+def test_key_generation_removes_share_files_if_key_was_not_saved(office, monkeypatch) -> None:
     def interrupted(*_: object) -> None:
         raise KeyboardInterrupt
 
@@ -95,7 +95,7 @@ def test_deal_keys_removes_share_files_of_key_that_was_not_saved(office, monkeyp
     assert read_files(drive) == {}
 
 
-def test_share_file_in_memory_can_be_handed_over_and_recoded(office) -> None:
+def test_in_memory_key_share_file_can_be_moved_and_given_new_activation_code(office) -> None:
     common, own = StoragePath(MemoryStorage()), StoragePath(MemoryStorage())
     source = office.deal_keys(CODES, common)["ada"]
     file = read_share_file(source)
@@ -114,7 +114,7 @@ def test_export_into_office_folder_in_memory_raises_state_error(office) -> None:
     assert refused.value.check == "EXC-4"
 
 
-def test_is_within_follows_links_and_tells_storages_apart(tmp_path) -> None:
+def test_path_containment_check_follows_symlinks_and_distinguishes_storages(tmp_path) -> None:
     (tmp_path / "home").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "home")
     assert is_within(tmp_path / "link" / "new" / "deeper", tmp_path / "home")

@@ -178,7 +178,7 @@ def test_a23_modulus_with_factor_1_mod_4_is_rejected() -> None:
     refused(key, best_certificate(key, *factors), "MOD-8")
 
 
-def test_a23_best_effort_certificate_verifies_for_valid_modulus() -> None:
+def test_a23_forged_certificate_helper_gives_valid_certificate_for_valid_modulus() -> None:
     factors = (prime(256), prime(256))
     key = exact(*factors)
     verify_modulus(key, best_certificate(key, *factors))

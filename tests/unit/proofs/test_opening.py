@@ -43,7 +43,7 @@ def refused(statement: OpeningStatement, value: mpz, root: mpz, check: str) -> N
 
 
 @given(st.lists(st.integers(0, 200), min_size=2, max_size=5))
-def test_tally_opening_returns_encrypted_counts(counts: list[int]) -> None:
+def test_tally_decryption_check_returns_original_vote_counts(counts: list[int]) -> None:
     statement, value, root = opened(counts)
     assert open_with_root(statement, root) == value
     assert verify_opening(statement, value, root) == tuple(counts)
@@ -51,7 +51,7 @@ def test_tally_opening_returns_encrypted_counts(counts: list[int]) -> None:
     assert decrypt_integer(key, p, q, statement.ciphertext) == value
 
 
-def test_tally_opening_with_wrong_value_root_or_weight_is_rejected() -> None:
+def test_tally_decryption_with_wrong_plaintext_nth_root_or_weight_is_rejected() -> None:
     statement, value, root = opened([3, 0, 2, 1])
     key = statement.key
     refused(statement, value, mpz(0), "OPN-1")
@@ -70,12 +70,12 @@ def test_tally_opening_with_wrong_value_root_or_weight_is_rejected() -> None:
     assert caught.value.check == "OPN-2"
 
 
-def test_empty_encrypted_sum_opens_to_zero_counts() -> None:
+def test_empty_encrypted_sum_decrypts_to_zero_counts() -> None:
     statement = OpeningStatement(factored_key()[0], mpz(1), OPTIONS, BITS, 0)
     assert verify_opening(statement, mpz(0), mpz(1)) == (0,) * OPTIONS
 
 
-def test_a29_tally_opening_accepts_maximum_count_and_rejects_overflow() -> None:
+def test_a29_tally_decryption_accepts_maximum_count_and_rejects_overflow() -> None:
     full = (1 << BITS) - 1
     statement, value, root = opened([0, full, 0])
     assert verify_opening(statement, value, root) == (0, full, 0)
@@ -95,7 +95,7 @@ def crooked_key() -> tuple[PublicKey, mpz, mpz]:
             return PublicKey(TOY, p * q), p, q
 
 
-def test_a41_tally_opening_rejects_ballot_forged_modulo_small_factor() -> None:
+def test_a41_tally_decryption_rejects_ballot_forged_modulo_small_factor() -> None:
     """Such a ballot passes SEL, its plaintext is no vote, and the opening leaves the range."""
     key, p, q = crooked_key()
     powers = plain_power(key)

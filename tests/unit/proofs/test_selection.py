@@ -324,7 +324,7 @@ def test_a30_batch_verification_finds_both_proofs_with_altered_responses() -> No
 
 
 @pytest.mark.parametrize("negated", [1, 2, 3])
-def test_a30_equations_off_by_minus_one_are_accepted_alone_and_in_every_batch(
+def test_a30_proof_with_negated_commitment_is_accepted_alone_and_in_every_batch(
     negated: int, monkeypatch
 ) -> None:
     """-1 is an n-th power, so -a_i proves the same. Without squares, a batch's verdict would depend on its exponents."""

@@ -61,7 +61,7 @@ def test_duplicate_ballots_are_found_in_any_number_of_passes(monkeypatch, at_onc
     ]
 
 
-def test_duplicate_check_without_new_ballots_skips_earlier_digests() -> None:
+def test_duplicate_check_without_new_ballots_does_not_read_earlier_digests() -> None:
     def never():
         raise AssertionError
 

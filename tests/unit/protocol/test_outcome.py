@@ -47,7 +47,7 @@ def test_contest_without_valid_votes_leaves_all_seats_vacant(
     assert tied_lists(election, one, counts) == ()
 
 
-def test_seat_steps_are_exact_fractions_for_both_allocation_methods(election) -> None:
+def test_seat_allocation_steps_are_exact_fractions_for_both_methods(election) -> None:
     counts = (5, 3608, 2290, 800, 591)
     by_average = derive_seats(election, shape(lists=4), counts, None)
     assert (by_average.method, filled(by_average)) == (AVERAGES, [3, 2, 0, 0])
@@ -72,7 +72,7 @@ def test_single_list_takes_all_seats(election, method: str) -> None:
     assert filled(derive_seats(election, shape(method, lists=1), (3, 1), None)) == [5]
 
 
-def test_joint_list_votes_are_split_by_published_union_parts(election) -> None:
+def test_joint_list_votes_are_split_between_unions_by_published_shares(election) -> None:
     one = shape()
     first, second, third = one.lists
     key = (

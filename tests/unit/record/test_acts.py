@@ -64,12 +64,12 @@ RESULT = Result.make(election=b"e" * 32, contest="c", unit="u", value=b"1", nonc
     [SEAL, OPENING, CLOSING, MINUTES, SIGNATURE, SHARE, SUM, RESULT],
     ids=lambda one: type(one).__name__,
 )
-def test_acts_and_tally_documents_round_trip(document) -> None:
+def test_bureau_acts_and_tally_documents_round_trip(document) -> None:
     assert type(document).from_bytes(document.to_bytes()) == document
 
 
 @pytest.mark.parametrize("act", [OPENING, CLOSING], ids=["open", "close"])
-def test_register_signature_covers_all_act_fields_except_signatures(act) -> None:
+def test_voter_register_signature_covers_all_bureau_act_fields_except_signatures(act) -> None:
     signed = act.register_bytes()
     assert signed == framed_digest("evote/v1/register-act", [act.to_bytes()])
     by_trustee = TrusteeSignature.make(trustee="t", signature=b"s" * 64)
@@ -88,7 +88,7 @@ def test_register_signature_covers_all_act_fields_except_signatures(act) -> None
 
 
 @pytest.mark.parametrize("act", [SEAL, OPENING, CLOSING, MINUTES], ids=lambda one: type(one).__name__)
-def test_act_digest_signed_by_trustees_excludes_only_their_signatures(act) -> None:
+def test_bureau_act_digest_signed_by_trustees_excludes_only_their_signatures(act) -> None:
     signed = act.signed_bytes()
     assert signed == framed_digest("evote/v1/act", [act.to_bytes()])
     by_trustee = TrusteeSignature.make(trustee="t", signature=b"s" * 64)
@@ -97,7 +97,7 @@ def test_act_digest_signed_by_trustees_excludes_only_their_signatures(act) -> No
         assert act.replace(register_signature=b"s" * 64).signed_bytes() != signed
 
 
-def test_act_signatures_are_sorted_and_unique_per_trustee() -> None:
+def test_bureau_act_signatures_are_sorted_and_unique_per_trustee() -> None:
     a, b, other = (
         TrusteeSignature.make(trustee=name, signature=byte * 64)
         for name, byte in (("a", b"1"), ("b", b"2"), ("b", b"3"))
@@ -122,7 +122,7 @@ def test_decryption_share_signature_covers_all_other_fields() -> None:
         assert SHARE.replace(**change).signed_bytes() != signed
 
 
-def test_signed_digests_differ_between_act_types() -> None:
+def test_signed_digests_differ_between_bureau_act_types() -> None:
     acts = (SEAL, OPENING, CLOSING, MINUTES)
     assert (
         len({act.signed_bytes() for act in (*acts, SHARE)} | {act.register_bytes() for act in acts[1:3]}) == 7
@@ -161,7 +161,9 @@ def test_signed_digests_differ_between_act_types() -> None:
     ],
     ids=lambda one: "" if not isinstance(one, dict) else next(iter(one)),
 )
-def test_acts_and_tally_documents_reject_invalid_field_values(document, change: dict[str, object]) -> None:
+def test_bureau_acts_and_tally_documents_reject_invalid_field_values(
+    document, change: dict[str, object]
+) -> None:
     with refused(EncodingError, "ENC-5"):
         document.replace(**change)
 

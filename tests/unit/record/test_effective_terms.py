@@ -68,7 +68,7 @@ def test_amendment_extends_closing_time_and_adds_publication_times(world) -> Non
     assert election.publication_times == (OPENS + 3600, GRACE_ENDS, CLOSES + 1800, CLOSES + 4800)
 
 
-def test_amendment_may_extend_closing_without_moving_grace_end(world) -> None:
+def test_amendment_may_extend_closing_time_without_moving_end_of_grace_period(world) -> None:
     election = amended(world, hours(CLOSES + 600, GRACE_ENDS))
     assert election.publication_times == (OPENS + 3600, GRACE_ENDS)
 

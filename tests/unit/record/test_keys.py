@@ -21,7 +21,7 @@ DEAL, SHARES, DRILL = dealt()
 KEYS = DEAL.record
 
 
-def test_key_and_drill_documents_round_trip() -> None:
+def test_key_record_and_key_drill_documents_round_trip() -> None:
     assert KeyRecord.from_bytes(KEYS.to_bytes()) == KEYS
     assert Drill.from_bytes(DRILL.to_bytes()) == DRILL
     for secret in DEAL.secrets.values():
@@ -84,13 +84,13 @@ def test_key_record_rejects_invalid_field_values(change: dict[str, object]) -> N
 
 @pytest.mark.parametrize("field", ["group", "member"])
 @pytest.mark.parametrize("index", [0, -1, 21])
-def test_drill_documents_reject_out_of_range_trustee_index(field: str, index: int) -> None:
+def test_key_drill_documents_reject_out_of_range_trustee_index(field: str, index: int) -> None:
     for document in (DRILL.contributions[0], DRILL.shares[0]):
         with refused(EncodingError, "ENC-5"):
             document.replace(**{field: index})
 
 
-def test_drill_with_wrong_number_of_values_is_rejected() -> None:
+def test_key_drill_with_wrong_number_of_values_is_rejected() -> None:
     shares = DRILL.shares[0]
     for values in (shares.values[:-1], (*shares.values, shares.values[0]), ()):
         with refused(EncodingError, "ENC-5"):
@@ -100,7 +100,7 @@ def test_drill_with_wrong_number_of_values_is_rejected() -> None:
             DRILL.replace(roots=roots)
 
 
-def test_drill_decryption_shares_round_trip_and_verify() -> None:
+def test_key_drill_decryption_shares_round_trip_and_verify() -> None:
     seed = drill_seed(KEYS, DRILL.contributions)
     contexts = drill_contexts(KEYS, seed)
     assert len({context.value for context in contexts}) == 48
@@ -114,7 +114,7 @@ def test_drill_decryption_shares_round_trip_and_verify() -> None:
             verify_decryption(*item)
 
 
-def test_required_drill_quorums_are_distinct_and_cover_every_trustee() -> None:
+def test_trustee_quorums_tested_in_key_drill_are_distinct_and_cover_every_trustee() -> None:
     quorums = list(required_quorums(KEYS))
     assert quorums[0] == {1: (1,), 2: (1, 2)}
     assert len(quorums) == 1 + 1 + 2 * 2

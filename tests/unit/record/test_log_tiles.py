@@ -74,7 +74,7 @@ def build(size: int) -> tuple[TileEdge, dict[str, bytes], list[bytes]]:
 
 
 @pytest.mark.parametrize("size", [0, 1, 2, 3, 255, 256, 257, 511, 512, 513, 1000, 65536, 65536 + 256 + 3])
-def test_tile_edge_yields_correct_merkle_root_and_tiles(size: int) -> None:
+def test_incrementally_built_log_tiles_give_correct_merkle_root(size: int) -> None:
     edge, store, leaves = build(size)
     assert edge.root() == root_of(leaves)
     assert set(store) == {

@@ -23,7 +23,7 @@ def keys() -> KeyRecord:
     return dealt("toy-512", with_substitute())[0].record
 
 
-def test_quorum_message_names_remaining_trustees() -> None:
+def test_quorum_message_names_trustees_still_needed() -> None:
     assert str(describe_need(keys(), [])) == (
         "1 more of the president and the secretary: Anne Lefèvre, Paul Garnier; "
         "2 more of the delegates: Philippe Moreau (or Jean Noël), Claire Petit, Samir Roux, Lucie Fontaine"

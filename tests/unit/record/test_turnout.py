@@ -63,5 +63,5 @@ def test_turnout_intervals_cover_whole_vote_and_all_voters(marks, hours, minimum
         (NINE, NINE + 60, NINE - HOUR, (NINE, NINE + HOUR)),  # opened after its hours: mode TEST
     ],
 )
-def test_turnout_span_runs_from_opening_to_last_voting_hour(opened, closed, grace, expected) -> None:
+def test_turnout_time_range_runs_from_opening_to_last_voting_hour(opened, closed, grace, expected) -> None:
     assert turnout_span(opened, closed, grace) == expected

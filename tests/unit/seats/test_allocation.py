@@ -82,7 +82,7 @@ def test_zero_votes_leave_all_seats_vacant() -> None:
     assert (found.quotient, found.by_quotient, found.steps, found.vacant) == ((0, 2), (0, 0), (), 2)
 
 
-def test_short_list_wins_more_seats_than_it_fills_only_under_vacant_rule() -> None:
+def test_list_with_too_few_candidates_wins_unfillable_seats_only_if_they_stay_vacant() -> None:
     lists = tallies((60, 30, 10), (2, 5, 5))
     vacant = allocate_seats(5, lists, LOCAL)
     assert (vacant.by_quotient, vacant.won, vacant.seats) == ((3, 1, 0), (4, 1, 0), (2, 1, 0))
@@ -316,7 +316,7 @@ def test_each_tie_rule_picks_its_expected_winner() -> None:
     assert winners == {rule: (name, rule) for rule, name in zip(TIE_RULES, "abcb", strict=True)}
 
 
-def test_unfilled_seats_of_short_list_stay_vacant_or_pass_on() -> None:
+def test_seats_a_list_cannot_fill_stay_vacant_or_go_to_other_lists_as_configured() -> None:
     lists = tallies((90, 10), (1, 3))
     filled = {rule: allocate_seats(3, lists, HOSPITAL, incomplete=rule).seats for rule in INCOMPLETE_RULES}
     assert filled == {"vacant": (1, 0), "second": (1, 2)}

@@ -67,7 +67,7 @@ def counting(*votes, registered=12, blank=0, version=3):
         ("QR", (0,), (1, 2), 1),
     ],
 )
-def test_substitute_seat_of_full_member_goes_to_next_candidate_or_stays_vacant(
+def test_substitute_seat_won_by_elected_full_member_goes_to_next_candidate_or_is_vacant(
     full, elected, passed_over, vacant
 ) -> None:
     substitutes = college("subs", {"A": "PQR", "B": "ST"}, substitutes_of="full")
@@ -79,20 +79,20 @@ def test_substitute_seat_of_full_member_goes_to_next_candidate_or_stays_vacant(
     assert double_mandates(manifest, outcomes) == []
 
 
-def test_elected_full_member_age_does_not_break_substitute_seat_tie() -> None:
+def test_candidate_already_elected_full_member_cannot_win_tie_for_substitute_seat() -> None:
     substitutes = college("subs", {"A": "P", "B": "Q"}, seats=1, substitutes_of="full")
     _, outcomes = counting((college("full", {"A": "P"}), (12,)), (substitutes, (6, 6)))
     assert [one.elected for one in outcomes["subs"].questions[0].lists] == [(), ("Q",)]
 
 
-def test_candidate_not_elected_full_member_keeps_substitute_seat() -> None:
+def test_candidate_not_elected_as_full_member_can_win_substitute_seat() -> None:
     _, outcomes = counting(
         (college("full", {"A": "P"}), (5,)), (college("subs", {"A": "P"}, substitutes_of="full"), (6,))
     )
     assert outcomes["subs"].questions[0].lists[0].elected == ("P",)
 
 
-def test_substitute_outcome_without_full_member_outcome_raises_error() -> None:
+def test_allocating_substitute_seats_without_full_member_results_raises_error() -> None:
     counted = ContestCount(
         college("subs", {"A": "P"}, substitutes_of="full"), (QuestionCount(0, 9, (9,)),), 9, False
     )
@@ -138,7 +138,7 @@ def test_motion_is_undecided_without_quorum_and_abstentions_count_towards_it() -
     assert (short.adopted, short.rejected, enough.adopted) == (False, False, True)
 
 
-def test_version_2_motion_led_by_abstentions_is_rejected() -> None:
+def test_version_2_motion_fails_when_abstentions_outnumber_other_votes() -> None:
     result = motion((2, 1, 9))
     assert (result.rejected, result.abstentions, result.needed) == (True, 9, 8)
 
@@ -150,12 +150,12 @@ def test_question_without_yes_no_answers_is_not_treated_as_motion(names) -> None
     assert motion((3,) + (1,) * (len(names) - 1), names=names) is None
 
 
-def test_rule_without_majority_requires_zero_votes() -> None:
+def test_votes_needed_to_win_is_zero_when_no_majority_is_required() -> None:
     one = college("full", {"A": "P"})
     assert majority_of(one.questions[0], counting((one, (9,)))[1]["full"].questions[0], 12) == (9, 0)
 
 
-def test_union_audience_sums_full_member_votes_regardless_of_quorum() -> None:
+def test_union_representativeness_sums_full_member_votes_regardless_of_quorum() -> None:
     second = college("second", {"A": "P", "J": "Q", "D": "R"})
     (a, joint, d), split = (
         second.questions[0].options,
@@ -182,7 +182,7 @@ def test_union_audience_sums_full_member_votes_regardless_of_quorum() -> None:
     assert (audience.unions[0].share, audience.unions[0].weight) == (Fraction(47, 100), Fraction(470, 931))
 
 
-def test_union_audience_of_exactly_30_or_50_percent_does_not_exceed_threshold() -> None:
+def test_union_vote_share_of_exactly_30_or_50_percent_does_not_exceed_threshold() -> None:
     unions = union_audience(*counting((college("one", {"A": "P", "B": "Q", "C": "R"}), (5, 3, 2)))).unions
     assert [(one.exceeds_30, one.exceeds_50) for one in unions] == [
         (True, False),
@@ -191,7 +191,7 @@ def test_union_audience_of_exactly_30_or_50_percent_does_not_exceed_threshold() 
     ]
 
 
-def test_union_audience_is_omitted_for_second_round_or_withheld_college() -> None:
+def test_union_representativeness_is_not_computed_for_second_round_or_withheld_result() -> None:
     assert (
         union_audience(*counting((college("one", {"A": "P"}, rule=RULE.replace(quorum=NOTHING)), (9,))))
         is None
@@ -220,7 +220,7 @@ def test_percentage_is_never_rounded_onto_or_across_threshold(share, shown) -> N
     assert f"{rounded_percent(share, [Fraction(2, 3)]):f}" == shown
 
 
-def test_version_2_record_keeps_old_counting_rules_and_gets_notes() -> None:
+def test_version_2_record_keeps_old_counting_rules_with_outdated_rule_notes() -> None:
     full = college("full", {"A": "P", "B": "Q"})
     alike = [one.replace(affiliation="Union") for one in full.questions[0].options]
     manifest, outcomes = counting(

@@ -85,12 +85,16 @@ def _forcing(**forced: bool) -> type[FolderStorage]:
         (_forcing(shared=False), StorageSuite.test_lock_admits_only_shared_holders_together, "together"),
     ],
 )
-def test_suite_rejects_broken_storage(tmp_path: Path, broken, test, message: str) -> None:
+def test_storage_conformance_suite_fails_for_broken_storage(
+    tmp_path: Path, broken, test, message: str
+) -> None:
     with pytest.raises(AssertionError, match=message):
         test(StorageSuite(), broken(tmp_path))
 
 
-def test_suite_rejects_lock_that_does_not_wait(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_storage_conformance_suite_fails_for_lock_that_does_not_wait(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("evote.testing.storage_conformance._BLOCKED_SECONDS", DEADLINE)
     with pytest.raises(AssertionError, match="must wait"):
         StorageSuite().test_lock_waits_for_holder_in_another_thread(_forcing(wait=False)(tmp_path))

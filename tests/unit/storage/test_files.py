@@ -86,7 +86,7 @@ def test_bounded_read_accepts_exactly_its_limit(root: Location, size: int) -> No
         files.read_bounded(root / "file", size)
 
 
-def test_each_removal_takes_only_its_own_kind(root: Location) -> None:
+def test_file_and_folder_removal_functions_do_not_remove_wrong_kind_of_path(root: Location) -> None:
     files.make_folder(root / "a" / "empty")
     for remove, path in ((files.remove_file, root / "a" / "empty"), (files.remove_empty_folder, root / "a")):
         with pytest.raises(StorageError, match="cannot be removed"):
@@ -121,7 +121,7 @@ def test_tree_removal_does_not_follow_folder_replaced_by_link(
     assert (other / "kept").exists()
 
 
-def test_move_to_another_storage_is_refused(root: Location) -> None:
+def test_moving_file_to_another_storage_is_rejected(root: Location) -> None:
     files.write_durably(root / "file", b"")
     with pytest.raises(OSError, match="same storage"):
         files.move(root / "file", StoragePath(MemoryStorage()) / "moved")
@@ -131,7 +131,9 @@ def test_move_to_another_storage_is_refused(root: Location) -> None:
 @pytest.mark.parametrize(
     ("source", "target"), [("a", "a/b/c"), ("a", "file"), ("file", "empty"), ("empty", "a")]
 )
-def test_impossible_move_changes_nothing(root: Location, source: str, target: str) -> None:
+def test_invalid_file_move_raises_os_error_and_changes_nothing(
+    root: Location, source: str, target: str
+) -> None:
     copy_files(contents := {"a/b/x": b"1", "file": b"2"}, root)
     files.make_folder(root / "empty")
     with pytest.raises(OSError, match="Errno"):
@@ -140,7 +142,7 @@ def test_impossible_move_changes_nothing(root: Location, source: str, target: st
     assert read_files(root) == contents
 
 
-def test_copy_keeps_private_files_secret_and_refuses_links(tmp_path: Path) -> None:
+def test_copied_private_files_are_owner_only_and_reading_symlinks_is_rejected(tmp_path: Path) -> None:
     copy_files({"private/log.key": b"secret", "record/checkpoint": b""}, tmp_path)
     assert stat.S_IMODE((tmp_path / "private" / "log.key").stat().st_mode) == 0o600
     (tmp_path / "record" / "link").symlink_to(tmp_path / "private" / "log.key")
@@ -148,7 +150,7 @@ def test_copy_keeps_private_files_secret_and_refuses_links(tmp_path: Path) -> No
         read_files(tmp_path / "record")
 
 
-def test_storage_path_sorts_like_path_and_hides_storage_repr() -> None:
+def test_storage_path_sorts_like_pathlib_and_its_repr_hides_storage_secrets() -> None:
     @dataclass
     class Remote(MemoryStorage):  # comparable, so not hashable
         password: str = "secret"
@@ -162,6 +164,6 @@ def test_storage_path_sorts_like_path_and_hides_storage_repr() -> None:
     assert not files.exists(top / ".." / "a")
 
 
-def test_copy_files_closes_private_folder_to_other_users(tmp_path) -> None:
+def test_copied_private_folder_is_inaccessible_to_other_users(tmp_path) -> None:
     files.copy_files({"private/log.key": b"secret", "record/seal.json": b"public"}, tmp_path / "copy")
     assert (tmp_path / "copy" / "private").stat().st_mode & 0o077 == 0

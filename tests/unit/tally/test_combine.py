@@ -47,11 +47,11 @@ BUREAU, DELEGATES = ("lefevre", "garnier"), ("moreau", "petit", "roux", "fontain
         (BUREAU + DELEGATES, {}),
     ],
 )
-def test_still_needed_counts_missing_trustees_per_group(given, missing) -> None:
+def test_key_record_counts_trustees_missing_for_quorum_per_group(given, missing) -> None:
     assert dealt()[0].record.still_needed(given) == missing
 
 
-def test_still_needed_rejects_unknown_trustee() -> None:
+def test_counting_trustees_missing_for_quorum_rejects_unknown_trustee() -> None:
     with pytest.raises(ParameterError) as caught:
         dealt()[0].record.still_needed(["nobody"])
     assert caught.value.check == "KEY-8"
@@ -79,7 +79,7 @@ def test_decrypting_sum_without_quorum_raises_state_error(world, shares, given) 
     assert (caught.value.check, caught.value.subject) == ("RES-3", "one-all")
 
 
-def test_sum_without_ballots_opens_without_decryption_shares(world) -> None:
+def test_encrypted_sum_without_ballots_decrypts_to_zero_without_decryption_shares(world) -> None:
     total = verify_closing(world.record.path).sums["two-x"]
     assert total.ballots == 0
     result = open_sum(world.election, total, [])

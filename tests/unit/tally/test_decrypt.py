@@ -91,7 +91,7 @@ def test_decryption_share_for_sum_without_ballots_is_invalid(world, closing, tmp
     assert [error.check for error in invalid.values()] == ["SHR-1"]
 
 
-def test_decryption_share_signature_covers_machine_field(closing, world, tmp_path) -> None:
+def test_decryption_share_with_altered_shared_machine_flag_is_rejected(closing, world, tmp_path) -> None:
     made = decrypt_sums(closing, world.shares["roux"], FileShareUsageLog((tmp_path / "m",)), CLOSES, "common")
     assert {one.machine for one in made} == {"common"}
     assert not find_invalid_shares(closing.election, closing.sums, made)

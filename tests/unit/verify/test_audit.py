@@ -78,7 +78,7 @@ def test_record_short_of_requested_stage_fails_verification(until) -> None:
 @pytest.mark.parametrize(
     ("name", "found"), [(paths.CLOSE, list(STAGES[1:])), (paths.sum_path("one-all"), ["end"])]
 )
-def test_audit_to_earlier_stage_checks_closing_but_skips_tally(finished, name, found) -> None:
+def test_audit_up_to_earlier_stage_checks_closing_but_not_tally(finished, name, found) -> None:
     """REC-6: a wrong closing is found whatever is asked for."""
     world = finished.copy(in_memory())
     assert audit_record(world.record.path, until="sealed").verified
@@ -111,7 +111,9 @@ def test_audit_of_record_without_seal_stops_after_first_step() -> None:
         (CLOSES, CLOSES - 1, ["ACT-3"]),  # closed before it was opened
     ],
 )
-def test_audit_notes_early_acts_and_rejects_closing_before_opening(opened, closed, checks) -> None:
+def test_audit_notes_early_opening_or_closing_and_rejects_closing_before_opening(
+    opened, closed, checks
+) -> None:
     world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.open(opened)
     world.close(time=closed)
@@ -174,7 +176,7 @@ def test_audit_of_real_election_has_no_test_mode_note() -> None:
     ("changes", "check"),
     [({"early": True}, "ACT-2"), ({"time": OPENS - 1}, "ACT-2"), ({"election": b"o" * 32}, "ACT-2")],
 )
-def test_opening_act_with_wrong_early_flag_or_election_is_rejected(changes, check) -> None:
+def test_vote_opening_document_with_wrong_early_flag_or_election_is_rejected(changes, check) -> None:
     world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     fields = {"election": world.election.id, "time": OPENS, "early": False, **changes}
     bare = Opening.make(**fields, signatures=(), register_signature=b"", ballots=0, marks=0)
@@ -183,7 +185,7 @@ def test_opening_act_with_wrong_early_flag_or_election_is_rejected(changes, chec
     assert [one.check for one in report.failures] == [check]
 
 
-def test_opening_act_signed_with_log_key_is_rejected() -> None:
+def test_vote_opening_document_signed_with_log_key_is_rejected() -> None:
     world = World(in_memory(), sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.register_signer = world.log_signer
     world.open()

@@ -74,7 +74,7 @@ def spoilt(world: World, folder: Path) -> World:
     return other
 
 
-def test_trusting_verification_skips_cached_ballots(closed, own, tmp_path) -> None:
+def test_verification_trusting_its_cache_does_not_reread_cached_ballots(closed, own, tmp_path) -> None:
     """REC-7"""
     first = verify_closing(closed.record.path, means=VerifyOptions(certificates=own, trusting=True))
     again = verify_closing(
@@ -83,7 +83,7 @@ def test_trusting_verification_skips_cached_ballots(closed, own, tmp_path) -> No
     assert (again.sums, again.point, again.closing) == (first.sums, first.point, first.closing)
 
 
-def test_non_trusting_verification_rereads_cached_ballots(closed, own, tmp_path) -> None:
+def test_verification_not_trusting_its_cache_rereads_cached_ballots(closed, own, tmp_path) -> None:
     verify_closing(closed.record.path, means=VerifyOptions(certificates=own))
     with pytest.raises(VerificationError) as caught:
         verify_closing(spoilt(closed, tmp_path / "w").record.path, means=VerifyOptions(certificates=own))
@@ -384,7 +384,7 @@ def test_duplicate_ballot_is_found_after_forked_log_is_also_cached(long, own, tm
     assert next(step.count for step in report.steps if step.checks == "BAL SEL") == 1
 
 
-def test_cached_audit_part_under_other_name_or_election_is_ignored(voting, own, tmp_path) -> None:
+def test_cached_ballot_batch_result_is_ignored_if_renamed_or_of_other_election(voting, own, tmp_path) -> None:
     """A name is bound to what the part says of itself."""
     means = VerifyOptions(certificates=own)
     assert audit_record(voting.record.path, until="open", means=means).verified
@@ -428,7 +428,7 @@ def test_verification_cache_with_wrong_length_key_is_ignored(closed, certified, 
     assert ignored(certified, closed, tmp_path)
 
 
-def test_audit_part_with_invalid_ballot_is_not_cached(long, own, tmp_path, monkeypatch) -> None:
+def test_ballot_batch_with_invalid_ballot_is_not_cached_by_audit(long, own, tmp_path, monkeypatch) -> None:
     saved = []
     monkeypatch.setattr(PartJournal, "save", lambda _, part, *__: saved.append((part.first, part.end)))
     wrong = long.copy(tmp_path / "w")
@@ -448,7 +448,7 @@ def test_audit_part_with_invalid_ballot_is_not_cached(long, own, tmp_path, monke
     assert saved == [(0, 256), (512, 602)]
 
 
-def test_altered_drill_is_detected_despite_verification_cache(closed, certified, tmp_path) -> None:
+def test_altered_key_drill_is_detected_despite_verification_cache(closed, certified, tmp_path) -> None:
     other = closed.copy(tmp_path / "w")
     path = other.record.path / "drill.json"
     value = json.loads(path.read_bytes())
@@ -460,7 +460,7 @@ def test_altered_drill_is_detected_despite_verification_cache(closed, certified,
     assert "ACT-1" in {one.check for one in report.failures}
 
 
-def test_invalid_drill_is_rejected_again_on_cached_audit(closed, own, tmp_path) -> None:
+def test_invalid_key_drill_is_rejected_again_on_cached_audit(closed, own, tmp_path) -> None:
     """What was refused once is refused again."""
     world = closed.copy(tmp_path / "w")
     drill = world.record.read(paths.DRILL, Drill)
@@ -496,7 +496,7 @@ def test_resumed_audit_ignores_tampered_saved_progress(long, own, tmp_path) -> N
     assert not any("interrupted" in note for note in report.notes)
 
 
-def test_second_concurrent_audit_gets_no_progress_journal(long, own) -> None:
+def test_second_concurrent_audit_cannot_open_saved_progress_file(long, own) -> None:
     with own.journal(long.election.id) as journal, own.journal(long.election.id) as second:
         assert journal is not None
         assert second is None
@@ -510,7 +510,7 @@ def test_verification_cache_lists_non_ballot_log_entries(closed, certified) -> N
     assert state_folder() == Path(os.environ["EVOTE_STATE_HOME"])
 
 
-def test_trusting_verification_of_long_cached_log_reads_no_ballots(long, own, tmp_path) -> None:
+def test_verification_trusting_its_cache_reads_no_ballots_of_long_log(long, own, tmp_path) -> None:
     """It reads no ballot: the same calls, whatever the number of ballots."""
     whole = long.copy(tmp_path / "closed")
     whole.close()

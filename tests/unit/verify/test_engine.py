@@ -133,7 +133,7 @@ def test_worker_audit_over_http_matches_single_process_audit(few, named, local_w
 
 
 @pytest.mark.resilience
-def test_single_process_audit_matches_reference_findings(mutated, culprits) -> None:
+def test_single_process_audit_reports_exactly_the_corrupted_ballots(mutated, culprits) -> None:
     assert verdict(mutated, Engine())[0] == culprits
 
 
@@ -251,7 +251,7 @@ class Counting(Executor):
         return Late()
 
 
-def test_audit_queue_bounds_pending_parts_and_keeps_order(few, named) -> None:
+def test_audit_queue_limits_pending_ballot_batches_and_keeps_order(few, named) -> None:
     executor = Counting()
     queue, parts = PartQueue(Engine(executor, 1)), []
     bundles = list(few.reader().bundles())
@@ -269,7 +269,7 @@ def test_audit_queue_bounds_pending_parts_and_keeps_order(few, named) -> None:
     assert sum(len(result.findings) for _, _, result in parts) == 3 * len(named)
 
 
-def test_audit_part_of_other_election_returns_error_without_findings(few) -> None:
+def test_auditing_ballot_batch_of_other_election_returns_error_without_findings(few) -> None:
     part = LogPart(str(few.record.path), b"x" * 32, (BundlePart(0, 256, 0, (b"",) * 256),))
     result = verify_part(part)
     assert result.error[:2] == ("ACT-1", "seal.json")
@@ -285,7 +285,7 @@ def test_audit_worker_caches_loaded_election(few) -> None:
     ("workers", "entries", "expected"),
     [(1, 3, 256), (1, 10**6, 4096), (2, 1002, 512), (2, 2000, 1024), (2, 10**6, 4096)],
 )
-def test_audit_part_size_is_whole_bundles_scaled_to_workers(
+def test_audit_batch_size_is_whole_ballot_bundles_and_depends_on_worker_count(
     workers: int, entries: int, expected: int
 ) -> None:
     assert Engine(workers=workers).part_entries(entries) == expected

@@ -89,7 +89,7 @@ def test_trustee_statement_signed_for_other_election_is_rejected(ended) -> None:
     assert caught.value.check == "KEY-12"
 
 
-def test_minutes_act_of_other_election_or_before_closing_is_rejected(ended) -> None:
+def test_signed_minutes_of_other_election_or_before_closing_are_rejected(ended) -> None:
     folder, election = ended.record, ended.election
     closing = folder.read(paths.CLOSE, Closing)
     act = folder.read(paths.MINUTES, MinutesAct).replace(time=closing.time)
@@ -100,7 +100,7 @@ def test_minutes_act_of_other_election_or_before_closing_is_rejected(ended) -> N
         assert caught.value.check == "MIN-2"
 
 
-def test_unsorted_or_mismatched_act_signatures_are_rejected(ended) -> None:
+def test_unsorted_or_mismatched_bureau_act_signatures_are_rejected(ended) -> None:
     keys, act = ended.election.keys, ended.record.read(paths.CLOSE, Closing)
     message = act.signed_bytes()
     signatures = tuple(

@@ -60,7 +60,9 @@ def test_every_kind_of_record_source_verifies(closed, files, tmp_path) -> None:
     assert audit_since(files, older, means=VerifyOptions(), until="closed").verified
 
 
-def test_record_in_memory_uses_no_worker_cache_or_temporary_file(closed, files, monkeypatch) -> None:
+def test_verifying_in_memory_record_uses_no_workers_no_cache_and_no_temporary_file(
+    closed, files, monkeypatch
+) -> None:
     monkeypatch.setattr(log_audit, "_SQUARES_IN_MEMORY", 1)  # a record on disk would spill its digests
     executor, cache = Mock(Executor), Mock(VerificationCache)
     options = VerifyOptions(Engine(executor, 2), cache, trusting=True)
@@ -78,14 +80,14 @@ def test_record_in_memory_uses_no_worker_cache_or_temporary_file(closed, files, 
         5, b"seal.json", None,
     ],
 )  # fmt: skip
-def test_mapping_with_name_that_no_folder_could_hold_raises_parameter_error(files, name) -> None:
+def test_auditing_record_dict_with_invalid_file_name_raises_parameter_error(files, name) -> None:
     for mapping in ({**files, name: b"x"}, {name: b"x", **files}):
         with pytest.raises(ParameterError):
             audit_record(mapping)
 
 
 @pytest.mark.parametrize("contents", ["text", 5, None, [1], {"nested": b""}])
-def test_mapping_with_contents_that_are_not_bytes_raises_parameter_error(files, contents) -> None:
+def test_auditing_record_dict_with_non_bytes_contents_raises_parameter_error(files, contents) -> None:
     with pytest.raises(ParameterError):
         audit_record({**files, "seal.json": contents})
 
@@ -96,7 +98,7 @@ def test_record_source_of_wrong_type_raises_parameter_error(source) -> None:
         verify_record(source)
 
 
-def test_empty_mapping_raises_no_record() -> None:
+def test_auditing_empty_record_dict_raises_no_record_error() -> None:
     with pytest.raises(NoRecord):
         audit_record({})
 
@@ -114,7 +116,9 @@ def test_empty_mapping_raises_no_record() -> None:
     ],
     ids=lambda changes: ascii(next(iter(changes))),
 )
-def test_mapping_with_odd_files_gives_same_findings_as_folder(files, tmp_path, changes) -> None:
+def test_auditing_record_dict_with_unexpected_files_gives_same_findings_as_folder(
+    files, tmp_path, changes
+) -> None:
     files = {name: data for name, data in (files | changes).items() if data is not None}
     for name, data in files.items():
         (path := tmp_path / "copy" / name).parent.mkdir(parents=True, exist_ok=True)
@@ -128,5 +132,5 @@ def test_mapping_with_odd_files_gives_same_findings_as_folder(files, tmp_path, c
     assert len(from_mapping.left_alone) == len(on_disk.left_alone)
 
 
-def test_former_names_of_options_and_cache_are_aliases() -> None:
+def test_old_class_names_of_verify_options_and_verification_cache_remain_aliases() -> None:
     assert (verify.Means, verify.Certificates) == (VerifyOptions, VerificationCache)

@@ -30,7 +30,7 @@ def test_single_finding_makes_audit_report_unverified() -> None:
     assert report.failures == [Finding("REC-1", "a file", "Wrong.")]
 
 
-def test_finding_prefers_rule_and_subject_of_error_over_caller_defaults() -> None:
+def test_audit_finding_takes_rule_id_and_subject_from_error_before_defaults() -> None:
     report = Report("nothing")
     with report.step("A step", "REC") as step:
         with step.finding("file", "REC-9"):

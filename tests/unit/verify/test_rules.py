@@ -34,7 +34,7 @@ def test_rule_text_extracts_table_rows_paragraphs_and_sections() -> None:
     assert "MOD-2 to MOD-8" in rule_text("MOD-5")
 
 
-def test_rule_text_for_family_lists_each_rule() -> None:
+def test_specification_lookup_by_rule_prefix_lists_every_matching_rule() -> None:
     assert re.findall(r"^SEL-\d", rule_text("SEL"), re.MULTILINE) == ["SEL-1", "SEL-2", "SEL-3", "SEL-4"]
 
 

@@ -25,7 +25,7 @@ def folder() -> StoragePath:
         (True, "TEST", False, "common"),
     ],
 )
-def test_machine_in_use_is_common_in_office_folder_or_when_declared(
+def test_decryption_machine_counts_as_shared_in_office_folder_or_when_declared_shared(
     folder, office, mode, common, machine
 ) -> None:
     """SHR-7: the office's own machine serves several trustees."""
@@ -34,7 +34,7 @@ def test_machine_in_use_is_common_in_office_folder_or_when_declared(
     assert machine_in_use(folder, mode, common=common) == machine
 
 
-def test_real_decryption_on_office_machine_requires_common_flag(folder) -> None:
+def test_real_election_decryption_on_office_machine_requires_shared_machine_flag(folder) -> None:
     make_folder(folder / "private")
     with pytest.raises(StateError) as refused:
         machine_in_use(folder, "REAL", common=False)

@@ -40,7 +40,7 @@ def openings(world, monkeypatch) -> list[LogWriter]:
     return writers
 
 
-def test_start_count_and_count_each_open_log_writer_once(world, openings) -> None:
+def test_starting_and_finishing_tally_each_open_log_writer_once(world, openings) -> None:
     office = Office.open(world.folder)
     office.start_count()
     assert len(openings) == 1
@@ -56,7 +56,7 @@ def test_tally_finish_command_opens_log_writer_once(world, openings) -> None:
     assert len(openings) == 1
 
 
-def test_count_leaves_log_unlocked_while_verifying_and_asking_witnesses(world, monkeypatch) -> None:
+def test_tally_leaves_log_unlocked_while_verifying_and_asking_witnesses(world, monkeypatch) -> None:
     slow_steps, seen = ["verify_closing", "read_posted_shares", "cosign_published"], []
 
     def after_opening_log(name: str):
@@ -76,7 +76,7 @@ def test_count_leaves_log_unlocked_while_verifying_and_asking_witnesses(world, m
 
 
 @pytest.mark.parametrize("step", ["append", "_set_state", "signed_checkpoint"])
-def test_count_recovers_from_interrupted_log_write(world, monkeypatch, step) -> None:
+def test_tally_recovers_from_interrupted_log_write(world, monkeypatch, step) -> None:
     """The record does not verify until the writer has recovered: an event, tiles or the state are ahead of it."""
 
     def interrupted(*_: object) -> None:

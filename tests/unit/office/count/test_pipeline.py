@@ -90,7 +90,7 @@ def test_tally_overwrites_unlogged_share_file_but_rejects_stray_files(world) -> 
     assert audit_record(world.record.path).verified
 
 
-def test_posted_trustees_lists_only_trustees_with_all_decryption_shares(world) -> None:
+def test_trustee_is_listed_as_done_only_after_posting_all_decryption_shares(world) -> None:
     closing = verify_closing(world.record.path)
     assert posted_trustees(world.folder, closing) == ["garnier", "moreau", "roux"]
     remove_file(world.folder / "inbox" / "moreau" / "two-y.json")

@@ -14,7 +14,7 @@ from evote.storage import MemoryStorage, StoragePath, read_files
 KEYS, ELECTION, ROOT = b"k" * 32, b"e" * 32, b"r" * 32
 
 
-def test_share_usage_log_accepts_same_closing_root_repeatedly(tmp_path) -> None:
+def test_share_usage_log_allows_decrypting_same_closed_log_again(tmp_path) -> None:
     for _ in range(3):
         FileShareUsageLog((tmp_path / "a", tmp_path / "b")).bind(KEYS, ELECTION, ROOT)
     assert ShareUsage.from_bytes((tmp_path / "a").read_bytes()) == ShareUsage.from_bytes(
@@ -93,7 +93,7 @@ def test_share_usage_log_is_separate_for_each_key_and_trustee(tmp_path, monkeypa
     assert len(list((tmp_path / "usb").glob("*.served"))) == 3
 
 
-def test_share_usage_log_of_share_in_memory_is_kept_only_beside_it(tmp_path) -> None:
+def test_usage_log_of_in_memory_key_share_is_stored_beside_it_and_not_on_disk(tmp_path) -> None:
     drive = StoragePath(MemoryStorage())
     FileShareUsageLog.of_share_file(drive / "roux.share", "roux", KEYS).bind(KEYS, ELECTION, ROOT)
     with pytest.raises(StateError) as caught:
@@ -103,7 +103,7 @@ def test_share_usage_log_of_share_in_memory_is_kept_only_beside_it(tmp_path) -> 
     assert list(tmp_path.iterdir()) == []  # it holds the state folder
 
 
-def test_share_usage_log_accepts_only_one_of_concurrent_closing_roots(tmp_path) -> None:
+def test_share_usage_log_accepts_only_one_of_concurrent_conflicting_decryptions(tmp_path) -> None:
     """Comparing and writing happen under one lock: of many simultaneous closing roots exactly one is served."""
     from concurrent.futures import ThreadPoolExecutor
 

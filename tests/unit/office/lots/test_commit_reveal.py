@@ -59,7 +59,7 @@ def test_drawing_of_lots_with_three_participants_verifies(table: DrawingTable) -
     assert announced.announced_digest() == SUBJECT.commitments_digest(1, drawing.attempts[0].participants)
 
 
-def test_drawing_commitment_leaks_no_secret_before_reveal(table: DrawingTable, tmp_path: Path) -> None:
+def test_lot_drawing_commitment_leaks_no_secret_before_reveal(table: DrawingTable, tmp_path: Path) -> None:
     table.commit("Ada", "words of Ada")
     salt = table._files.salt(1, "Ada")
     assert salt is not None
@@ -74,7 +74,7 @@ def test_drawing_commitment_leaks_no_secret_before_reveal(table: DrawingTable, t
     assert b"words" not in kept[0].read_bytes()
 
 
-def test_drawing_participant_cannot_commit_twice(table: DrawingTable) -> None:
+def test_lot_drawing_participant_cannot_commit_twice(table: DrawingTable) -> None:
     commit(table, "Ada")
     for name in ("Ada", " Ada "):
         with refused(StateError, "LOT-6", "Ada"):
@@ -83,7 +83,7 @@ def test_drawing_participant_cannot_commit_twice(table: DrawingTable) -> None:
             table.verify_open(name)
 
 
-def test_drawing_accepts_at_most_fifty_participants(table: DrawingTable) -> None:
+def test_lot_drawing_accepts_at_most_fifty_participants(table: DrawingTable) -> None:
     people = [f"Person {number:02}" for number in range(MAX_PARTICIPANTS)]
     commit(table, *people)
     with refused(StateError, "LOT-6"):
@@ -92,14 +92,14 @@ def test_drawing_accepts_at_most_fifty_participants(table: DrawingTable) -> None
     verify_drawing(reveal(table, *people).finish(), SUBJECT)
 
 
-def test_drawing_with_single_participant_cannot_be_announced(table: DrawingTable) -> None:
+def test_lot_drawing_with_single_participant_cannot_be_announced(table: DrawingTable) -> None:
     commit(table, "Ada")
     with refused(StateError, "LOT-6"):
         table.announce()
     commit(table, "Bea").announce()
 
 
-def test_drawing_reveal_before_announcement_is_rejected(table: DrawingTable) -> None:
+def test_lot_drawing_reveal_before_announcement_is_rejected(table: DrawingTable) -> None:
     commit(table, "Ada", "Bea")
     with refused(StateError, "LOT-6"):
         reveal(table, "Ada")
@@ -111,7 +111,7 @@ def test_drawing_reveal_before_announcement_is_rejected(table: DrawingTable) -> 
     reveal(table, "Ada")
 
 
-def test_joining_drawing_after_announcement_is_rejected(table: DrawingTable) -> None:
+def test_joining_lot_drawing_after_announcement_is_rejected(table: DrawingTable) -> None:
     announced, _ = commit(table, "Ada", "Bea").announce()
     with refused(StateError, "LOT-6"):
         commit(table, "Cyd")
@@ -120,7 +120,7 @@ def test_joining_drawing_after_announcement_is_rejected(table: DrawingTable) -> 
     assert table.announce()[0] == announced
 
 
-def test_drawing_reveal_rejects_wrong_passphrase_and_allows_retry(table: DrawingTable) -> None:
+def test_lot_drawing_reveal_rejects_wrong_passphrase_and_allows_retry(table: DrawingTable) -> None:
     commit(table, "Ada", "Bea").announce()
     for words in ("", "Words of Ada", "words of Bea"):
         with refused(ParameterError, "LOT-3", "Ada"):
@@ -129,7 +129,7 @@ def test_drawing_reveal_rejects_wrong_passphrase_and_allows_retry(table: Drawing
     verify_drawing(table.finish(), SUBJECT)
 
 
-def test_voided_drawing_names_participants_who_did_not_reveal_and_restarts(table: DrawingTable) -> None:
+def test_voided_lot_drawing_names_participants_who_did_not_reveal_and_restarts(table: DrawingTable) -> None:
     commit(table, "Ada", "Bea", "Cyd").announce()
     reveal(table, "Ada")
     with refused(StateError, "LOT-6", "Bea, Cyd"):
@@ -147,7 +147,7 @@ def test_voided_drawing_names_participants_who_did_not_reveal_and_restarts(table
     ]
 
 
-def test_fully_revealed_drawing_cannot_be_voided(table: DrawingTable) -> None:
+def test_fully_revealed_lot_drawing_cannot_be_voided(table: DrawingTable) -> None:
     reveal(table_announced(table), "Ada", "Bea")
     with refused(StateError, "LOT-6"):
         table.declare_void()
@@ -161,7 +161,7 @@ def table_announced(table: DrawingTable) -> DrawingTable:
     return table
 
 
-def test_finished_drawing_cannot_be_redone(table: DrawingTable) -> None:
+def test_finished_lot_drawing_cannot_be_redone(table: DrawingTable) -> None:
     reveal(table_announced(table), "Ada", "Bea")
     drawing = table.finish()
     with refused(StateError, "LOT-6"):
@@ -173,7 +173,7 @@ def test_finished_drawing_cannot_be_redone(table: DrawingTable) -> None:
     assert table.drawn() == drawing
 
 
-def test_only_manual_drawing_is_allowed_after_twenty_void_attempts(table: DrawingTable) -> None:
+def test_only_manual_lot_drawing_is_allowed_after_twenty_void_attempts(table: DrawingTable) -> None:
     for _ in range(MAX_ATTEMPTS):
         table_announced(table).declare_void()
     with refused(StateError, "LOT-6"):
@@ -183,7 +183,7 @@ def test_only_manual_drawing_is_allowed_after_twenty_void_attempts(table: Drawin
     assert len(drawing.attempts) == MAX_ATTEMPTS
 
 
-def test_manual_drawing_requires_full_order_and_witness_and_is_final(table: DrawingTable) -> None:
+def test_manual_lot_drawing_requires_full_order_and_witness_and_is_final(table: DrawingTable) -> None:
     with refused(InvalidProposal, "LOT-1", "one"):
         table.draw_by_hand(("c", "a"), ("Anne",), "")
     with refused(InvalidProposal, "LOT-5", "one"):
@@ -194,7 +194,7 @@ def test_manual_drawing_requires_full_order_and_witness_and_is_final(table: Draw
         table.draw_by_hand(("c", "b", "a"), ("Anne",), "")
 
 
-def test_manual_drawing_is_rejected_while_announced_attempt_is_pending(table: DrawingTable) -> None:
+def test_manual_lot_drawing_is_rejected_while_announced_attempt_is_pending(table: DrawingTable) -> None:
     table_announced(table)
     with refused(StateError, "LOT-6"):
         table.draw_by_hand(("a", "b", "c"), ("Anne",), "")
@@ -205,7 +205,7 @@ def test_manual_drawing_is_rejected_while_announced_attempt_is_pending(table: Dr
 # Machines of one's own
 
 
-def test_drawing_participant_can_commit_and_reveal_from_own_machine(
+def test_lot_drawing_participant_can_commit_and_reveal_from_own_machine(
     table: DrawingTable, tmp_path: Path
 ) -> None:
     own = DrawingTable(tmp_path / "own", SUBJECT, tmp_path / "ada")
@@ -225,7 +225,7 @@ def test_drawing_participant_can_commit_and_reveal_from_own_machine(
     verify_drawing(table.finish(), SUBJECT)
 
 
-def test_drawing_commit_outside_office_requires_own_salt_folder(tmp_path: Path) -> None:
+def test_lot_drawing_commitment_outside_office_requires_private_folder_for_salt(tmp_path: Path) -> None:
     own = DrawingTable(tmp_path / "own", SUBJECT)
     with refused(StateError, "LOT-6"):
         own.commit("Ada", "mine")
@@ -233,7 +233,7 @@ def test_drawing_commit_outside_office_requires_own_salt_folder(tmp_path: Path) 
     assert not (tmp_path / "own" / "private").exists()
 
 
-def test_drawing_participant_rejects_announcement_with_substituted_commitment(
+def test_lot_drawing_participant_rejects_announcement_with_substituted_commitment(
     table: DrawingTable, tmp_path: Path
 ) -> None:
     own = DrawingTable(tmp_path / "own", SUBJECT, tmp_path / "ada")
@@ -246,7 +246,7 @@ def test_drawing_participant_rejects_announcement_with_substituted_commitment(
         own.reveal("Ada", "mine")
 
 
-def test_drawing_participant_does_not_reveal_to_second_announcement(
+def test_lot_drawing_participant_does_not_reveal_to_second_announcement(
     table: DrawingTable, tmp_path: Path
 ) -> None:
     own = DrawingTable(tmp_path / "own", SUBJECT, tmp_path / "ada")
@@ -263,7 +263,9 @@ def test_drawing_participant_does_not_reveal_to_second_announcement(
             own.reveal("Ada", "mine", announced.announced_digest())
 
 
-def test_announced_drawing_cannot_be_restarted_by_deleting_files(table: DrawingTable, tmp_path: Path) -> None:
+def test_announced_lot_drawing_cannot_be_restarted_by_deleting_files(
+    table: DrawingTable, tmp_path: Path
+) -> None:
     reveal(table_announced(table), "Ada")
     announced = table.announced()
     shutil.rmtree(tmp_path / "election" / "draws")
@@ -276,7 +278,7 @@ def test_announced_drawing_cannot_be_restarted_by_deleting_files(table: DrawingT
     verify_drawing(table.finish(), SUBJECT)
 
 
-def test_drawing_secret_and_salt_are_hidden_from_repr(table: DrawingTable) -> None:
+def test_lot_drawing_secret_and_salt_are_hidden_from_repr(table: DrawingTable) -> None:
     commit(table, "Ada")
     kept = table._files.salt(1, "Ada")
     assert kept is not None
@@ -286,7 +288,7 @@ def test_drawing_secret_and_salt_are_hidden_from_repr(table: DrawingTable) -> No
         assert repr(kept.salt) not in shown
 
 
-def test_drawing_rejects_malformed_foreign_or_late_files(table: DrawingTable, tmp_path: Path) -> None:
+def test_lot_drawing_rejects_malformed_foreign_or_late_files(table: DrawingTable, tmp_path: Path) -> None:
     other = DrawingTable(tmp_path / "election", SUBJECT.replace(contest="two"))
     for data in (b"", b"{}", b"\xff" * 100, other.commit("Ada", "").read_bytes()):
         with refused(ParameterError, "LOT-6"):
@@ -309,7 +311,7 @@ def test_drawing_rejects_malformed_foreign_or_late_files(table: DrawingTable, tm
         table.accept(changed.reveal("Ada", "words of Ada").read_bytes())
 
 
-def test_drawing_reveal_fails_on_machine_without_participants_salt(
+def test_lot_drawing_reveal_fails_on_machine_without_participants_salt(
     table: DrawingTable, tmp_path: Path
 ) -> None:
     own = DrawingTable(tmp_path / "election", SUBJECT, tmp_path / "ada")
@@ -324,7 +326,7 @@ def test_drawing_reveal_fails_on_machine_without_participants_salt(
 
 
 @pytest.mark.resilience
-def test_drawing_recovers_from_kill_at_any_write(tmp_path: Path) -> None:
+def test_lot_drawing_recovers_from_kill_at_any_write(tmp_path: Path) -> None:
     """Before, within and after every durable write of a whole drawing; done again, it ends as one drawing of both."""
     source = tmp_path / "source"
     (source / "private").mkdir(parents=True)
@@ -333,7 +335,7 @@ def test_drawing_recovers_from_kill_at_any_write(tmp_path: Path) -> None:
     assert all(one["names"] == ["Ada", "Bea"] and one["order"] == ["a", "b", "c"] for one in found)
 
 
-def test_interrupted_drawing_commitment_is_retried_with_same_salt(
+def test_interrupted_lot_drawing_commitment_is_retried_with_same_salt(
     table: DrawingTable, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     class PowerCut(BaseException):
@@ -352,7 +354,7 @@ def test_interrupted_drawing_commitment_is_retried_with_same_salt(
     assert table._files.salt(1, "Bea") == salt
 
 
-def test_damaged_drawing_commitment_file_blocks_announcement(table: DrawingTable, tmp_path: Path) -> None:
+def test_damaged_lot_drawing_commitment_file_blocks_announcement(table: DrawingTable, tmp_path: Path) -> None:
     file = table.commit("Ada", "")
     commit(table, "Bea")
     file.write_bytes(file.read_bytes()[:-1])
@@ -363,7 +365,9 @@ def test_damaged_drawing_commitment_file_blocks_announcement(table: DrawingTable
     commit(table, "Ada").announce()
 
 
-def test_drawing_continued_in_copied_folder_gives_same_result(table: DrawingTable, tmp_path: Path) -> None:
+def test_lot_drawing_continued_in_copied_folder_gives_same_result(
+    table: DrawingTable, tmp_path: Path
+) -> None:
     reveal(table_announced(table), "Ada")
     shutil.copytree(tmp_path / "election", tmp_path / "copy")
     again = DrawingTable(tmp_path / "copy", SUBJECT)
