@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import ast
+import os
 import random
 import re
 import subprocess
@@ -16,7 +17,7 @@ import pytest
 from evote.cli import main
 from fault_injection.interruptions import SENTENCE, interrupt
 from fault_injection.scenario import STEPS, step_index, working_in
-from fault_injection.sweep import ACCUSING, PASSED, Trials, errors_at, memoising, trials_of
+from fault_injection.sweep import ACCUSING, PASSED, Trials, errors_at, memoising
 
 SOURCES = Path(__file__).parents[2] / "src" / "evote"
 EXISTENCE_CHECKS = {"exists", "lexists", "is_file", "isfile", "is_dir", "isdir", "is_symlink", "islink", "glob", "rglob", "iterdir", "listdir", "scandir"}  # fmt: skip
@@ -67,15 +68,30 @@ def test_system_fault_in_any_election_step_gives_normal_or_inconclusive_result(
             try_faults(snapshots, tmp_path / str(place), place, faults)
 
 
+FORKING_AND_REPLAYING = """
+import sys
+from pathlib import Path
+from fault_injection.scenario import STEPS, working_in
+from fault_injection.sweep import Trials, memoising, trials_of
+
+index, snapshot, folder = int(sys.argv[1]), Path(sys.argv[2]), Path(sys.argv[3])
+with memoising(), working_in(folder / "work"):
+    runner = Trials(STEPS[index], snapshot)
+    trials = trials_of(runner.points)
+    forked = runner.fork(trials, folder / "stash")
+    assert forked and forked == {trial: runner.replay(*trial) for trial in trials}, forked
+"""
+
+
 @pytest.mark.resilience
 @pytest.mark.parametrize("step", ["roll show", "board cosign", "share recode"])
 def test_fault_injection_gives_same_outcomes_by_forking_as_by_rerunning(snapshots, tmp_path, step) -> None:
+    """It runs in a process of its own: the sweep does not fork beside other threads, and pytest's workers have some."""
     for name in ("work", "stash"):
         (tmp_path / name).mkdir()
-    with memoising(), working_in(tmp_path / "work"):
-        runner = Trials(STEPS[step_index(step)], snapshots[step_index(step)])
-        trials = trials_of(runner.points)
-        assert runner.fork(trials, tmp_path / "stash") == {trial: runner.replay(*trial) for trial in trials}
+    arguments = (str(step_index(step)), snapshots[step_index(step)], tmp_path)
+    environment = os.environ | {"PYTHONPATH": str(Path(__file__).parents[1])}
+    subprocess.run([sys.executable, "-c", FORKING_AND_REPLAYING, *arguments], env=environment, check=True)
 
 
 def test_fault_injection_scenario_covers_every_election_command() -> None:
@@ -125,6 +141,24 @@ def test_ctrl_c_during_file_access_prints_one_message_and_rerun_succeeds(before,
     assert (run.returncode, run.stderr) == (3, SENTENCE)
     assert not ACCUSING.search(run.stdout)
     assert step.run().status == step.status
+
+
+INTERRUPTED_IN_EXEC = """
+from evote.__main__ import main
+from evote.cli import main as commands
+
+commands.get_command = lambda *_: exec("import signal; signal.raise_signal(signal.SIGINT)")
+main()
+"""
+
+
+@pytest.mark.resilience
+def test_ctrl_c_while_a_dataclass_is_defined_keeps_the_exit_status(tmp_path) -> None:
+    """Defining a dataclass calls `exec`, after which `python -m` would kill itself with SIGINT."""
+    (tmp_path / "interrupted.py").write_text(INTERRUPTED_IN_EXEC)
+    command = [sys.executable, "-m", "interrupted", "--lang", "en", "status", "."]
+    run = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert (run.returncode, run.stderr) == (3, SENTENCE)
 
 
 @pytest.mark.timing

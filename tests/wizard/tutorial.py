@@ -135,7 +135,7 @@ class Tutorial:
         """Let somebody type a command at the terminal; what is seen goes into the page."""
         with ExitStack() as stack:
             if self._real:
-                program = _program("session/power_cut" if until_the_power_fails else "support/clock")
+                program = _program("wizard/power_cut" if until_the_power_fails else "support/clock")
                 terminal = Terminal(
                     self.folder, *arguments, environment=environment(self), program=(program,)
                 )

@@ -132,6 +132,9 @@ def standalone_process() -> Iterator[None]:
         raise SystemExit(Unchecked.exit_code) from None
     finally:
         interrupts.ignore()
+        # If Ctrl-C hit an `exec`, as when an import defines a dataclass, CPython notes it as unhandled, and `python -m`
+        # then dies of SIGINT instead of exiting with our status. Another `exec` clears that note.
+        exec("")  # noqa: S102
         gc.freeze()
         for stream in (sys.stdout, sys.stderr):
             try:
