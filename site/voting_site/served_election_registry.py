@@ -25,7 +25,7 @@ from evote.manifest import AnyContest
 from evote.web import BureauOnly, NotSignedIn, create_app
 from voting_site.office.integrity_alert_emails import raise_alert
 from voting_site.office.integrity_check_subprocess import finding_from_alert
-from voting_site.result_files import is_published, results_folder
+from voting_site.result_publishing import is_published, results_folder
 
 RETRY_SECONDS = 2
 

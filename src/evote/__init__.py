@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 
-from evote._compat import MovedModules
+from evote._moved_module_aliases import MovedModules
 
 sys.meta_path.append(MovedModules())
 

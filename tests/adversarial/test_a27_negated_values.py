@@ -7,7 +7,7 @@ import dataclasses
 
 from evote.crypto.big_integer_arithmetic import mpz, power, random_bits
 from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.paillier import decrypt_integer
+from evote.crypto.paillier_phe_wrapper import decrypt_integer
 from evote.crypto.shamir import combine_shares
 from evote.errors import InvalidProof
 from evote.proofs import decryption

@@ -22,7 +22,6 @@ from evote.proofs.ballot_validity import (
     verify_selection,
     verify_selections,
 )
-from evote.proofs.batch_verification_helpers import find_invalid
 from evote.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
@@ -32,6 +31,7 @@ from evote.proofs.decryption import (
     verify_decryption,
 )
 from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
+from evote.proofs.small_order_and_bisection import find_invalid
 from support.forgery import blum_prime, prime_of_order
 from support.simulator import dealt
 from support.toy_keys import OPTIONS, TOY, factored_key, prove, statement_of

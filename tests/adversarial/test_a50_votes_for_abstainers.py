@@ -24,7 +24,7 @@ from evote.record.roll import voter_salt
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing
 from evote.verify import audit_record
-from evote.verify.claims.attendance import (
+from evote.verify.claims.attendance_proof_checks import (
     read_closing,
     verify_attendance,
     verify_attendance_list,

@@ -28,7 +28,7 @@ from support import all_question_kinds, edge_case_election, honest_server
 from support.django_in_process import configured, site_environment
 from support.shared import built_once
 from voting_site.demo import HEADER, VOTERS, make_election, make_from_draft
-from voting_site.result_files import publish
+from voting_site.result_publishing import publish
 
 OPENS = int(datetime(2026, 3, 17, 9, tzinfo=UTC).timestamp())
 NOW, CLOSES, DAY_BEFORE = OPENS + 60, OPENS + 3600, OPENS - 86_400

@@ -111,7 +111,7 @@ from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.seats import ListTally, allocate_seats, votes_of_unions
 from evote.seats.trade_union_vote_shares import union_audience
 from evote.tally.combine import open_sum
-from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
+from evote.verify.claims.attendance_proof_checks import verify_attendance, verify_attendance_list
 from evote.verify.dkg_statement_check import verify_sealed_circle
 from evote.verify.log_audit import DuplicateFinder
 from evote.verify.signed_acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal

@@ -45,7 +45,7 @@ from voting_site.desk.rendering_and_error_handling import (
 )
 from voting_site.desk.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
-from voting_site.result_files import is_published
+from voting_site.result_publishing import is_published
 
 _MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
 

@@ -21,7 +21,7 @@ from evote.office import Agenda
 from voting_site.desk.election_folders import DeskElection, DeskNotes, online
 from voting_site.desk.form_validation import translated
 from voting_site.desk.wizard_thread import running_wizard
-from voting_site.result_files import is_published
+from voting_site.result_publishing import is_published
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
 
 STAGES: Final = (

@@ -51,7 +51,12 @@ class LocalSite:
             host = f"localhost:{listening.getsockname()[1]}"  # not the desk's name, so it gets none of its cookies
             self.url = f"http://{host}/"
             self._process = subprocess.Popen(
-                [sys.executable, "-m", "voting_site.desk.local_test_server", str(listening.fileno())],
+                [
+                    sys.executable,
+                    "-m",
+                    "voting_site.desk.local_test_site_subprocess",
+                    str(listening.fileno()),
+                ],
                 env=_environment(desk_election, host, folder),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,

@@ -26,7 +26,7 @@ def vacant_seats(desk_election: DeskElection) -> int:
 
 
 def _with_origin(origin: str) -> DeskElection | None:
-    """Return the latest local copy of the election whose public log has this unique name (origin), or None."""
+    """Return the organiser's most recently transferred folder of the election with this log origin, or None."""
     found = []
     for desk_election in list_elections():
         with suppress(EvoteError, OSError):  # the list of elections names an unreadable one

@@ -35,7 +35,7 @@ from voting_site.desk.rendering_and_error_handling import (
 )
 from voting_site.desk.wizard_thread import running_wizard
 from voting_site.pages.result_view_models import audience_context, contest_context
-from voting_site.result_files import is_published, results_folder
+from voting_site.result_publishing import is_published, results_folder
 from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from voting_site.time_formatting import in_language, language
 

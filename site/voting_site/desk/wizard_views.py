@@ -27,7 +27,7 @@ from voting_site.desk.rendering_and_error_handling import download, election_vie
 from voting_site.desk.usb_drives import mounted_drives
 from voting_site.desk.wizard_thread import WizardThread, running_wizard, wizards
 from voting_site.desk.wizard_ui import WebWizardUI
-from voting_site.result_files import publish
+from voting_site.result_publishing import publish
 from voting_site.time_formatting import language
 
 _start_lock: Final = Lock()

@@ -30,7 +30,7 @@ from evote.record.attendance import (
 )
 from evote.record.roll import Roll
 from evote.record.signed_acts import Closing, ContestTurnout, merge_hours
-from evote.verify.claims.attendance import verify_attendance
+from evote.verify.claims.attendance_proof_checks import verify_attendance
 
 VoterStatus = Literal["not voted", "in progress", "voted"]
 _STATUS: Final[dict[Attendance, VoterStatus]] = {

@@ -30,7 +30,7 @@ from evote.record.attendance import (
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import read_bounded, write_durably
 from evote.translatable_count_phrases import voters_in_words
-from evote.verify.claims.attendance import (
+from evote.verify.claims.attendance_proof_checks import (
     read_closing,
     verify_attendance,
     verify_attendance_list,

@@ -24,7 +24,7 @@ from pathlib import Path
 from evote.ballot import Choice, encrypt_ballot
 from evote.crypto.big_integer_arithmetic import is_prime, mpz, power, random_below, random_bits
 from evote.crypto.fixed_base_exponentiation import FixedBase, PowerOfBase, base_table
-from evote.crypto.paillier import encrypt_integer
+from evote.crypto.paillier_phe_wrapper import encrypt_integer
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.signing import SigningKey
 from evote.errors import StateError

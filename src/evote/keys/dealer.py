@@ -18,7 +18,7 @@ from evote.crypto.big_integer_arithmetic import (
     random_bits,
     secret_power,
 )
-from evote.crypto.paillier import decrypt_integer
+from evote.crypto.paillier_phe_wrapper import decrypt_integer
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.crypto.shamir import evaluate, random_polynomial

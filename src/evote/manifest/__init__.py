@@ -11,6 +11,14 @@ from typing import TYPE_CHECKING
 from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
+    from evote.manifest.ballot_options import (
+        MAX_UNION_PARTS,
+        Candidate,
+        CandidateList,
+        Option,
+        Partner,
+        Profession,
+    )
     from evote.manifest.candidate_checks import (
         PLACEHOLDER_OPTION_ID,
         SECOND_ROUND_SUFFIX,
@@ -21,14 +29,6 @@ if TYPE_CHECKING:
         namesake_warnings,
         overlong_lists,
         without_candidates,
-    )
-    from evote.manifest.candidate_lists import (
-        MAX_UNION_PARTS,
-        Candidate,
-        CandidateList,
-        Option,
-        Partner,
-        Profession,
     )
     from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
     from evote.manifest.explicit_rule_defaults import complete_draft

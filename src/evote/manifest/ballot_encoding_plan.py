@@ -86,8 +86,6 @@ class BallotPlan:
 
         Forms are given by index. Answers that are not allowed raise `ParameterError`, as in `Question.lawful`.
 
-        Raises as `Question.lawful` does.
-
         Spec: QST-8, SEL-P1
         """
         lawful = list(starmap(Question.lawful, zip(self.contest.questions, answers, strict=True)))

@@ -12,7 +12,7 @@ from typing import Final
 
 from evote.encoding.text_decoding import name_key
 from evote.errors import ParameterError
-from evote.manifest.candidate_lists import Candidate, Option
+from evote.manifest.ballot_options import Candidate, Option
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Mode
 from evote.manifest.questions import Question, SeatsRule

@@ -12,7 +12,7 @@ from typing import Annotated, Any, ClassVar, Final, Literal, LiteralString, Self
 
 from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
-from evote.manifest.candidate_lists import CandidateList, Option
+from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule, id_of
 from evote.params import MAX_OPTIONS

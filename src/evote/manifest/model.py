@@ -16,7 +16,7 @@ from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Rem
 from evote.encoding.canonical_document_base import discriminated_by, tagged
 from evote.errors import ParameterError
 from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
-from evote.manifest.candidate_lists import Option, Positive, Profession
+from evote.manifest.ballot_options import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question

@@ -15,7 +15,7 @@ from typing import Annotated, Any, ClassVar, Final, Literal, Self
 from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
 from evote.encoding.canonical_document_base import discriminated_by, tagged
 from evote.errors import ParameterError, verify_type
-from evote.manifest.candidate_lists import Option, Profession
+from evote.manifest.ballot_options import Option, Profession
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.params import MAX_OPTIONS
 

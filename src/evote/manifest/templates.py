@@ -13,7 +13,7 @@ from typing import Final, NamedTuple, get_args
 
 from evote.encoding.text_decoding import plain_words
 from evote.errors import verify_type
-from evote.manifest.candidate_lists import Candidate, CandidateList, Option, Partner
+from evote.manifest.ballot_options import Candidate, CandidateList, Option, Partner
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
 from evote.manifest.model import Draft, Publication, Timetable
 from evote.manifest.questions import (

@@ -34,7 +34,7 @@ from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof, ParameterError
 from evote.proofs.ballot_statement import Clauses, Form, evaluate
-from evote.proofs.batch_verification_helpers import find_invalid, is_equal_up_to_small_order
+from evote.proofs.small_order_and_bisection import find_invalid, is_equal_up_to_small_order
 
 _DOMAIN = "evote/v1/selection"
 

@@ -23,7 +23,7 @@ from evote.crypto.modular_multiplication import PlainResidues
 from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.paillier_public_key import PublicKey, verification_base
 from evote.errors import InvalidProof
-from evote.proofs.batch_verification_helpers import find_invalid, is_equal_up_to_small_order
+from evote.proofs.small_order_and_bisection import find_invalid, is_equal_up_to_small_order
 
 _DOMAIN = "evote/v1/decryption"
 _DRILL_DOMAIN = "evote/v1/drill"

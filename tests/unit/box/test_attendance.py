@@ -18,7 +18,7 @@ from evote.office.setup import election_folder_creation
 from evote.office.setup.roll_import import parse_roll
 from evote.record.attendance import read_attendance_list
 from evote.record.signed_acts import Closing
-from evote.verify.claims.attendance import (
+from evote.verify.claims.attendance_proof_checks import (
     read_closing,
     verify_attendance,
     verify_attendance_list,

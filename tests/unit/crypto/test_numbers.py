@@ -39,7 +39,7 @@ from evote.crypto.fixed_base_exponentiation import (
 )
 from evote.crypto.modular_multiplication import PlainResidues, SquareResidues
 from evote.crypto.multi_exponentiation import multi_power, plan_product
-from evote.crypto.paillier import decrypt_integer, encrypt_integer
+from evote.crypto.paillier_phe_wrapper import decrypt_integer, encrypt_integer
 from evote.crypto.paillier_public_key import delta, verification_base
 from evote.crypto.safe_prime_generation import safe_prime_pair, small_primes
 from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial

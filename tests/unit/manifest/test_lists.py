@@ -7,7 +7,7 @@ import pytest
 
 from evote.errors import EncodingError, ParameterError, VerificationError
 from evote.manifest import Contest, Manifest, Partner, drawn_by_hand, verify_election, verify_manifest
-from evote.manifest.candidate_lists import MAX_UNION_PARTS
+from evote.manifest.ballot_options import MAX_UNION_PARTS
 from evote.manifest.validation import undrawn, verify_drawn
 from support.forgery import refused
 from support.simulator import ORIGIN, contest, draft, sealed_manifest

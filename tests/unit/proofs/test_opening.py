@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from evote.crypto.big_integer_arithmetic import is_prime, mpz, power, random_below, random_bits
 from evote.crypto.fixed_base_exponentiation import plain_power
-from evote.crypto.paillier import decrypt_integer
+from evote.crypto.paillier_phe_wrapper import decrypt_integer
 from evote.crypto.paillier_public_key import PublicKey
 from evote.errors import InvalidProof
 from evote.proofs.ballot_validity import SelectionProof, encrypt_option, selection_challenge, verify_selection

@@ -17,7 +17,7 @@ from evote.manifest import count_weights
 from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.record.roll import voter_salt
 from evote.record.signed_acts import Closing
-from evote.verify.claims.attendance import verify_attendance, verify_attendance_list, verify_roll
+from evote.verify.claims.attendance_proof_checks import verify_attendance, verify_attendance_list, verify_roll
 from support.sealed_roll import SALT, crowd, held, line, marked, seal
 from support.simulator import OPENS
 

@@ -13,7 +13,7 @@ from evote.record.signed_acts import Closing
 from evote.storage.files import (
     remove_file,
 )
-from evote.verify.claims.attendance import read_closing
+from evote.verify.claims.attendance_proof_checks import read_closing
 from support.simulator import CLOSES, World, in_memory, small_world
 
 

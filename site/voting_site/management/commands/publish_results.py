@@ -6,7 +6,7 @@ from __future__ import annotations
 from django.core.management.base import BaseCommand, CommandError
 
 from voting_site.page_context import overall_phase
-from voting_site.result_files import publish
+from voting_site.result_publishing import publish
 from voting_site.served_election_registry import served_elections
 
 

@@ -26,6 +26,7 @@ from evote.manifest import (
     SeatsRule,
     verify_election,
 )
+from evote.manifest.ballot_options import MAX_UNION_PARTS
 from evote.manifest.candidate_checks import (
     describe_overlong_list,
     is_stand_in,
@@ -35,7 +36,6 @@ from evote.manifest.candidate_checks import (
     with_options,
     without_candidates,
 )
-from evote.manifest.candidate_lists import MAX_UNION_PARTS
 from evote.notices import notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
