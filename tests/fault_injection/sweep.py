@@ -51,8 +51,8 @@ ACCUSING = re.compile(
     r"(?i)not verified|failed|altered|invalid|damaged|wrong|missing|history|backup|retire|remove |destroy "
 )
 _RANDOM = re.compile(r"[\w+/=-]{24,}|\b[0-9a-f]{4,}\b|\b\w{4}-\w{4}-\w{4}\b|\d+\.\d+")
-_CACHE_NOTES = re.compile(
-    r'(Note: |")(It could not be checked against|Keys, drill and the first)[^\n"]*(\n|", )'
+_PERMITTED_NOTES = re.compile(  # on the cache, and on side checks that say themselves that they could not be made
+    r'(Note: |")(It could not be checked against|Could not check whether the share files|Keys, drill and the first)[^\n"]*(\n|", )'
 )
 _NOT_COMPARED = re.compile(
     r"^state/|/$|lock$|/(tile|ballots|events|trees)/|\.(served|earlier)$|ballots\.most$"
@@ -99,7 +99,7 @@ def _fingerprint(files: dict[str, bytes]) -> int:
 
 def normalised_output(result: StepResult) -> tuple[int, list[str]]:
     """Return a step's exit status and the words that it printed, with random values masked."""
-    return result.status, _RANDOM.sub("#", _CACHE_NOTES.sub("", result.out + result.err)).split()
+    return result.status, _RANDOM.sub("#", _PERMITTED_NOTES.sub("", result.out + result.err)).split()
 
 
 _verdicts: dict[int, frozenset] = {}

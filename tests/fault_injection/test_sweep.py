@@ -68,6 +68,14 @@ def test_system_fault_in_any_election_step_gives_normal_or_inconclusive_result(
             try_faults(snapshots, tmp_path / str(place), place, faults)
 
 
+def test_fetch_finishes_interrupted_destruction_of_expected_file(snapshots, tmp_path) -> None:
+    place = step_index("ceremony fetch")
+    with memoising(), working_in(tmp_path):
+        trials = Trials(STEPS[place], snapshots[place])
+        last_rename = max(number for number, point in enumerate(trials.points) if point.call == "replace")
+        assert trials.replay(last_rename, "EIO") == "could not check"
+
+
 FORKING_AND_REPLAYING = """
 import sys
 from pathlib import Path

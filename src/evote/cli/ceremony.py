@@ -30,7 +30,7 @@ from evote.office.ceremony.dealer_key_generation import dealing_lock, read_verif
 from evote.office.ceremony.dkg_runner import await_invitation, read_opened_attempt
 from evote.office.ceremony.dkg_transport import RelayClient, UsbTransport
 from evote.office.ceremony.quorum_decryption_drill import read_drill_progress
-from evote.office.ceremony.share_files import read_share_file
+from evote.office.ceremony.share_files import destroy_share_file, is_half_destroyed, read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
@@ -253,6 +253,11 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 
     Example: evote ceremony fetch copy --expected /media/usb/roux-1a2b3c4d.expected
     """
+    if is_half_destroyed(expected):  # that starts only once the share is safely written
+        destroy_share_file(expected)
+        say("The share was fetched before; it is in {folder}.", folder=expected.parent)
+        dkg_steps.show_key_fingerprint(read_keys(directory))
+        return
     member = read_draft(directory).policy.find(read_document(expected, AbsentTrusteeFile).public.trustee)[1]
     path = dkg_steps.fetch_share_file(directory, expected, ask_code(member.name, code_file))
     say("Written for {who}: {path}", who=describe_member(member), path=path)
