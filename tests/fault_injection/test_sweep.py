@@ -183,6 +183,7 @@ def test_sources_check_file_existence_only_through_one_module() -> None:
         not in (SOURCES / "storage" / "folder.py", SOURCES / "verify" / "specification_rule_lookup.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call)
+        and ast.unparse(node.func) != "sa.exists"  # SQL
         and (
             getattr(node.func, "attr", "") in EXISTENCE_CHECKS
             or "ignore_errors" in [keyword.arg for keyword in node.keywords]

@@ -337,7 +337,7 @@ def test_a34_phe_rerandomises_ciphertexts_and_only_wrapper_imports_it() -> None:
     assert theirs.ciphertext() != ciphertext
     sources = Path(evote.__file__).parent.rglob("*.py")
     users = {path.name for path in sources if "phe" in imported(path)}
-    assert users == {"paillier.py"}
+    assert users == {"paillier_phe_wrapper.py"}
 
 
 def imported(path: Path) -> set[str]:
