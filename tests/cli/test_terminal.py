@@ -16,12 +16,14 @@ from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.minutes_remarks_prompt import write_observations
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, read_codes
+from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.errors import CouldNotCheck, ParameterError, StateError
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.phrases import Phrase
+from evote.wizard.dkg_steps import wait_indicator
 from evote.wizard.prompts import ask, ask_folder
 from evote.wizard.runner import QuitSession, run_with_retry
-from evote.wizard.ui import GoBack
+from evote.wizard.ui import GoBack, using_ui
 
 from .scripted_answers import answering
 
@@ -168,3 +170,12 @@ def test_minutes_remark_is_removed_only_after_confirmation(at, tmp_path) -> None
     with remarks.editing(), answering("Add them from", file, *removing, "They are complete"):
         remarks.save_draft("First.")
         assert write_observations(remarks) == "First.\nThird."
+
+
+def test_waiting_for_key_generation_sleeps_between_polls(monkeypatch) -> None:
+    slept: list[float] = []
+    monkeypatch.setattr("time.sleep", slept.append)
+    with using_ui(TerminalUI()), wait_indicator() as wait:
+        for _ in range(2):
+            wait(Phrase("Waiting until the participants have read the last step"))
+    assert slept == [0.1, 0.1]
