@@ -50,10 +50,11 @@ _FORK_SECONDS = 0.012  # a fork's cost; a point that is reached sooner is cheape
 ACCUSING = re.compile(
     r"(?i)not verified|failed|altered|invalid|damaged|wrong|missing|history|backup|retire|remove |destroy "
 )
-_RANDOM = re.compile(r"[\w+/=-]{24,}|\b[0-9a-f]{4,}\b|\b\w{4}-\w{4}-\w{4}\b|\d+\.\d+")
-_PERMITTED_NOTES = re.compile(  # on the cache, and on side checks that say themselves that they could not be made
-    r'(Note: |")(It could not be checked against|Could not check whether the share files|Keys, drill and the first)[^\n"]*(\n|", )'
+_RANDOM = re.compile(r"[\w+/=-]{24,}|\b\w{4}-\w{4}-\w{4}\b|\b[0-9a-f]{4,}\b|\d+\.\d+")
+_CACHE_NOTES = re.compile(
+    r'(Note: |")(It could not be checked against|Keys, drill and the first)[^\n"]*(\n|", )'
 )
+_SHARES_UNCHECKED = re.compile(r"Note: Could not check whether the share files[^\n]*\n")
 _NOT_COMPARED = re.compile(
     r"^state/|/$|lock$|/(tile|ballots|events|trees)/|\.(served|earlier)$|ballots\.most$"
 )
@@ -99,7 +100,7 @@ def _fingerprint(files: dict[str, bytes]) -> int:
 
 def normalised_output(result: StepResult) -> tuple[int, list[str]]:
     """Return a step's exit status and the words that it printed, with random values masked."""
-    return result.status, _RANDOM.sub("#", _PERMITTED_NOTES.sub("", result.out + result.err)).split()
+    return result.status, _RANDOM.sub("#", _CACHE_NOTES.sub("", result.out + result.err)).split()
 
 
 _verdicts: dict[int, frozenset] = {}
@@ -217,6 +218,11 @@ class Trials:
 
     def _judge_normal_result(self, result: StepResult) -> str:
         output, expected = normalised_output(result), normalised_output(self._expected)
+        if note := _SHARES_UNCHECKED.search(result.out + result.err):
+            # `status` goes on without its warning about share files, and says that it could not look for them.
+            rest = _RANDOM.sub("#", _CACHE_NOTES.sub("", note.string.replace(note[0], ""))).split()
+            if result.status == expected[0] and set(rest) <= set(expected[1]):
+                output = expected
         if output != expected:
             return f"said {result.status}: {[word for word in output[1] if word not in expected[1]]}"
         return (
