@@ -45,6 +45,8 @@ class DeskNotes:
         journey: How many times it has been transferred.
         away: Whether it has been transferred to another desk.
         rehearsal: Whether it is a rehearsal, in which the program acts as the bureau.
+        key_holder: On a server, who holds the key: "server", "trustees" (in their browsers) or "laptop" (a ceremony
+            on the bureau's laptop). Empty until the organiser has chosen.
     """
 
     id: str = ""
@@ -56,6 +58,7 @@ class DeskNotes:
     journey: int = 0
     away: bool = False
     rehearsal: bool = False
+    key_holder: str = ""
 
 
 def read_json(path: Path) -> Any:

@@ -20,8 +20,9 @@ from evote.manifest import Election, Timetable
 from evote.office import Agenda
 from voting_site.desk.election_folders import DeskElection, DeskNotes, online
 from voting_site.desk.form_validation import translated
-from voting_site.desk.wizard_thread import running_wizard
-from voting_site.result_publishing import is_published
+from voting_site.desk.hosted_next_step import next_on_server
+from voting_site.desk.laptop.next_step import next_on_laptop
+from voting_site.desk.next_step import NextStep
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
 
 STAGES: Final = (
@@ -32,19 +33,6 @@ STAGES: Final = (
     gettext_lazy("Count"),
     gettext_lazy("Minutes"),
 )
-
-
-@dataclass(frozen=True)
-class NextStep:
-    """What the organiser or the bureau must do next in an election: a description and, optionally, a button.
-
-    The button either opens a `page` or posts an `action`.
-    """
-
-    text: str
-    button: str = ""
-    page: str = ""
-    action: str = ""
 
 
 @dataclass(frozen=True)
@@ -189,107 +177,4 @@ class ElectionStatus:
     @cached_property
     def next(self) -> NextStep:
         """What the organiser or the bureau must do next in this election, with the button for it."""
-        if running_wizard(self.desk_election):
-            return NextStep(_("A session is under way."), _("Return to the session"), page="session")
-        if self.desk_election.is_copy:
-            text = _(
-                "These files come from the bureau. Have your share of the key and your activation code ready."
-            )
-            return NextStep(text, _("See what is due from me"), action="trustee")
-        if self.notes.away:
-            where = (
-                _("The voting site has this election.")
-                if settings.DESK_IS_LOCAL
-                else _("The bureau has this election.")
-            )
-            return NextStep(where, _("Receive it back"), page="receive")
-        if self.stage == 0:
-            return NextStep(
-                _("Finish preparing the election."), _("Continue preparing"), page=self.notes.to_do[0]
-            )
-        if self.is_in_grace:
-            text = _(
-                "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
-            )
-            return NextStep(text % self.hours)
-        counted = self.stage == len(STAGES) - 1 and is_published(self.desk_election.folder)
-        if counted and (settings.DESK_IS_LOCAL or self.is_online):
-            if self.notes.rehearsal:
-                return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
-            return NextStep(_("Print the minutes, and have the bureau sign them by hand."))
-        return self._next_on_laptop() if settings.DESK_IS_LOCAL else self._next_on_server()
-
-    def _next_on_laptop(self) -> NextStep:
-        hand_over = _("Hand over to the voting site")
-        match self.stage:
-            case 1:
-                text = _(
-                    "Bring the bureau together to create the key and seal the election. Allow an hour, with a USB "
-                    "stick and an envelope for each person."
-                )
-                begun = "key" in self.agenda.done
-                return NextStep(
-                    text, _("Resume the session") if begun else _("Start the session"), action="ceremony"
-                )
-            case 2 if self.is_due:
-                return NextStep(_("The bureau can now open the vote."), _("Open the vote"), action="ceremony")
-            case 2 if self.notes.journey < 2:
-                text = _(
-                    "Before the day, hand the election over to the voting site, and send the voters their identifiers "
-                    "from there. Bring it back in time for the bureau to open the vote on %(opens)s."
-                )
-                return NextStep(text % self.hours, hand_over, action="hand-over")
-            case 2:
-                return NextStep(
-                    _("Nothing to do yet. The bureau meets again to open the vote on %(opens)s.") % self.hours
-                )
-            case 3 if self.notes.rehearsal:
-                text = _("The rehearsal is open, and made-up voters have voted. Vote yourself, then count.")
-                return NextStep(text, _("Close and count"), action="count-rehearsal")
-            case 3 if self.is_test:
-                return NextStep(
-                    _("The vote is open. Once people have voted, count."),
-                    _("Close and count"),
-                    action="tally",
-                )
-            case 3:
-                return NextStep(
-                    _("The vote is open. Voters reach it once the site has it."),
-                    hand_over,
-                    action="hand-over",
-                )
-            case 4:
-                action = "count-rehearsal" if self.notes.rehearsal else "tally"
-                return NextStep(
-                    _("Bring the bureau together to count, with their sticks and activation codes."),
-                    _("Start the count"),
-                    action=action,
-                )
-        return NextStep(_("The count is finished."), _("Prepare the minutes"), action="minutes")
-
-    def _next_on_server(self) -> NextStep:
-        hand_back = _("Hand over to the bureau")
-        if self.stage == 1:
-            return NextStep(
-                _("The bureau creates the key and seals the election, on its own laptop."),
-                hand_back,
-                action="hand-over",
-            )
-        if self.stage == 5 and not is_published(self.desk_election.folder):
-            return NextStep(_("The bureau has yet to prepare the minutes."), hand_back, action="hand-over")
-        if self.stage != 4 and not self.is_online:
-            return NextStep(
-                _("Voters cannot see this election yet."), _("Put it online"), action="put-online"
-            )
-        if self.stage == 2:
-            return NextStep(
-                _("The bureau opens the vote on %(opens)s, on its own laptop.") % self.hours,
-                hand_back,
-                action="hand-over",
-            )
-        if self.stage == 3:
-            text = _("Nothing to do until the vote closes on %(closes)s. The count can start at %(count)s.")
-            return NextStep(text % self.hours)
-        return NextStep(
-            _("Voting is over. The bureau counts on its own laptop."), hand_back, action="hand-over"
-        )
+        return next_on_laptop(self) if settings.DESK_IS_LOCAL else next_on_server(self)

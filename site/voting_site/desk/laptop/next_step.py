@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What must be done next in an election on the bureau's laptop."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from django.utils.translation import gettext as _
+
+from voting_site.desk.next_step import NextStep
+from voting_site.desk.wizard_thread import running_wizard
+from voting_site.result_publishing import is_published
+
+if TYPE_CHECKING:
+    from voting_site.desk.election_stage_and_next_step import ElectionStatus
+
+
+def next_on_laptop(status: ElectionStatus) -> NextStep:
+    """Return what the organiser or the bureau must do next on the laptop, with the button for it."""
+    if running_wizard(status.desk_election):
+        return NextStep(_("A session is under way."), _("Return to the session"), page="session")
+    if status.desk_election.is_copy:
+        text = _(
+            "These files come from the bureau. Have your share of the key and your activation code ready."
+        )
+        return NextStep(text, _("See what is due from me"), action="trustee")
+    if status.notes.away:
+        return NextStep(_("The voting site has this election."), _("Receive it back"), page="receive")
+    if status.stage == 0:
+        return NextStep(
+            _("Finish preparing the election."), _("Continue preparing"), page=status.notes.to_do[0]
+        )
+    if status.is_in_grace:
+        text = _(
+            "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
+        )
+        return NextStep(text % status.hours)
+    counted = status.stage == 5 and is_published(status.desk_election.folder)
+    if counted:
+        if status.notes.rehearsal:
+            return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
+        return NextStep(_("Print the minutes, and have the bureau sign them by hand."))
+    return _next_by_stage(status)
+
+
+def _next_by_stage(status: ElectionStatus) -> NextStep:
+    hand_over = _("Hand over to the voting site")
+    match status.stage:
+        case 1:
+            text = _(
+                "Bring the bureau together to create the key and seal the election. Allow an hour, with a USB "
+                "stick and an envelope for each person."
+            )
+            begun = "key" in status.agenda.done
+            return NextStep(
+                text, _("Resume the session") if begun else _("Start the session"), action="ceremony"
+            )
+        case 2 if status.is_due:
+            return NextStep(_("The bureau can now open the vote."), _("Open the vote"), action="ceremony")
+        case 2 if status.notes.journey < 2:
+            text = _(
+                "Before the day, hand the election over to the voting site, and send the voters their identifiers "
+                "from there. Bring it back in time for the bureau to open the vote on %(opens)s."
+            )
+            return NextStep(text % status.hours, hand_over, action="hand-over")
+        case 2:
+            return NextStep(
+                _("Nothing to do yet. The bureau meets again to open the vote on %(opens)s.") % status.hours
+            )
+        case 3 if status.notes.rehearsal:
+            text = _("The rehearsal is open, and made-up voters have voted. Vote yourself, then count.")
+            return NextStep(text, _("Close and count"), action="count-rehearsal")
+        case 3 if status.is_test:
+            return NextStep(
+                _("The vote is open. Once people have voted, count."),
+                _("Close and count"),
+                action="tally",
+            )
+        case 3:
+            return NextStep(
+                _("The vote is open. Voters reach it once the site has it."),
+                hand_over,
+                action="hand-over",
+            )
+        case 4:
+            action = "count-rehearsal" if status.notes.rehearsal else "tally"
+            return NextStep(
+                _("Bring the bureau together to count, with their sticks and activation codes."),
+                _("Start the count"),
+                action=action,
+            )
+    return NextStep(_("The count is finished."), _("Prepare the minutes"), action="minutes")
