@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the trustee's page verifies before it signs an act or decrypts (RMT-9 to RMT-12).
+//
+// A function resolves if everything is right. Otherwise it rejects with `Wrong`, `Unchecked` or `NotDue`, or with the
+// reason of `context.signal`.
+
+export { NotDue, Unchecked, Wrong } from "./outcomes.js";
+
+/**
+ * The server's files, under the names of EXC-4. Untrusted. Any rejection means "could not be checked".
+ *
+ * @typedef {object} Source
+ * @property {() => Promise<Record<string, { size: number, tag: string }>>} list
+ * @property {(name: string, limit: number) => Promise<Uint8Array>} read Need not read more than `limit` bytes.
+ */
+
+/**
+ * This browser's storage. Values are JSON values; keys begin with `verify/`. It must be ONE store for all links and
+ * elections, since it is what recognises a second election under the same key.
+ *
+ * @typedef {object} Memory
+ * @property {(key: string) => Promise<any>} get Undefined if there is no value.
+ * @property {(key: string, value: any) => Promise<unknown>} set Resolves once the value is stored durably.
+ */
+
+/**
+ * @typedef {object} Progress
+ * @property {"key" | "log" | "ballots" | "count"} step `key`: the key's certificate, circle and drill.
+ * @property {number} done In entries for `log`, in ballots for `ballots`.
+ * @property {number} total
+ */
+
+/**
+ * @typedef {object} Context
+ * @property {Source} source
+ * @property {Memory} memory
+ * @property {import("../workers.js").WorkerPool} pool
+ * @property {Uint8Array} keys SHA-256 of `keys.json`, from the header of the trustee's share file.
+ * @property {() => number} [now] This device's clock, in POSIX seconds.
+ * @property {(progress: Progress) => void} [onProgress]
+ * @property {AbortSignal} [signal]
+ */
+
+/**
+ * @typedef {object} ElectionFacts
+ * @property {string} id The election id in hexadecimal; "" for a proposed seal, which has none yet.
+ * @property {import("../../src/kinds.js").Manifest} manifest
+ * @property {import("../../src/kinds.js").Keys} keys
+ * @property {Uint8Array} keysDigest
+ * @property {import("../../src/election.js").InForce} inForce Before the proposed act.
+ * @property {boolean} remembered Whether this browser had verified this election's log before (RMT-8).
+ */
+
+/**
+ * @typedef {object} Box
+ * @property {string} fingerprint RMT-11, 64 lower-case hexadecimal digits.
+ * @property {{ contest: string, registered: number, ballots: number, weight: number, withheld: boolean }[]} contests
+ */
+
+/**
+ * The verified counts of a contest. A contest of lists has one question, with the contest's id.
+ *
+ * @typedef {object} ContestResult
+ * @property {string} contest
+ * @property {boolean} withheld If so, nothing was opened and `questions` is empty.
+ * @property {{ question: string, blank: number, votes: number[], struck: number[][] }[]} questions `votes` for each
+ *   option in the manifest's order; `struck` for each option and name, or `[]`.
+ */
+
+/**
+ * A proposed act that may be signed. `digest` is the 32 bytes to sign, and `name` goes into `sign-<name>.json`.
+ *
+ * @typedef {{ name: string, digest: Uint8Array, election: ElectionFacts } & (
+ *   { kind: "seal", act: import("../../src/kinds.js").Seal, rollDigest: string }
+ *   | { kind: "open", act: { time: number, early: boolean } }
+ *   | { kind: "amend", act: import("../../src/kinds.js").Amendment }
+ *   | { kind: "close", act: { time: number, early: boolean }, box: Box }
+ *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[] }
+ * )} Proposal
+ */
+
+/**
+ * A sum that was computed here from the verified ballots.
+ *
+ * @typedef {object} Sum
+ * @property {string} name The `unit` of its decryption share, and its file's name without `.json`.
+ * @property {1 | 2} version Of its decryption share.
+ * @property {string} contest
+ * @property {string[]} units
+ * @property {number} ballots
+ * @property {number} weight
+ * @property {bigint} ciphertext
+ */
+
+/**
+ * A closed box that may be decrypted. `size` and `root` are the closing checkpoint; `sums` are those with ballots.
+ *
+ * @typedef {{ election: ElectionFacts, electionId: Uint8Array, size: number, root: Uint8Array, box: Box, sums: Sum[] }} Closed
+ */
+
+/**
+ * Verify a proposed act against the record that it will enter.
+ *
+ * @param {string} name `seal`, `open`, `amend-<n>`, `close` or `minutes`.
+ * @param {Context} context
+ * @returns {Promise<Proposal>}
+ */
+export async function verifyProposal(name, context) {
+  throw new Error(`Not written yet: ${name} ${context}`);
+}
+
+/**
+ * Record that a proposal is about to be signed. Call it under the Web Lock, and sign only if it resolves.
+ *
+ * @param {Proposal} proposal
+ * @param {Memory} memory
+ * @returns {Promise<void>}
+ */
+export async function recordSigning(proposal, memory) {
+  throw new Error(`Not written yet: ${proposal} ${memory}`);
+}
+
+/**
+ * Verify everything that RMT-10 requires before decrypting. Ballots that `verifyProposal` verified are not read again.
+ *
+ * @param {Context} context
+ * @returns {Promise<Closed>}
+ */
+export async function verifyClosing(context) {
+  throw new Error(`Not written yet: ${context}`);
+}
+
+/**
+ * Record the one box that this key decrypts (SHR-5). Call it under the Web Lock, and decrypt only if it resolves.
+ *
+ * @param {Closed} closed
+ * @param {Memory} memory
+ * @returns {Promise<void>}
+ */
+export async function recordDecryption(closed, memory) {
+  throw new Error(`Not written yet: ${closed} ${memory}`);
+}
+
+/**
+ * Read the closing, proposed or signed, without any ballot, so that trustees can exchange fingerprints during the
+ * verification. The caller must compare this fingerprint with the verified `box.fingerprint` afterwards.
+ *
+ * @param {Context} context
+ * @returns {Promise<{ fingerprint: string, ballots: number, bytes: number, seconds: number }>} `bytes` and `seconds`
+ *   estimate what is left to download and to compute on this device (RMT-12).
+ */
+export async function previewBox(context) {
+  throw new Error(`Not written yet: ${context}`);
+}
+
+/**
+ * Check the bureau's list against the sealed roll (ATT-8) and, if given, against the bureau's own roll file (ATT-10).
+ *
+ * @param {import("../../src/kinds.js").Manifest} manifest Of a verified proposal.
+ * @param {Uint8Array} list CSV, as in ATT-7.
+ * @param {Uint8Array} [roll] CSV.
+ * @returns {Promise<{ voter: string, name: string, contest: string, section: string, weight: number }[]>} The lines.
+ */
+export async function verifyRollList(manifest, list, roll) {
+  throw new Error(`Not written yet: ${manifest} ${list} ${roll}`);
+}

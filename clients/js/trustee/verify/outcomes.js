@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ways in which a verification ends other than "right" (ANS-1). The page words them from `code` and `check`.
+
+import { Refused } from "../../src/errors.js";
+
+/**
+ * @typedef {"invalid" | "other-key" | "other-election" | "other-history" | "second-box" | "second-opening" | "key-reused"
+ *   | "list-differs"} WrongCode
+ *
+ * - `invalid`: a file breaks the rule `check`.
+ * - `other-key`: `keys.json` is not the one that the trustee's share file names.
+ * - `other-election`: the trustee signed the opening of another election with this key, and of none since.
+ * - `other-history`: the log contradicts the one that this browser verified before.
+ * - `second-box`: this browser has already decrypted another box with this key.
+ * - `second-opening`: this browser has already signed an opening of this proposed seal, under another election id.
+ * - `key-reused`: a seal is proposed for a key that has already served in an election that was opened.
+ * - `list-differs`: the bureau's list is malformed (ATT-7), not the sealed roll (ATT-8), or not the bureau's own (ATT-10).
+ */
+
+/** The files were read in full, twice, and break a rule. `message` is for developers. */
+export class Wrong extends Refused {
+  /**
+   * @param {string} check Identifier of the rule, such as `ACT-4`.
+   * @param {WrongCode} code
+   * @param {string} subject The file, unit or voter concerned, or "". Untrusted text.
+   */
+  constructor(check, code, subject) {
+    super(check, `${check} ${code} ${subject}`.trim());
+    this.name = "Wrong";
+    this.code = code;
+    this.subject = subject;
+  }
+}
+
+/**
+ * @typedef {"unreadable" | "changed" | "log-behind" | "memory" | "device"} UncheckedCode
+ *
+ * - `unreadable`: the server did not give a file.
+ * - `changed`: the files kept changing while they were read.
+ * - `log-behind`: the log is shorter than the one seen before, and is not shown to contradict it (BRD-15).
+ * - `memory`: the browser's storage cannot be read or written.
+ * - `device`: a worker failed, or the device ran out of memory.
+ */
+
+/** No verdict: a machine or the network failed. The same call can be made again. */
+export class Unchecked extends Error {
+  /**
+   * @param {UncheckedCode} code
+   * @param {string} [subject] The file concerned.
+   * @param {unknown} [cause]
+   */
+  constructor(code, subject = "", cause = undefined) {
+    super(`${code} ${subject}`.trim(), { cause });
+    this.name = "Unchecked";
+    this.code = code;
+    this.subject = subject;
+  }
+}
+
+/**
+ * @typedef {"no-proposal" | "in-force" | "not-closed" | "too-early" | "dated-ahead" | "too-late" | "awaits-witnesses"} NotDueCode
+ *
+ * - `no-proposal`: no such act is proposed (any more).
+ * - `in-force`: the record already holds the act, or has moved past it.
+ * - `not-closed`: the record holds no signed closing.
+ * - `too-early`: by this device's clock, the closing time in force (`time`) has not come.
+ * - `dated-ahead`: the act's `time` is more than five minutes ahead of this device's clock (ACT-12).
+ * - `too-late`: by this device's clock, the vote closed at `time`, so it cannot be extended (AMD-1).
+ * - `awaits-witnesses`: too few witnesses have cosigned the closing checkpoint (ACT-6).
+ */
+
+/** Nothing was found wrong, but the trustee must not sign or decrypt now. */
+export class NotDue extends Error {
+  /**
+   * @param {string} check Identifier of the rule.
+   * @param {NotDueCode} code
+   * @param {number} [time] In POSIX seconds, where the code mentions one.
+   */
+  constructor(check, code, time = 0) {
+    super(`${check} ${code}`);
+    this.name = "NotDue";
+    this.check = check;
+    this.code = code;
+    this.time = time;
+  }
+}
+
+/**
+ * Throw `Wrong` unless a condition holds.
+ *
+ * @param {unknown} holds
+ * @param {string} check
+ * @param {string} subject
+ * @param {WrongCode} [code]
+ * @returns {asserts holds}
+ */
+export function ensure(holds, check, subject, code = "invalid") {
+  if (!holds) throw new Wrong(check, code, subject);
+}
