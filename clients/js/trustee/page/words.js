@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Texts in English and French. Both stand side by side where they are used, so that neither can be missing.
+
+/** @typedef {"en" | "fr"} Language */
+/** @typedef {string | ((language: Language) => string)} Phrase A plain string is the same in both languages. */
+
+const LOCALES = { en: "en-GB", fr: "fr-FR" };
+
+/** @param {Phrase} phrase @param {Language} language */
+export const say = (phrase, language) => (typeof phrase === "string" ? phrase : phrase(language));
+
+/**
+ * Make a phrase. French gets its no-break spaces and curly apostrophes here; values are inserted afterwards, unchanged.
+ *
+ * @param {string} english With placeholders such as `{name}`.
+ * @param {string} french
+ * @param {Record<string, Phrase | number | bigint>} [values]
+ * @returns {Phrase}
+ */
+export const t = (english, french, values = {}) => (language) =>
+  (language === "en" ? english : french.replace(/ ([:;?!%»])/g, "\u00a0$1").replaceAll("« ", "«\u00a0"))
+    .replaceAll("'", "’")
+    .replace(/\{(\w+)\}/g, (_, name) => {
+      const value = values[name];
+      return say(typeof value === "number" || typeof value === "bigint" ? number(value) : value, language);
+    });
+
+/** @param {number | bigint} value @returns {Phrase} */
+export const number = (value) => (language) => value.toLocaleString(LOCALES[language]);
+
+/** Choose the singular or the plural; French counts zero as singular. @param {number} count @param {Phrase} one @param {Phrase} other @returns {Phrase} */
+export const plural = (count, one, other) => (language) => say(count === 1 || (count === 0 && language === "fr") ? one : other, language);
+
+/** "A, B and C". @param {Phrase[]} items @returns {Phrase} */
+export const listed = (items) => (language) => new Intl.ListFormat(LOCALES[language]).format(items.map((item) => say(item, language)));
+
+/** @param {(Phrase | false | undefined)[]} parts @returns {Phrase} */
+export const sentences = (...parts) => (language) => parts.flatMap((part) => (part ? [say(part, language)] : [])).join(" ");
+
+/**
+ * Write a time in this device's zone, and name the zone. The server's zone is not signed, and could disguise a sealed hour.
+ *
+ * @param {number} seconds POSIX.
+ * @returns {Phrase}
+ */
+export const moment = (seconds) => (language) =>
+  new Date(seconds * 1000).toLocaleString(LOCALES[language], {
+    weekday: "long",
+    day: "numeric",
+    month: "long",
+    year: "numeric",
+    hour: "2-digit",
+    minute: "2-digit",
+    timeZoneName: "short",
+  });
+
+/** @param {number} seconds @returns {Phrase} */
+export const duration = (seconds) =>
+  seconds < 90 ? `${Math.max(1, Math.round(seconds))}\u00a0s` : `${Math.round(seconds / 60)}\u00a0min`;
+
+/** @param {string} digits @param {number} size */
+export const grouped = (digits, size) => digits.replace(new RegExp(`(.{${size}})(?=.)`, "g"), "$1 ");
