@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
-from typing import Annotated, Any, Literal, LiteralString, Protocol, Self
+from typing import Annotated, Any, Final, Literal, LiteralString, Protocol, Self
 from unicodedata import ucd_3_2_0 as unicode
 
 from evote.encoding import Field, Identifier, Part, Text
@@ -16,6 +16,8 @@ from evote.errors import ParameterError
 from evote.params import MAX_GROUP_SIZE
 from evote.phrases import Phrase
 
+SERVER: Final = "server"
+"""The trustee id of the voting server, when it holds the key."""
 Role = Literal["president", "secretary", "delegate", "substitute", "trustee", "technician"]
 ShapeRule = Literal[
     "president-holds",
@@ -77,6 +79,22 @@ class KeyPolicy(Part):
         return cls.make(
             groups=[{"id": "bureau", "name": "Bureau", "threshold": threshold, "members": members}]
         )
+
+    @classmethod
+    def server_held(cls, name: str) -> Self:
+        """Make the policy in which the voting server alone holds the key, so that its operator can read every vote.
+
+        `name` is what the minutes call the server. `evote.office.Exchange` then needs no trustee.
+
+        Spec: RMT-21
+        """
+        member = {"index": 1, "id": SERVER, "name": name, "role": "technician"}
+        return cls.make(groups=[{"id": SERVER, "name": name, "threshold": 1, "members": [member]}])
+
+    @property
+    def is_server_held(self) -> bool:
+        """Whether the voting server alone holds the key, as in `server_held`."""
+        return [(member.id, member.role) for _, member in self.members] == [(SERVER, "technician")]
 
     def find(self, trustee: str) -> tuple[int, Member]:
         """Look up a trustee by id, and return the index of their group (from 1) and their `Member` entry.
