@@ -19,7 +19,7 @@ from evote.manifest.templates import small_list_election
 
 Lie = Callable[[str, RoundItems], object]
 """Is given a round's name and everybody's items before they are posted, and changes the liar's."""
-EARLY = {3: 96, 4: 134, 5: 21, 6: 120, 7: 36}
+EARLY = {3: 96, 4: 134, 5: 21, 6: 120, 7: 36, 8: 178, 9: 12}
 """Size of the circle -> a seed with which `invited(size)` finds its key in the first batch."""
 
 

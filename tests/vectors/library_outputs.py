@@ -28,6 +28,7 @@ from evote.crypto.fixed_base_exponentiation import chain_power, signed_power
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.merkle import leaf_hash, root_of, verify_consistency, verify_inclusion
 from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
+from evote.crypto.password_encryption import PasswordCost
 from evote.crypto.signed_notes import NoteKey, NoteSigner, is_key_name, open_note, sign_note
 from evote.crypto.signing import SigningKey, verify_signature
 from evote.encoding import Document, Part, Text, canonical_json, decode_base64url, encode_base64url
@@ -37,7 +38,13 @@ from evote.keys.dkg.messages import decode_body
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
-from evote.keys.share_encryption import open_key_share
+from evote.keys.dkg.short_authentication_string import (
+    authentication_number,
+    commitment_to,
+    format_number,
+    parse_number,
+)
+from evote.keys.share_encryption import open_key_share, seal_key_share
 from evote.manifest import (
     Drawing,
     DrawingSubject,
@@ -50,6 +57,8 @@ from evote.manifest import (
 )
 from evote.manifest.ballot_encoding_plan import BallotPlan, QuestionCount, plan_ballot
 from evote.manifest.questions import Answer
+from evote.office.act_signing import sign_act
+from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement, sign_share_check
 from evote.params import parameter_set
 from evote.proofs.ballot_statement import Clauses, Form
 from evote.proofs.ballot_validity import (
@@ -64,6 +73,7 @@ from evote.proofs.ballot_validity import (
 )
 from evote.proofs.decryption import DecryptionStatement, verify_decryption
 from evote.proofs.modulus_certificate import verify_modulus
+from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
 from evote.protocol.ballot_verification import BallotAuditor, square_digest
 from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill
 from evote.protocol.key_verification import verify_key_record
@@ -87,12 +97,13 @@ from evote.record.checkpoint import Checkpoint
 from evote.record.key_share import (
     KeyShare,
     KeyShareFile,
+    KeyShareSecret,
     ShareCheck,
     ShareDestruction,
     prove_share,
     verify_statement,
 )
-from evote.record.keys import CircleRecord, Drill, KeyRecord, ProvenShare
+from evote.record.keys import CircleRecord, Drill, DrillContribution, DrillShares, KeyRecord, ProvenShare
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
 from evote.record.operations_audit_log import ChainHead, Event, withdrawal
@@ -776,6 +787,109 @@ def circles(given: Given) -> Gives:
     }
 
 
+# What a trustee's tool produces
+
+
+def circle_sizes(given: Given) -> Gives:
+    whole = circles({**given, "absent": []})
+
+    def digest(data: bytes) -> str:
+        return text_of(hashlib.sha256(data).digest())
+
+    return {
+        "attempt": whole["circle"]["attempt"],
+        "rounds": [
+            {"name": held["name"], "messages": [digest(bytes_of(message)) for message in held["messages"]]}
+            for held in whole["rounds"]
+        ],
+        "keys": digest(canonical_json(whole["keys"])),
+        "circle": digest(canonical_json(whole["circle"])),
+        "shares": whole["shares"],
+    }
+
+
+def circle_numbers(given: Given) -> Gives:
+    attempt, values = bytes_of(given["attempt"]), list(map(bytes_of, given["values"]))
+    return {
+        "commitments": [text_of(commitment_to(attempt, j, value)) for j, value in enumerate(values, 1)],
+        "number": authentication_number(attempt, values),
+    }
+
+
+def typed_numbers(given: Given) -> Gives:
+    return {"number": (number := parse_number(given["typed"])), "shown": format_number(number)}
+
+
+def box_fingerprints(given: Given) -> Gives:
+    head = BallotsHead.make(size=given["ballots"]["size"], root=bytes_of(given["ballots"]["root"]))
+    fingerprint = box_fingerprint(bytes_of(given["election"]), head)
+    verify_same_box(fingerprint, given.get("pasted", fingerprint))
+    return {"fingerprint": fingerprint}
+
+
+def _secret_of(given: Given) -> KeyShareSecret:
+    return KeyShareSecret.make(**{name: bytes_of(given[name]) for name in ("key_share", "signing_seed")})
+
+
+def _share_of(given: Given) -> KeyShare:
+    return KeyShare.of(election_of(given).keys, given["trustee"], _secret_of(given))
+
+
+def new_share_files(given: Given) -> Gives:
+    cost = PasswordCost(given["memory_kib"], given["passes"], given["lanes"])
+    with patch("secrets.token_bytes", side_effect=[bytes_of(given["salt"]), bytes_of(given["nonce"])]):
+        file = seal_key_share(
+            election_of(given).keys, given["trustee"], _secret_of(given), given["code"], cost
+        )
+    return {"file": plain(file)}
+
+
+def drill_shares(given: Given) -> Gives:
+    keys, share, masks = election_of(given).keys, _share_of(given), Draws(given["masks"])
+    seed = drill_seed(keys, [read(DrillContribution, one) for one in given["contributions"]])
+    made = DrillShares.make(
+        keys=keys.digest(),
+        seed=seed,
+        group=share.position.group,
+        member=share.position.member,
+        values=[prove_share(keys, share, context, masks) for context in drill_contexts(keys, seed)],
+    )
+    return {"label": text_of(seed), "first_value": plain(made.values[0]), "digest": text_of(made.digest())}
+
+
+def act_signatures(given: Given) -> Gives:
+    election, share = election_of(given), _share_of(given)
+    if "act" in given:
+        kinds = {
+            "evote/seal": Seal,
+            "evote/open": Opening,
+            "evote/close": Closing,
+            "evote/minutes-act": MinutesAct,
+        }
+        act = read(kinds[given["act"]["type"]], given["act"])
+        return {"posted": plain(sign_act(election.keys, act, share))}
+    if "method" in given:
+        return {"posted": plain(sign_destruction_statement(election, share, given["time"], given["method"]))}
+    return {"posted": plain(sign_share_check(election, share, given["time"]))}
+
+
+def signed_shares(given: Given) -> Gives:
+    election, share, total = election_of(given), _share_of(given), read(Sum, given["sum"])
+    unsigned = DecryptionShare.make(
+        **{
+            name: getattr(total, name)
+            for name in ("version", "election", "closing_size", "closing_root", "unit")
+        },
+        trustee=given["trustee"],
+        machine="own",
+        proven=prove_share(election.keys, share, sum_context(election, total), Draws([given["mask"]])),
+        signature=b"",
+    )
+    posted = unsigned.replace(signature=share.signing_key.sign(unsigned.signed_bytes()))
+    verify_decryption(*share_item(election, total, posted))
+    return {"posted": plain(posted)}
+
+
 ANSWERS: dict[str, Callable[[Given], Gives]] = {
     one.__name__.replace("_", "-"): one
     for one in (
@@ -785,6 +899,7 @@ ANSWERS: dict[str, Callable[[Given], Gives]] = {
         witness_requests, trees, inclusion, consistency, tile_names, tiles, logs, attendance, attendance_proofs, places, attendance_lists, merges,
         sums, decryption, decryption_proofs, decryption_shares, openings, results, seats, unions, seats_records, minutes, drawings,
         ballot_plans, question_ballots, question_outcomes, contest_outcomes, circles, sealed_circles,
+        circle_sizes, circle_numbers, typed_numbers, box_fingerprints, new_share_files, drill_shares, act_signatures, signed_shares,
     )
 }  # fmt: skip
 """File name without `.json` -> what the library makes of a case."""

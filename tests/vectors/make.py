@@ -28,6 +28,7 @@ def main(*arguments: str) -> int:
         keys,
         log,
         questions,
+        remote_trustees,
         seats,
         seeded_random,
         tally,
@@ -35,7 +36,8 @@ def main(*arguments: str) -> int:
 
     seeded_random.take_over()
     made = {}
-    for module in (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3):
+    modules = (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3)
+    for module in (*modules, remote_trustees):
         for one in module.files():
             made[FOLDER / f"{one.name}.json"] = one.to_text().encode()
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}

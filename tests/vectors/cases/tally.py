@@ -125,7 +125,7 @@ def _proved_again(vote: Vote, sign: int) -> Any:
 
 
 @cache
-def _sums(stage: Stage) -> list[Any]:
+def sums_of(stage: Stage) -> list[Any]:
     ballots = [plain(vote.made.ballot) for vote in stage.votes]
     return ANSWERS["sums"]({"election": stage.parameters, "ballots": ballots, **_closing(stage)})["sums"]
 
@@ -145,7 +145,7 @@ def decryption() -> VectorFile:
             file.accept(
                 f"{stage.parameters}, {trustee}",
                 election=stage.parameters,
-                sum=_sums(stage)[0],
+                sum=sums_of(stage)[0],
                 trustee=trustee,
                 key_share=text_of(key.number_bytes(stage.shares[trustee].secret)),
                 mask=text_of(mask),
@@ -161,7 +161,7 @@ def _proven(trustee: str, more: int = 0) -> Any:
     mask = text_of(SOURCE.token_bytes((512 + 384) // 8))
     given = {
         "election": "toy-512",
-        "sum": _sums(TOY)[0],
+        "sum": sums_of(TOY)[0],
         "trustee": trustee,
         "key_share": key_share,
         "mask": mask,
@@ -177,7 +177,7 @@ def decryption_proofs() -> VectorFile:
         ("DEC-1", "DEC-2", "DEC-3", "DEC-4", "PAR-3"),
     )
     proven, n = _proven("roux"), int(TOY.election.key.n)
-    file.accept("toy-512", election="toy-512", sum=_sums(TOY)[0], trustee="roux", proven=proven)
+    file.accept("toy-512", election="toy-512", sum=sums_of(TOY)[0], trustee="roux", proven=proven)
     share, response = (int.from_bytes(bytes_of(proven[name]), "big") for name in ("share", "response"))
 
     def change(check: str, words: str, field: str, value: int, width: int = WIDTH) -> None:
@@ -191,7 +191,7 @@ def decryption_proofs() -> VectorFile:
     change("DEC-3", "another response", "response", response + 1, 113)
     change("DEC-3", "another share", "share", 4)
     file.reject("DEC-3", "another trustee", ["trustee"], "garnier")
-    file.reject("DEC-3", "another sum", ["sum"], _sums(TOY)[1])
+    file.reject("DEC-3", "another sum", ["sum"], sums_of(TOY)[1])
     file.reject("DEC-4", "proved with a key share of its own", ["proven"], _proven("roux", 1))
     return file
 
@@ -199,7 +199,7 @@ def decryption_proofs() -> VectorFile:
 @cache
 def _share(trustee: str) -> Any:
     """Return a trustee's published share of the first sum of the toy election."""
-    total = _sums(TOY)[0]
+    total = sums_of(TOY)[0]
     fields = {name: total[name] for name in ("election", "closing_size", "closing_root", "unit")}
     value = {"type": "evote/share", "version": 1, **fields, "trustee": trustee, "machine": "own"}
     bare = DecryptionShare.from_edited_text(
@@ -215,7 +215,7 @@ def decryption_shares() -> VectorFile:
         "A sum and a published share of it; the 32 bytes that its trustee signed.",
         ("SHR-1", "SHR-2", "SHR-3"),
     )
-    file.accept("toy-512", election="toy-512", sum=_sums(TOY)[0], share=_share("moreau"))
+    file.accept("toy-512", election="toy-512", sum=sums_of(TOY)[0], share=_share("moreau"))
     file.reject("SHR-1", "of another sum", ["share", "unit"], "committee")
     file.reject("SHR-1", "of another closing", ["share", "closing_size"], 8)
     file.reject("SHR-2", "of nobody in the bureau", ["share", "trustee"], "nobody")
@@ -234,7 +234,7 @@ def openings() -> VectorFile:
     )
     for names in (("lefevre", "petit", "fontaine"), QUORUM):
         shares = [_share(name) for name in names]
-        file.accept(", ".join(names), election="toy-512", sum=_sums(TOY)[0], shares=shares)
+        file.accept(", ".join(names), election="toy-512", sum=sums_of(TOY)[0], shares=shares)
     file.reject("RES-3", "a share less", ["shares", 0])
     file.reject("SHR-4", "the share of a substitute beside the delegate's", ["shares", 3], _share("petit"))
     return file
@@ -247,7 +247,7 @@ def results() -> VectorFile:
         "A sum and its published result.",
         ("OPN-1", "OPN-2", "OPN-3", "OPN-4", "RES-1", "RES-2"),
     )
-    total = _sums(TOY)[0]
+    total = sums_of(TOY)[0]
     given = {"election": "toy-512", "sum": total, "shares": [_share(name) for name in QUORUM]}
     result = ANSWERS["openings"](given)["result"]
     file.accept("toy-512", election="toy-512", sum=total, result=result)
@@ -279,6 +279,6 @@ def minutes() -> VectorFile:
     )
     fields = {"election": "toy-512", "contest": "council", "counts": [1, 2, 4], "drawing": []}
     seats = ANSWERS["seats-records"](fields)["record"]
-    given = {"sum": _sums(TOY)[0], "shares": [_share(name) for name in QUORUM], "seats": seats}
+    given = {"sum": sums_of(TOY)[0], "shares": [_share(name) for name in QUORUM], "seats": seats}
     file.accept("council", election="toy-512", opening=plain(TOY.opening), closing=plain(TOY.log[1]), **given)
     return file
