@@ -18,6 +18,7 @@ missing_packages() { # Debian's names, for the tiers $1: `default` or `all`
     has git || echo git
     has ip || echo iproute2
     has mcopy || echo mtools
+    has caddy || echo caddy
     has nginx || echo nginx-light
     has firefox-esr || has firefox || echo firefox-esr
     { has WebKitWebDriver && has xvfb-run; } || echo webkit2gtk-driver xvfb xauth

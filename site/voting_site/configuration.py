@@ -16,6 +16,8 @@ FOLDER: Final = "EVOTE_SITE"
 """The environment variable that names the site's folder."""
 FILE: Final = "settings.toml"
 SECRET_FILE: Final = "secret"  # noqa: S105 - the name of a file
+PAGE_SETTINGS_FILE: Final = "site.json"
+"""The settings that an organiser changes on a page; see `site_settings`."""
 ONLINE_FILE: Final = ".desk/online.json"
 """The file in the desk's folder that says which of its elections the site serves."""
 NAMES: Final = """

@@ -22,6 +22,7 @@ from django.utils.crypto import salted_hmac
 from evote.box import Phase, VoterStatus
 from evote.errors import NotEligible, NotOpen
 from evote.manifest import AnyContest
+from voting_site import site_settings
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
 from voting_site.served_election_registry import ServedElection, served_elections
@@ -189,7 +190,7 @@ def event_topics() -> list[str]:
 
 def _event_context() -> dict[str, Any]:
     if not served_elections():  # the desk has put none online yet
-        return {"event": settings.ORGANISER}
+        return {"event": site_settings.current().organiser}
     manifest, vote_status = served_elections()[0].box.public.manifest, overall_status()
     return {
         "event": manifest.event,
@@ -203,7 +204,7 @@ def _event_context() -> dict[str, Any]:
 
 def base_context(request: HttpRequest) -> dict[str, Any]:
     """Django context processor: return the variables that `base.html` and most pages use."""
-    dial = re.sub(r"\(0\)|[^+0-9]", "", settings.SUPPORT_PHONE)
+    dial = re.sub(r"\(0\)|[^+0-9]", "", site_settings.current().support_phone)
     return {
         **_event_context(),
         "now": int(time.time()),
@@ -212,7 +213,7 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "zone": settings.TIME_ZONE,
         "zone_words": zone_words(),
         "support": {
-            "phone": settings.SUPPORT_PHONE,
+            "phone": site_settings.current().support_phone,
             "hours": in_language(settings.SUPPORT_HOURS),
             "dial": dial,
         },
@@ -220,7 +221,7 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "voter_contests": list(voter_contests(request)),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
         "openid": settings.OPENID and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},
-        "organiser": settings.ORGANISER,
+        "organiser": site_settings.current().organiser,
         "number_name": in_language(settings.NUMBER_NAME),
         "site_name": in_language(settings.SITE_NAME),
         "accessibility": settings.ACCESSIBILITY,

@@ -8,10 +8,12 @@ from urllib.parse import urlsplit
 from django.conf import settings
 from django.utils.translation import gettext as _
 
+from voting_site import site_settings
+
 
 def support_contact() -> str:
     """Return whom voters should contact: the help desk if it has a phone number, otherwise the organiser."""
-    return _("the help desk") if settings.SUPPORT_PHONE else _("the organiser")
+    return _("the help desk") if site_settings.current().support_phone else _("the organiser")
 
 
 def provider_name() -> str:

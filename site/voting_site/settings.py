@@ -10,12 +10,14 @@ from pathlib import Path
 from evote.errors import ParameterError
 from evote.languages import zone_by_name
 from voting_site import theme_colour_contrast
-from voting_site.configuration import Configuration, SettingError
+from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parent
 config = Configuration()
 WITHOUT_TLS = config.switch("WITHOUT_TLS")
+page_settings = config.path(PAGE_SETTINGS_FILE)
+SITE_SETTINGS_FILE = page_settings if config.folder and page_settings.exists() else None
 
 # Elections, host and support contacts
 DESK = config.path(config.text("DESK")).absolute() if config.text("DESK") else None
@@ -199,11 +201,11 @@ except ParameterError as error:
     raise SettingError(f"The setting TIME_ZONE: {error}") from None
 USE_TZ = True
 
-EMAIL_BACKEND = config.text("EMAIL_BACKEND", "django.core.mail.backends.smtp.EmailBackend")
+EMAIL_BACKEND = config.text("EMAIL_BACKEND", "voting_site.site_settings.EmailBackend")
 EMAIL_HOST = config.text("EMAIL_HOST", "127.0.0.1")
 EMAIL_PORT = config.number("EMAIL_PORT", 25)
 EMAIL_HOST_USER, EMAIL_HOST_PASSWORD = config.text("EMAIL_USER"), config.text("EMAIL_PASSWORD")
-EMAIL_USE_SSL = EMAIL_PORT == 465
+EMAIL_USE_SSL = EMAIL_PORT == 465  # for a backend that EMAIL_BACKEND names
 EMAIL_USE_TLS = not EMAIL_USE_SSL and (EMAIL_PORT == 587 or bool(EMAIL_HOST_USER))
 EMAIL_TIMEOUT = 10
 DEFAULT_FROM_EMAIL = config.text("EMAIL_FROM", f"vote@{HOST.partition(':')[0]}")

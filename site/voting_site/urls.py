@@ -5,7 +5,13 @@ from __future__ import annotations
 
 from django.urls import include, path
 
-from voting_site.office import attendance_lookup, bureau_dashboard, help_desk, officer_sign_in
+from voting_site.office import (
+    attendance_lookup,
+    bureau_dashboard,
+    help_desk,
+    officer_sign_in,
+    site_settings_views,
+)
 from voting_site.pages import (
     attendance_proof_views,
     ballot_counting_unit_lookup,
@@ -56,6 +62,8 @@ urlpatterns = [
     path("results/", results.results, name="results"),
     path("office/", officer_sign_in.office, name="office"),
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
+    path("office/set-up/<slug:token>/", site_settings_views.set_up, name="first-run"),
+    path("office/settings/", site_settings_views.change_settings, name="site-settings"),
     path("office/desk/", include("voting_site.desk.election_go_live_views")),
     path("bureau/", bureau_dashboard.bureau, name="bureau"),
     path("bureau/attendance/", attendance_lookup.attendance, name="looks"),

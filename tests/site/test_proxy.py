@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The proxy that the voting site ships with: a real nginx, with TLS."""
+"""The proxies that the voting site has files for: a real nginx and a real Caddy, with TLS."""
 
 from __future__ import annotations
 
 import os
 import shutil
+import ssl
 import subprocess
 from collections import Counter
 from collections.abc import Iterator
@@ -21,6 +22,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from playwright.sync_api import Browser, expect
 
+from support.caddy import caddy
 from support.ports import reserved_port
 from support.site_browser import LARGE, Person, VotingSite, keeping, voting_site
 from support.waiting import DEADLINE, wait_until
@@ -107,16 +109,26 @@ class Echo(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(told.encode())
 
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.do_GET()
+
     def log_message(self, *_: object) -> None:
         """Say nothing."""
 
 
-@pytest.fixture
-def echoed(tmp_path: Path) -> Iterator[httpx.Client]:
+@contextmanager
+def caddy_proxy(folder: Path, behind: str) -> Iterator[str]:
+    with caddy(folder, port := reserved_port(), behind):
+        yield f"https://localhost:{port}"
+
+
+@pytest.fixture(params=[proxy, caddy_proxy], ids=["nginx", "caddy"])
+def echoed(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[httpx.Client]:
     """Ask a site behind the proxy that echoes."""
     server = ThreadingHTTPServer(("127.0.0.1", 0), Echo)
     Thread(target=server.serve_forever, daemon=True).start()
-    with proxy(tmp_path, f"127.0.0.1:{server.server_port}") as address:
+    with request.param(tmp_path, f"127.0.0.1:{server.server_port}") as address:
         cookies = {"sessionid": "a-voter", "django_language": "fr"}
         headers = {"X-Forwarded-For": "192.0.2.1", "X-Forwarded-Proto": "http"}
         with httpx.Client(
@@ -127,7 +139,7 @@ def echoed(tmp_path: Path) -> Iterator[httpx.Client]:
     server.server_close()
 
 
-def test_nginx_strips_session_cookie_from_ballot_check_routes(echoed: httpx.Client) -> None:
+def test_proxy_strips_session_cookie_from_ballot_check_routes(echoed: httpx.Client) -> None:
     known = "sessionid=a-voter; django_language=fr|127.0.0.1|https"
     for path in ("/", "/scrutins/", "/proofs", "/vote/0123456789ab/v1/ballot"):
         assert echoed.get(path).text == known
@@ -139,11 +151,36 @@ def test_nginx_strips_session_cookie_from_ballot_check_routes(echoed: httpx.Clie
         CODE,
         "/vote/0123456789ab/v1/reference",
     ):
-        assert echoed.get(path).text == "django_language=fr; text=|127.0.0.1|https"
+        for prefix in ("", "/e/general-meeting"):
+            told = echoed.get(prefix + path).text.replace("; text=|", "|")  # nginx adds an empty one
+            assert told == "django_language=fr|127.0.0.1|https"
 
 
+def test_proxy_passes_large_uploads_to_desk_and_trustee_routes(echoed: httpx.Client) -> None:
+    for path in ("/office/desk/new/", "/trustee/general-meeting/v1/key"):
+        assert echoed.post(path, content=bytes(2 << 20)).status_code == 200
+
+
+def test_caddy_certificate_verifies_and_its_log_names_no_visitor(tmp_path: Path) -> None:
+    class HangsUp(Echo):
+        def do_POST(self) -> None:
+            self.close_connection = True
+
+    server, port = ThreadingHTTPServer(("127.0.0.1", 0), HangsUp), reserved_port()
+    Thread(target=server.serve_forever, daemon=True).start()
+    with caddy(tmp_path, port, f"127.0.0.1:{server.server_port}") as authority:
+        trusting = ssl.create_default_context(cafile=authority)
+        with httpx.Client(base_url=f"https://localhost:{port}", verify=trusting, timeout=DEADLINE) as client:
+            assert "max-age" in client.get(CODE).headers["Strict-Transport-Security"]
+            assert client.post(CODE).status_code == 502
+    server.shutdown()
+    server.server_close()
+    assert not [word for word in (CODE, "remote_ip") if word in (tmp_path / "caddy.log").read_text()]
+
+
+@pytest.mark.parametrize("echoed", [proxy], indirect=True, ids=["nginx"])
 def test_nginx_rate_limits_tracking_code_lookups_but_not_voting(echoed: httpx.Client) -> None:
-    answers = Counter(echoed.get(CODE).status_code for _ in range(100))
+    answers = Counter(echoed.get(prefix + CODE).status_code for prefix in ("", "/e/general-meeting") * 50)
     assert set(answers) == {200, 429}
     assert answers[200] >= 51  # the burst
     assert {echoed.get("/scrutins/").status_code for _ in range(100)} == {200}

@@ -19,6 +19,7 @@ from django.db import connection
 from django.utils.module_loading import import_string
 from django.utils.translation import gettext as _
 
+from voting_site import site_settings
 from voting_site.accounts.models import Account, SignInCode
 from voting_site.accounts.provider_circuit_breaker import ExternalService
 from voting_site.accounts.rate_limits import refund_attempt
@@ -125,8 +126,12 @@ def _send(deliveries: list[Delivery], limit_key: str, follow_up: list[Delivery])
 
 def with_signature(text: str) -> str:
     """Append the organiser's name, the site's address and the help desk's number to an email's text."""
-    call = settings.SUPPORT_PHONE and _("Help desk: %(phone)s") % {"phone": settings.SUPPORT_PHONE}
-    return "\n".join(filter(None, (f"{text}\n\n-- ", settings.ORGANISER, settings.SITE_ADDRESS, call)))
+    call = site_settings.current().support_phone and _("Help desk: %(phone)s") % {
+        "phone": site_settings.current().support_phone
+    }
+    return "\n".join(
+        filter(None, (f"{text}\n\n-- ", site_settings.current().organiser, settings.SITE_ADDRESS, call))
+    )
 
 
 def _by_mail(account: Account, subject: str, text: str) -> list[Delivery]:
@@ -138,7 +143,13 @@ def _by_mail(account: Account, subject: str, text: str) -> list[Delivery]:
 
 def _by_text(account: Account, text: str) -> list[Delivery]:
     return (
-        [Delivery(_texts, _send_text, (account.phone, " – ".join(filter(None, (settings.ORGANISER, text)))))]
+        [
+            Delivery(
+                _texts,
+                _send_text,
+                (account.phone, " – ".join(filter(None, (site_settings.current().organiser, text)))),
+            )
+        ]
         if account.phone and settings.SEND_TEXT
         else []
     )

@@ -25,6 +25,7 @@ from fido2.webauthn import (
     UserVerificationRequirement,
 )
 
+from voting_site import site_settings
 from voting_site.accounts.messaging import send_notice
 from voting_site.accounts.models import Account, Passkey
 from voting_site.accounts.views import accept_identity, sign_out_previous_user
@@ -41,7 +42,7 @@ def _server() -> Fido2Server:
         raise Http404
     host = settings.HOST.partition(":")[0]
     return Fido2Server(
-        PublicKeyCredentialRpEntity(name=settings.ORGANISER or host, id=host),
+        PublicKeyCredentialRpEntity(name=site_settings.current().organiser or host, id=host),
         verify_origin=lambda origin: origin == settings.SITE_ADDRESS,
         verify_top_origin=reject_cross_origin,
     )

@@ -6,7 +6,7 @@ from __future__ import annotations
 import os
 import shlex
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -96,7 +96,7 @@ def show_version(context: click.Context, _: click.Parameter, requested: bool) ->
     help="Show the version and its digests.",
 )  # fmt: skip
 def main() -> None:
-    """The voting site for evote elections. Try `demo` or `desk`, then `setup` and `serve`."""
+    """The voting site for evote elections. Try `demo`, or start your own site with `serve`."""
     try:
         require_posix()
     except EvoteError as error:
@@ -161,7 +161,7 @@ def desk(folder: Path | None, no_browser: bool, sticks: Path | None) -> None:
 def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
     """Set up a real site in a new FOLDER.
 
-    Writes its settings, its secret, the pages that you fill in, and files for nginx and systemd.
+    Writes its settings, its secret, the pages that you fill in, and files for Caddy, nginx and systemd.
     """
     from django.core.management import call_command
 
@@ -182,15 +182,40 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
 
 @main.command()
 @folder_argument
-def serve(folder: Path) -> None:
-    """Serve the site, by default on 127.0.0.1:8000 for a proxy."""
+@click.option(
+    "--host", default="",
+    help="For a new site: its name, such as vote.example.org. Without it, a trial at http://localhost:8000/.",
+)  # fmt: skip
+def serve(folder: Path, host: str) -> None:
+    """Serve the site in FOLDER, by default on 127.0.0.1:8000 for a proxy.
+
+    A new or empty FOLDER becomes a site on SQLite. The command then prints a one-time address, where the first
+    organiser creates their account and sets the site up.
+    """
     from django.conf import settings
     from django.db import connection
 
     from voting_site import serve
-    from voting_site.command.site_folder_creation import verify_sealed
+    from voting_site.command.site_folder_creation import SetupOptions, is_empty, new_site, verify_sealed
 
-    with django_for(folder):
+    wanted = SetupOptions.for_address(host)
+    with as_click_errors():
+        is_new = is_empty(folder)
+    with new_site(folder, wanted) if is_new else nullcontext(), django_for(folder):
+        from voting_site import first_run
+
+        if host and (wanted.host, wanted.without_tls) != (settings.HOST, settings.WITHOUT_TLS):
+            raise click.ClickException(
+                f"The site in {folder} is at {settings.SITE_ADDRESS}. To move it, change HOST and WITHOUT_TLS in "
+                f"its settings.toml."
+            )
+        if first_run.is_pending():
+            click.echo(
+                f"To set up the site in {folder}, open this address. It works once, so keep it to yourself:"
+            )
+            click.echo(f"\n  {first_run.new_address()}\n")
+        elif settings.DESK:
+            click.echo(f"Organisers sign in at {settings.SITE_ADDRESS}/office/")
         for election in settings.ELECTIONS:
             verify_sealed(election)
         connection.close()

@@ -13,11 +13,12 @@ from django.utils.module_loading import import_string
 
 from evote import Office, RecordFolder
 from evote.software import software
+from voting_site import site_settings
 from voting_site.accounts.models import Account
+from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
 from voting_site.pages.custom_pages import TITLES, page_text
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
-MAX_ORGANISER_LENGTH = 60
 TEST_MESSAGE = "This is a test message from your voting site."
 
 
@@ -36,10 +37,13 @@ def report(email: str = "", phone: str = "") -> bool:
     for sentence in missing:
         click.echo(f"- {sentence}")
     if not email:
-        click.echo(
-            f"Email goes through {settings.EMAIL_HOST}:{settings.EMAIL_PORT}. Try it with: evote-site check --email"
-        )
+        click.echo(f"Email goes through {_mail_server()}. Try it with: evote-site check --email")
     return not missing
+
+
+def _mail_server() -> str:
+    server = site_settings.current().mail
+    return f"{server.host}:{server.port}"
 
 
 def _election_problems() -> Iterator[str]:
@@ -64,17 +68,17 @@ def _account_problems() -> Iterator[str]:
             yield f"Voters who have no email address, and so cannot receive a code: {unreachable}."
     if not User.objects.filter(user_permissions__codename="see_turnout").exists():
         yield "The bureau has no account. See: evote-site make-officer --help"
-    if not settings.ALERTS_TO:
+    if not site_settings.current().alerts_to:
         yield "ALERTS_TO is empty, so nobody is emailed when a check finds something."
 
 
 def _appearance_problems() -> Iterator[str]:
     for name in ("ORGANISER", "SUPPORT_PHONE"):
-        if not getattr(settings, name):
+        if not getattr(site_settings.current(), name.lower()):
             yield f"{name} is empty."
     if settings.OPENID and not settings.OPENID_NAME:
         yield "OPENID_NAME is empty, so the sign-in page calls the provider by its host name."
-    if len(settings.ORGANISER) > MAX_ORGANISER_LENGTH:
+    if len(site_settings.current().organiser) > MAX_ORGANISER_LENGTH:
         yield f"ORGANISER is cut short on phones. Keep it within {MAX_ORGANISER_LENGTH} characters."
     if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > MAX_EMBLEM_BYTES:
         yield f"The emblem weighs {size // 1000} kB, which slows every first visit. Aim for 15 kB."
@@ -101,4 +105,4 @@ def _messaging_problems(email: str, phone: str) -> Iterator[str]:
             send_mail("Test", TEST_MESSAGE, None, [email])
             click.echo(f"An email was sent to {email}.")
     except (OSError, ValueError) as error:
-        yield f"Email cannot be sent through {settings.EMAIL_HOST}:{settings.EMAIL_PORT}: {error}"
+        yield f"Email cannot be sent through {_mail_server()}: {error}"

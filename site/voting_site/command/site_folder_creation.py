@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Creates the folder of a new site: settings, secret, pages, and files for nginx and systemd."""
+"""Creates the folder of a new site: settings, secret, pages, and files for Caddy, nginx and systemd."""
 
 from __future__ import annotations
 
@@ -23,25 +23,52 @@ from evote.ballot import verify_site_host
 from evote.errors import EvoteError
 from evote.record import paths
 from evote.storage import write_durably
-from voting_site.configuration import FILE, SECRET_FILE
+from voting_site.configuration import FILE, PAGE_SETTINGS_FILE, SECRET_FILE
 
 PACKAGE = Path(__file__).parents[1]
 
 
 @dataclass(frozen=True)
 class SetupOptions:
-    """The options of `evote-site setup`."""
+    """The options of `evote-site setup`. With `settings_page`, an organiser sets name and mail server on a page."""
 
-    elections: tuple[Path, ...]
-    desk: bool
     host: str
-    organiser: str
-    emblem: Path | None
-    accent: str
-    support_phone: str
-    alerts_to: tuple[str, ...]
-    postgresql: str
     without_tls: bool
+    elections: tuple[Path, ...] = ()
+    desk: bool = True
+    organiser: str = ""
+    emblem: Path | None = None
+    accent: str = ""
+    support_phone: str = ""
+    alerts_to: tuple[str, ...] = ()
+    postgresql: str = ""
+    settings_page: bool = False
+
+    @classmethod
+    def for_address(cls, address: str) -> SetupOptions:
+        """Return the options of a site that `evote-site serve` creates; only a trial on localhost has no TLS."""
+        address = address.strip().lower() or f"localhost:{os.environ.get('PORT') or 8000}"
+        host = bare_host(address)
+        is_local = host.partition(":")[0] in ("localhost", "127.0.0.1") and not address.startswith("https://")
+        if address.startswith("http://") and not is_local:
+            raise click.ClickException(
+                "Browsers encrypt ballots only over TLS, or on localhost. Use https://."
+            )
+        return cls(f"{host}:8000" if is_local and ":" not in host else host, is_local, settings_page=True)
+
+
+def bare_host(address: str) -> str:
+    """Return the host name and port of an address as people type it."""
+    return re.sub("^https?://|/$", "", address.strip().lower())
+
+
+def is_empty(folder: Path) -> bool:
+    """Tell whether a folder is missing, or holds only what a file system or a file manager puts there."""
+    return not (folder.exists() and _entries(folder))
+
+
+def _entries(folder: Path) -> list[Path]:
+    return [entry for entry in folder.iterdir() if entry.name not in ("lost+found", ".DS_Store")]
 
 
 def verify_sealed(election: Path) -> None:
@@ -58,7 +85,7 @@ def new_site(folder: Path, options: SetupOptions) -> Iterator[None]:
     try:
         files = _site_files(folder.absolute(), options)
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-        if any(folder.iterdir()):
+        if not is_empty(folder):
             raise click.ClickException(
                 f"{folder} is not empty. Name a new folder, or edit the {FILE} of an existing site."
             )
@@ -66,18 +93,19 @@ def new_site(folder: Path, options: SetupOptions) -> Iterator[None]:
         raise click.ClickException(str(error)) from None
     try:
         for name, data in files.items():
-            write_durably(folder / name, data, mode=0o600 if name in (FILE, SECRET_FILE) else 0o644)
+            is_private = name in (FILE, SECRET_FILE, PAGE_SETTINGS_FILE)
+            write_durably(folder / name, data, mode=0o600 if is_private else 0o644)
         if options.desk:
             (folder / "elections").mkdir(mode=0o700)
         yield
     except BaseException:
-        for entry in folder.iterdir():
+        for entry in _entries(folder):
             shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
         raise
 
 
 def _site_files(folder: Path, options: SetupOptions) -> dict[str, bytes]:
-    host = re.sub("^https?://|/$", "", options.host.strip().lower())
+    host = bare_host(options.host)
     verify_site_host(host)
     for election in options.elections:
         verify_sealed(election)
@@ -104,7 +132,12 @@ def _site_files(folder: Path, options: SetupOptions) -> dict[str, bytes]:
             },
         ),
         "nginx.conf": _read_template("nginx.conf").replace("vote.example.org", name),
+        "Caddyfile": _read_template("Caddyfile").replace(
+            "vote.example.org", name if options.without_tls else host
+        ),
     }
+    if options.settings_page:
+        texts[PAGE_SETTINGS_FILE] = "{}"
     files = {file: text.encode() for file, text in texts.items()}
     files |= {f"pages/{page.name}": page.read_bytes() for page in (PACKAGE / "texts").glob("*.md")}
     return files | ({emblem: options.emblem.read_bytes()} if options.emblem else {})

@@ -21,6 +21,7 @@ from evote.languages import using_zone
 from evote.manifest import Draft, verify_election
 from evote.office import MAX_PROFESSION_BYTES
 from evote.storage import read_bounded
+from voting_site import site_settings
 from voting_site.desk import (
     candidates_table,
     key_policy_form,
@@ -87,7 +88,7 @@ def _organiser(form: Mapping[str, Any]) -> str:
 
     The minutes print it beside the election's name.
     """
-    typed = form.get("organiser", "") if settings.DESK_IS_LOCAL else settings.ORGANISER
+    typed = form.get("organiser", "") if settings.DESK_IS_LOCAL else site_settings.current().organiser
     return parse_text(typed, "organiser", missing="") if clean_line(typed) else ""
 
 

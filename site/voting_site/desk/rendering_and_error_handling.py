@@ -78,6 +78,11 @@ def render_page(request: HttpRequest, name: str, status: int = 200, /, **context
         "posted": request.method == "POST",
         "text_size": size if size in TEXT_SIZES else "1",
     }
+    if not settings.DESK_IS_LOCAL:
+        shared |= {
+            "site_notice": request.session.pop("site_notice", ""),
+            "has_settings": bool(settings.SITE_SETTINGS_FILE),
+        }
     return render(request, f"desk/{name}.html", shared | context, status=status)
 
 

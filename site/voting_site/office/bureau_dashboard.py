@@ -20,6 +20,7 @@ from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
 from evote.record import Closing, MinutesAct, Opening, paths
+from voting_site import site_settings
 from voting_site.accounts.models import SignInCode
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.office import integrity_scheduler, turnout
@@ -164,7 +165,7 @@ def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:
 
 def _service_warnings() -> Iterator[AttentionItem]:
     day_ago = timezone.now() - DAY
-    if not settings.ALERTS_TO:
+    if not site_settings.current().alerts_to:
         yield AttentionItem(_("No email address is set for alerts: they appear only on this page."))
     elif IntegrityReport.objects.exclude(mail_due=None).exists():
         yield AttentionItem(_("An alert has not been emailed yet. The site tries again every minute."))

@@ -20,6 +20,7 @@ from django.utils.translation import override
 
 from evote.documents import translate_event_detail
 from evote.languages import translate
+from voting_site import site_settings
 from voting_site.accounts.messaging import mail_now
 from voting_site.models import IntegrityReport
 from voting_site.office.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
@@ -99,7 +100,7 @@ def _mail(report: IntegrityReport) -> bool:
 
     The details are left out: reading them needs a sign-in.
     """
-    if not (report.findings and settings.ALERTS_TO):
+    if not (report.findings and site_settings.current().alerts_to):
         return True
     subjects, bodies = [], []
     for code, _name in settings.LANGUAGES:
@@ -113,7 +114,9 @@ def _mail(report: IntegrityReport) -> bool:
                 "address": settings.SITE_ADDRESS,
             }
             bodies.append(render_to_string("office/alert.txt", context))
-    return mail_now(EmailMessage(" / ".join(subjects), "\n".join(bodies), to=settings.ALERTS_TO))
+    return mail_now(
+        EmailMessage(" / ".join(subjects), "\n".join(bodies), to=site_settings.current().alerts_to)
+    )
 
 
 def _describe_kind(kind: str) -> str:

@@ -30,6 +30,7 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
+from voting_site import site_settings
 from voting_site.accounts.messaging import send_mail, with_signature
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.asset_digests import PACKAGE, grouped_hex
@@ -104,7 +105,7 @@ def as_pdf(proof: VerifiedAttendance) -> bytes:
     data = {
         "language": language(),
         "accent": settings.ACCENT,
-        "organiser": settings.ORGANISER,
+        "organiser": site_settings.current().organiser,
         "title": _("Proof of voting"),
         "test": _("Test election. Results are not binding.") if proof.is_test else "",
         "lead": _("The person named below has voted. This document says nothing about their choice."),

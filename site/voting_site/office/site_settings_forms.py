@@ -1,0 +1,264 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The forms of the set-up and settings pages: the first organiser, the site's settings and its legal pages."""
+
+from __future__ import annotations
+
+import re
+import smtplib
+import socket
+import ssl
+from dataclasses import replace
+from typing import Any, Final
+
+from django import forms
+from django.conf import settings
+from django.contrib.auth.password_validation import validate_password
+from django.core.mail import EmailMessage
+from django.core.validators import RegexValidator, validate_email
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+from django_otp.oath import TOTP
+from django_otp.plugins.otp_totp.models import TOTPDevice
+
+from evote.storage import write_durably
+from voting_site import site_settings
+from voting_site.pages.custom_pages import TITLES, page_text
+from voting_site.site_settings import MailServer, SiteSettings
+from voting_site.time_formatting import language
+
+MAX_ORGANISER_LENGTH: Final = 60
+"""Longer names are cut short on phones."""
+_ONE_LINE: Final = RegexValidator(
+    r"[\x00-\x1f\x7f\x85\u2028\u2029]", _("Write it on one line."), inverse_match=True
+)
+
+
+def _password_input(autocomplete: str) -> forms.PasswordInput:
+    """Return a password field that keeps what was typed when its form, which is never cached, is shown again."""
+    return forms.PasswordInput({"autocomplete": autocomplete}, render_value=True)
+
+
+class OrganiserForm(forms.Form):
+    """The first organiser's account: email address, password, and proof that their authenticator app works."""
+
+    email = forms.EmailField(
+        label=_("Your email address"),
+        help_text=_("It is your user name. The test email and alerts go there."),
+        max_length=150,
+        widget=forms.EmailInput({"autocomplete": "username"}),
+    )
+    password = forms.CharField(
+        label=_("Choose a password"),
+        help_text=_("At least 12 characters."),
+        strip=False,
+        max_length=1000,
+        validators=[validate_password],
+        widget=_password_input("new-password"),
+    )
+    password_again = forms.CharField(
+        label=_("The password again"), strip=False, widget=_password_input("new-password")
+    )
+    code = forms.CharField(
+        label=_("Code from your authenticator app"),
+        max_length=20,
+        widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short"}),
+    )
+
+    def __init__(self, data: Any, device: TOTPDevice) -> None:
+        super().__init__(data)
+        self.device = device
+        if settings.WITHOUT_TLS:
+            self.fields["code"].required = False
+            self.fields["code"].help_text = _("For a trial on this computer, you can leave this empty.")
+
+    def clean_code(self) -> str:
+        """Check the code against the device, allowing for the minutes that the rest of the form takes."""
+        code = "".join(self.cleaned_data["code"].split())
+        generator = TOTP(self.device.bin_key)
+        if code and not (re.fullmatch("[0-9]{6}", code) and generator.verify(int(code), tolerance=20)):
+            raise forms.ValidationError(
+                _("This code is wrong or too old. Type the six digits that the app shows now.")
+            )
+        return code
+
+    def clean(self) -> None:
+        """Refuse two passwords that differ."""
+        again = self.cleaned_data.get("password_again")
+        if again and self.cleaned_data.get("password", again) != again:
+            self.add_error("password_again", _("The two passwords differ."))
+
+
+class IdentityForm(forms.Form):
+    """What every page shows of the organisation, and who is alerted."""
+
+    organiser = forms.CharField(
+        label=_("Name of your organisation"),
+        help_text=_("Voters see it at the top of every page, and in every message."),
+        max_length=MAX_ORGANISER_LENGTH,
+        validators=[_ONE_LINE],
+    )
+    support_phone = forms.CharField(
+        label=_("Phone number for voters who need help (optional)"),
+        required=False,
+        max_length=30,
+        validators=[RegexValidator(r"^[0-9+(][0-9 ().+\-\u00a0\u202f]+\Z", _("Enter a phone number."))],
+        widget=forms.TextInput({"inputmode": "tel"}),
+    )
+    alerts_to = forms.CharField(
+        label=_("Who is emailed when a check finds a problem"),
+        help_text=_("Email addresses, separated by commas."),
+        max_length=2000,
+    )
+
+    def clean_alerts_to(self) -> tuple[str, ...]:
+        """Return the typed email addresses."""
+        addresses = tuple(filter(None, re.split(r"[\s,;]+", self.cleaned_data["alerts_to"])))
+        for address in addresses or ("",):
+            validate_email(address)
+        return addresses
+
+
+class MailForm(forms.Form):
+    """The mail server. It is tried with a test email before it is saved."""
+
+    mail_host = forms.CharField(
+        label=_("Outgoing mail server (SMTP)"),
+        help_text=_("Your email provider’s help pages give it. For example: smtp.example.org"),
+        required=False,
+        max_length=253,
+        validators=[
+            RegexValidator(r"^[\w.-]+\Z", _("Enter only the server’s name, without a port or a slash."))
+        ],
+    )
+    mail_port = forms.IntegerField(
+        label=_("Port"),
+        help_text=_("Usually 587, sometimes 465."),
+        min_value=1,
+        max_value=65535,
+        widget=forms.TextInput({"inputmode": "numeric", "class": "short"}),
+    )
+    mail_user = forms.CharField(
+        label=_("User name on the mail server"),
+        help_text=_("Often the mailbox’s address. Leave it empty if the server asks for none."),
+        required=False,
+        max_length=320,
+        validators=[_ONE_LINE],
+        widget=forms.TextInput({"autocomplete": "off"}),
+    )
+    mail_password = forms.CharField(
+        label=_("Password on the mail server"),
+        required=False,
+        strip=False,
+        max_length=1000,
+        widget=_password_input("off"),
+    )
+    mail_sender = forms.EmailField(
+        label=_("Address that the emails come from"),
+        help_text=_("If you leave it empty: the user name above, or else your own address."),
+        required=False,
+    )
+
+    def __init__(self, data: Any, saved: MailServer | None) -> None:
+        initial: dict[str, object] = {"mail_port": 587}
+        if saved:
+            initial = {f"mail_{name}": getattr(saved, name) for name in ("host", "port", "user", "sender")}
+        super().__init__(data, initial=initial)
+        self._saved = saved
+        if saved and saved.password:
+            self.fields["mail_password"].help_text = _("Leave it empty to keep the one that is saved.")
+
+    def server(self, own_address: str) -> MailServer:
+        """Return the mail server that the valid form describes."""
+        host, port, user, password, sender = (self.cleaned_data[name] for name in self.fields)
+        # The saved password goes only where it went before; else an organiser could read it at a server of theirs.
+        if (
+            not password
+            and self._saved
+            and (host, port, user) == (self._saved.host, self._saved.port, self._saved.user)
+        ):
+            password = self._saved.password
+        return MailServer(host, port, user, password, sender or (user if "@" in user else own_address))
+
+    def send_test(self, server: MailServer, recipient: str) -> bool:
+        """Send a test email through `server`. If it is not accepted, add the reason to the form and return False."""
+        if not server.host:
+            self.add_error(
+                "mail_host", _("Voters and trustees are invited by email. Enter your mail server.")
+            )
+            return False
+        text = gettext("This is a test from your voting site at %(address)s. Its emails reach you.")
+        message = EmailMessage(
+            gettext("Test from your voting site"), text % {"address": settings.SITE_ADDRESS}, to=[recipient]
+        )
+        try:
+            site_settings.EmailBackend(server=server).send_messages([message])
+        except (OSError, ValueError) as error:
+            self.add_error(*_explain(error))
+            return False
+        return True
+
+
+def _explain(error: Exception) -> tuple[str, str]:
+    """Return the form field to correct after a failed test email, and a sentence that says why."""
+    match error:
+        case smtplib.SMTPAuthenticationError():
+            return "mail_password", gettext(
+                "The mail server refused this user name and password. Some providers require a password made for "
+                "applications."
+            )
+        case smtplib.SMTPSenderRefused():
+            return "mail_sender", gettext(
+                "The mail server refuses to send from this address, or needs a user name."
+            )
+        case smtplib.SMTPRecipientsRefused():
+            return "mail_user", gettext(
+                "The mail server refuses to send to your address. It may need a user name."
+            )
+        case smtplib.SMTPNotSupportedError():
+            return "mail_port", gettext("On this port, the mail server offers no encrypted sign-in.")
+        case smtplib.SMTPResponseException():
+            return "mail_host", gettext("The mail server refused the email, with the status %(status)s.") % {
+                "status": error.smtp_code
+            }
+        case ssl.SSLCertVerificationError():
+            return "mail_host", gettext("The mail server’s certificate is not valid for this name.")
+        case UnicodeEncodeError(encoding="ascii"):
+            return "mail_password", gettext("The user name and password cannot contain accented letters.")
+        case socket.gaierror() | ValueError():
+            return "mail_host", gettext("No server of this name was found.")
+    return "mail_port", gettext(
+        "No mail server answered on this port. Check the port, and that your hosting provider does not block it."
+    )
+
+
+class LegalPagesForm(forms.Form):
+    """The organiser's own pages, such as the legal notice, as Markdown in the language of the visit."""
+
+    def __init__(self, data: Any) -> None:
+        super().__init__(data)
+        self.texts = {page: page_text(page, language()) for page in TITLES}
+        for page, text in self.texts.items():
+            self.fields[page] = forms.CharField(
+                label=TITLES[page],
+                initial=text.source,
+                required=False,
+                max_length=50_000,
+                widget=forms.Textarea({"rows": 14}),
+            )
+
+    def pages(self) -> list[tuple[forms.BoundField, bool]]:
+        """Return each page's field, and whether its saved text still has parts to fill in."""
+        return [(self[page], text.has_placeholders) for page, text in self.texts.items()]
+
+    def save(self) -> None:
+        """Write the pages that were changed. One that was emptied gets the model text again."""
+        for page, text in self.texts.items():
+            typed = self.cleaned_data[page].replace("\r\n", "\n")
+            if typed != text.source.strip():
+                # If only the other language was filled in, that text was shown, and is the one to change.
+                write_durably(settings.PAGES / text.file.name, f"{typed}\n".encode(), mode=0o644)
+
+
+def changed_settings(identity: IdentityForm, server: MailServer, *, mail_works: bool) -> SiteSettings:
+    """Return the site's settings with the values of a valid form, and a mail server."""
+    return replace(site_settings.current(), **identity.cleaned_data, mail=server, mail_works=mail_works)

@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The page on which the first organiser sets up a new site, and the page on which its settings are changed later."""
+
+from __future__ import annotations
+
+import base64
+from dataclasses import replace
+from typing import Any, cast
+
+import segno
+from django.conf import settings
+from django.contrib.auth import login
+from django.contrib.auth.models import Permission, User
+from django.db import transaction
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.utils.crypto import salted_hmac
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_http_methods
+from django_otp.plugins.otp_totp.models import TOTPDevice
+
+from evote.storage import hold_lock
+from voting_site import first_run, site_settings
+from voting_site.office.officer_sign_in import officer_required
+from voting_site.office.site_settings_forms import (
+    IdentityForm,
+    LegalPagesForm,
+    MailForm,
+    OrganiserForm,
+    changed_settings,
+)
+
+
+@require_http_methods(["GET", "POST"])
+def set_up(request: HttpRequest, token: str) -> HttpResponse:
+    """Create the first organiser's account and the site's settings from one form, and sign the organiser in."""
+    if not first_run.is_valid(token):
+        return _expired(request)
+    data = request.POST if request.method == "POST" else None
+    # Derived from the token, so that the same QR code is shown until the form is complete, and nothing is stored.
+    device = TOTPDevice(name="authenticator", key=salted_hmac("first authenticator", token).hexdigest())
+    account, identity = OrganiserForm(data, device), IdentityForm(data)
+    del identity.fields["alerts_to"]
+    parts = _SettingsForms(request, identity, MailForm(data, None), LegalPagesForm(data))
+    if account.is_valid() & parts.is_valid() and (changed := parts.tested(account.cleaned_data["email"])):
+        with hold_lock(settings.SITE_SETTINGS_FILE.with_name("first-run.lock")):
+            if not first_run.is_valid(token):  # a second tab was quicker
+                return _expired(request)
+            parts.save(replace(changed, alerts_to=(account.cleaned_data["email"],)))
+            organiser = _create_organiser(account)  # last: until it exists, a crash leaves the page usable
+            first_run.revoke_token()
+        login(request, organiser)
+        request.session["site_notice"] = _saved_notice(changed, organiser.email)
+        return redirect("desk:new")
+    secret = base64.b32encode(device.bin_key).decode()
+    authenticator = segno.make(f"otpauth://totp/{settings.ALLOWED_HOSTS[0]}?secret={secret}")
+    return parts.render(
+        account=account,
+        qr_code=authenticator.svg_data_uri(scale=4, light="white"),
+        secret=" ".join(secret[start : start + 4] for start in range(0, len(secret), 4)),
+    )
+
+
+def _expired(request: HttpRequest) -> HttpResponse:
+    context = {"pending": first_run.is_pending()}
+    return render(request, "office/set-up-expired.html", context, status=404)
+
+
+@transaction.atomic
+def _create_organiser(account: OrganiserForm) -> User:
+    email = account.cleaned_data["email"]
+    organiser = User.objects.create_user(email, email, account.cleaned_data["password"], is_staff=True)
+    organiser.user_permissions.add(Permission.objects.get(codename="prepare_elections"))
+    if account.cleaned_data["code"]:
+        account.device.user = organiser
+        account.device.save()
+    return organiser
+
+
+@require_http_methods(["GET", "POST"])
+@officer_required("voting_site.prepare_elections")
+def change_settings(request: HttpRequest) -> HttpResponse:
+    """Let an organiser change the site's name, mail server and legal pages; every worker uses them at once."""
+    if not settings.SITE_SETTINGS_FILE:
+        raise Http404
+    data, saved = request.POST if request.method == "POST" else None, site_settings.current()
+    identity = IdentityForm(data, initial=vars(saved) | {"alerts_to": ", ".join(saved.alerts_to)})
+    parts = _SettingsForms(request, identity, MailForm(data, saved.mail), LegalPagesForm(data))
+    if parts.is_valid():
+        recipient = cast("User", request.user).email or identity.cleaned_data["alerts_to"][0]
+        if changed := parts.tested(recipient):
+            parts.save(changed)
+            request.session["site_notice"] = _saved_notice(
+                changed, recipient if "untested" not in request.POST else ""
+            )
+            return redirect("desk:index")
+    return parts.render()
+
+
+def _saved_notice(saved: site_settings.SiteSettings, recipient: str) -> str:
+    if saved.mail_works and recipient:
+        text = _(
+            "The settings are saved. The mail server accepted a test email to %(address)s: check that it arrives."
+        )
+        return text % {"address": recipient}
+    return _("The settings are saved, without a test email.")
+
+
+class _SettingsForms:
+    """The three forms that both pages have."""
+
+    def __init__(
+        self, request: HttpRequest, identity: IdentityForm, mail: MailForm, pages: LegalPagesForm
+    ) -> None:
+        self._request, self._identity, self._mail, self._pages = request, identity, mail, pages
+
+    def is_valid(self) -> bool:
+        return self._identity.is_valid() & self._mail.is_valid() & self._pages.is_valid()
+
+    def tested(self, recipient: str) -> site_settings.SiteSettings | None:
+        """Send the test email, unless the organiser skips it; return the settings to save, or None if it failed."""
+        server, saved = self._mail.server(recipient), site_settings.current()
+        if "untested" in self._request.POST:
+            return changed_settings(
+                self._identity, server, mail_works=saved.mail_works and server == saved.mail
+            )
+        works = self._mail.send_test(server, recipient)
+        return changed_settings(self._identity, server, mail_works=True) if works else None
+
+    def save(self, changed: site_settings.SiteSettings) -> None:
+        self._pages.save()
+        site_settings.save(changed)
+
+    def render(self, **more: Any) -> HttpResponse:
+        forms = {"identity": self._identity, "mail": self._mail, "pages": self._pages}
+        errors = [
+            field
+            for form in (*filter(None, [more.get("account")]), *forms.values())
+            for field in form
+            if field.errors
+        ]
+        return render(self._request, "office/site-settings.html", forms | more | {"errors": errors})
