@@ -45,7 +45,8 @@ def _alerts(folder: str, actor: str) -> list[Finding]:
         with BallotBox.open(folder) as box:
             return [finding_from_alert(alert) for alert in box.check_integrity(actor=actor).alerts]
     except REFUSALS as error:
-        return [make_finding(REFUSED, error)]
+        not_the_writer = error.check == "BRD-17"  # which says nothing about the election
+        return [make_finding(UNCHECKED if not_the_writer else REFUSED, error)]
     except (EvoteError, OSError) as error:
         return [make_finding(UNCHECKED, error)]
 

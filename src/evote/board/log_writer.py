@@ -16,6 +16,7 @@ from contextlib import ExitStack, suppress
 from typing import LiteralString, Self
 
 from evote.board.file_repair import read_intact_bundles
+from evote.board.handed_over_marker import verify_not_handed_over
 from evote.board.log_reader import read_checkpoint
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE, LogState, writer_lock
 from evote.board.record_folder import ElectionFolder
@@ -164,7 +165,7 @@ class LogWriter:
         Raises:
             ParameterError: A ballot does not match its entry or is too long (BRD-12).
             StateError: An entry cannot follow (BRD-9), other entries are at this index (BRD-16), or the
-                state was changed by somebody else (BRD-17); the last bundles are damaged (ANS-4).
+                state was changed by somebody else, or handed over (BRD-17); the last bundles are damaged (ANS-4).
             StorageError: A file cannot be written; open the log again.
 
         Spec: BRD-16
@@ -178,6 +179,7 @@ class LogWriter:
         for entry, _ in new:
             phase = phase_after(phase, entry.kind, failure=StateError)
         if new:
+            verify_not_handed_over(self._state_path.parent)
             clean_at, self._clean_at = self._clean_at, None  # stays None if a write fails
             edge = self._write_bundles(new)
             self._set_state(edge, phase)

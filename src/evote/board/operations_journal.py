@@ -14,6 +14,7 @@ import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 
+from evote.board.handed_over_marker import verify_not_handed_over
 from evote.board.record_folder import RecordFolder
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
 from evote.record import paths
@@ -126,12 +127,13 @@ class Journal:
             once: Return an existing event with this operation and detail instead of adding another.
 
         Raises:
-            StateError: The journal is damaged (EVT-1), or full (EVT-2).
+            StateError: The journal is damaged (EVT-1) or full (EVT-2), or the folder was handed over (BRD-17).
             EncodingError: A text is too long or holds a control character (ENC-5).
 
         Spec: EVT-1, EVT-2
         """
         with hold_lock(self._lock):
+            verify_not_handed_over(self.folder.parent)
             remove_temporary_files(self.folder)
             for event in self.events() if once else ():
                 if (event.operation, event.detail) == (operation, detail):

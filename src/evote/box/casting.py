@@ -10,6 +10,7 @@ import hashlib
 from contextlib import suppress
 from typing import Final
 
+from evote.board.handed_over_marker import verify_not_handed_over
 from evote.box import locks
 from evote.box.election_phase import Phase
 from evote.box.integrity_problem_types import AlertKind, make_alert
@@ -121,6 +122,7 @@ def _store_mark_and_ballot(context: BoxContext, voter: str, contest: str, data: 
     with locks.shared_lock(context.private):
         # Again, since the vote may have been closed while the proof was verified.
         _verify_may_cast_now(context, contest, context.entitlement(voter, contest))
+        verify_not_handed_over(context.private)  # a ballot stored here would never be counted
         context.signer(REFERENCE_KEY)  # accept no ballot unless its receipt can be signed
         context.rollback_detector.verify_periodically()
         now, key = context.clock(), ballots.keys.find()

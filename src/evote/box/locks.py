@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from typing import Final
 
+from evote.board.handed_over_marker import verify_not_handed_over
 from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, lock_file
 
@@ -26,14 +27,19 @@ _TRY_SECONDS: Final = 2.0  # seconds
 _POLL_SECONDS: Final = 0.002  # seconds
 
 
-def sequencer_lock(private: Location) -> AbstractContextManager[None]:
+@contextmanager
+def sequencer_lock(private: Location, *, handed_over_too: bool = False) -> Iterator[None]:
     """Lock the public log for writing, while ballots can still be cast.
 
-    Take this before `exclusive_lock`, never inside it.
+    Take this before `exclusive_lock`, never inside it. A folder that was handed over is refused here, before its
+    caller has changed anything.
 
     Spec: BRD-17
     """
-    return hold_lock(private / _SEQUENCER)
+    with hold_lock(private / _SEQUENCER):
+        if not handed_over_too:
+            verify_not_handed_over(private)
+        yield
 
 
 @contextmanager
@@ -54,9 +60,9 @@ def exclusive_lock(private: Location) -> AbstractContextManager[None]:
 
 
 @contextmanager
-def all_locks(private: Location) -> Iterator[None]:
+def all_locks(private: Location, *, handed_over_too: bool = False) -> Iterator[None]:
     """Take the log's write lock and then the ballot box's exclusive lock; the other order could deadlock."""
-    with sequencer_lock(private), exclusive_lock(private):
+    with sequencer_lock(private, handed_over_too=handed_over_too), exclusive_lock(private):
         yield
 
 

@@ -12,6 +12,7 @@ from datetime import UTC, datetime
 from itertools import islice
 
 from evote.board import Checkpoint, Entry, Kind
+from evote.board.handed_over_marker import is_handed_over
 from evote.box import locks
 from evote.box.election_phase import Phase
 from evote.box.shared_box_resources import BoxContext
@@ -105,7 +106,8 @@ def _is_due(context: BoxContext, *, forced: bool) -> bool:
     if context.phase not in (Phase.OPEN, Phase.GRACE):
         return False
     slot = last_slot(context.election, context.clock())
-    return forced or slot > context.ballots.store.state().published_until
+    late = slot > context.ballots.store.state().published_until
+    return forced or (late and not is_handed_over(context.private))
 
 
 def publish_rest(context: BoxContext) -> None:

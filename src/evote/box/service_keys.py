@@ -18,6 +18,8 @@ from evote.storage.signing_key_files import load_key, save_key
 
 REFERENCE_KEY: Final = "reference.key"
 REGISTER_KEY: Final = "register.key"
+SECRETS_KEY: Final = "secrets.key"
+"""The first log key of an election that was sealed again. It signs no log; front ends' secrets derive from it."""
 KEY_FILES: Final = {LOG_KEY: "", REFERENCE_KEY: "/reference", REGISTER_KEY: "/register"}
 
 
@@ -37,6 +39,11 @@ def create_service_keys(private: Location, origin: str) -> ServiceKeys:
         elif (found := load_key(path, NoteSigner)).name != name:
             _rename_key(path, NoteSigner(name, found.key))
     return load_service_keys(private, origin)
+
+
+def secrets_key_path(private: Location) -> Location:
+    """Return the key file that `Office.derive_secret` uses: the log's, until a resealing replaces it."""
+    return private / (SECRETS_KEY if exists(private / SECRETS_KEY) else LOG_KEY)
 
 
 def _rename_key(path: Location, signer: NoteSigner) -> None:

@@ -12,10 +12,10 @@ from pathlib import Path
 from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
 from evote.board.file_repair import repair_acts
-from evote.board.log_writer_state import LOG_KEY
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
+from evote.box.service_keys import secrets_key_path
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import private_folder
 from evote.clock import Clock, system_clock
@@ -25,7 +25,7 @@ from evote.errors import ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.languages import Language
 from evote.manifest import Draft, Drawing, Profession, Question, verify_election
-from evote.office import amendments
+from evote.office import amendments, move_between_machines
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.ceremony.dealer_key_generation import (
     dealing_lock,
@@ -459,6 +459,33 @@ class Office(Generic[LocationT_co]):
         medium = as_location(stick)
         return collect_posts(self.folder, medium, new_key=new_key, actor=self.actor, clock=self.clock)
 
+    def hand_over(self) -> None:
+        """Give up this folder before copying it to another machine: it then accepts no ballot and logs nothing.
+
+        Running casts finish first. Whatever would write raises `StateError` (BRD-17).
+        """
+        move_between_machines.hand_over(self.folder)
+
+    def take_back(self) -> None:
+        """Undo `hand_over`. Do so only if no other machine has used the copy, or the log will have two histories."""
+        move_between_machines.take_back(self.folder)
+
+    def take_over(self, previous: LocationLike | None = None) -> None:
+        """Start to work in this folder, which was copied from a machine that called `hand_over`.
+
+        A draft gets any service key that was left behind. In a sealed election the log, register and box are checked,
+        the reception is logged, and an open vote gets a new slot key.
+
+        Args:
+            previous: This machine's earlier copy, if any. It must pass `verify_continues`; its secrets are kept.
+        """
+        earlier = None if previous is None else as_location(previous)
+        move_between_machines.take_over(self.folder, earlier, self.actor, self.clock)
+
+    def verify_continues(self, previous: LocationLike) -> None:
+        """Raise `StateError` unless this folder has the whole log and every ballot of an earlier copy (BOX-22)."""
+        move_between_machines.verify_continues(self.folder, as_location(previous))
+
     def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
         """Start the count: verify the public record and publish the encrypted sums of the ballots.
 
@@ -504,12 +531,12 @@ class Office(Generic[LocationT_co]):
         pack_record(self.folder, out)
 
     def derive_secret(self, purpose: str) -> bytes:
-        """Return 32 secret bytes for a front end's own use, derived from the log's private key and `purpose`.
+        """Return 32 secret bytes for a front end's own use, derived from the log's first private key and `purpose`.
 
-        They are the same wherever the office's folder is moved, and differ for each purpose. Prefix `purpose` with
-        the name of your application. Raises `StorageError` in a trustee's copy, which has no such key.
+        They are the same wherever the office's folder is moved and after a resealing, and differ for each purpose.
+        Prefix `purpose` with the name of your application. Raises `StorageError` in a trustee's copy.
         """
-        key = load_key(ElectionFolder(self.folder).private / LOG_KEY, NoteSigner).key
+        key = load_key(secrets_key_path(ElectionFolder(self.folder).private), NoteSigner).key
         return sha256(key.sign(purpose.encode())).digest()  # the signature itself must not leave
 
     def write_minutes(

@@ -14,13 +14,13 @@ from typing import Final, Literal, cast
 
 from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
-from evote.board.log_writer_state import STATE_FILE
+from evote.board.log_writer_state import LOG_KEY, STATE_FILE
 from evote.board.operations_journal import SERVICE, Journal, election_detail, publish_events
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.roll_proofs import cache_missing_trees
-from evote.box.service_keys import KEY_FILES, create_service_keys
+from evote.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations
 from evote.clock import Clock, system_clock
@@ -50,6 +50,7 @@ from evote.storage.files import (
     is_folder,
     make_folder,
     move,
+    read_bounded,
     read_document,
     remove_empty_folder,
     remove_file,
@@ -57,6 +58,7 @@ from evote.storage.files import (
 
 RESEALING_FILE: Final = "resealing.json"
 PROPOSED_KEYS: Final = "proposed"
+_MAX_KEY_BYTES: Final = 4096
 
 
 class Resealing(Document):
@@ -91,7 +93,8 @@ def pending_resealing(private: Location, record: RecordFolder) -> Resealing | No
 def set_aside_record(directory: Location, election: bytes) -> None:
     """Move the old public record, log state and signing keys aside when an election is sealed again.
 
-    The folders that receive them are named after the old election id.
+    The folders that receive them are named after the old election id. A copy of the first log key stays, so that
+    derived secrets, such as voters' identifiers, do not change.
 
     Spec: BOX-12
     """
@@ -102,6 +105,10 @@ def set_aside_record(directory: Location, election: bytes) -> None:
     moves += [(private / name, kept / name) for name in (STATE_FILE, *KEY_FILES, NEW_KEY_FILE)]
     try:
         make_folder(kept, mode=0o700)
+        # Once the old key is set aside, `log.key` is the new one.
+        if not (exists(private / SECRETS_KEY) or exists(kept / LOG_KEY)) and exists(private / LOG_KEY):
+            old_key = read_bounded(private / LOG_KEY, _MAX_KEY_BYTES)
+            write_durably(private / SECRETS_KEY, old_key, mode=0o600)
         for source, target in moves:
             if exists(source) and not exists(target):
                 move(source, target)
