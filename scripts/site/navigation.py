@@ -23,7 +23,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/tutorial/python docs/tutorial/core docs/reference/commands docs/reference/python docs/how-to/embed
             docs/how-to/django docs/how-to/voting-site docs/how-to/voting-site-pages
             docs/how-to/javascript clients/js/README
-            docs/how-to/deploy docs/how-to/web-server docs/how-to/postgresql docs/how-to/upgrade
+            docs/how-to/server docs/how-to/deploy docs/how-to/web-server docs/how-to/postgresql docs/how-to/upgrade
         """,
         "Researchers": """
             docs/tutorial/verify docs/spec/README tests/vectors/README tests/fuzz/README docs/adr/README docs/attacks

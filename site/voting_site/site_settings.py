@@ -92,20 +92,18 @@ def _password_cipher() -> Fernet:
 class EmailBackend(smtp.EmailBackend):
     """Django's SMTP backend, for the mail server in force or for `server`, which a test email tries first."""
 
-    def __init__(self, *, server: MailServer | None = None, **options: Any) -> None:
+    def __init__(self, *, server: MailServer | None = None, fail_silently: bool = False, **_: Any) -> None:
         server = server or current().mail
         self._sender = server.sender
         use_ssl = server.port == 465
         super().__init__(
-            **options
-            | {
-                "host": server.host,
-                "port": server.port,
-                "username": server.user,
-                "password": server.password,
-                "use_ssl": use_ssl,
-                "use_tls": not use_ssl and (server.port == 587 or bool(server.user)),  # no password in clear
-            }
+            host=server.host,
+            port=server.port,
+            username=server.user,
+            password=server.password,
+            use_ssl=use_ssl,
+            use_tls=not use_ssl and (server.port == 587 or bool(server.user)),  # no password in clear
+            fail_silently=fail_silently,
         )
 
     def _send(self, email_message: EmailMessage) -> bool:
