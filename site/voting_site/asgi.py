@@ -6,11 +6,9 @@ from __future__ import annotations
 import os
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from threading import Timer
 from typing import Any
 
 from a2wsgi import WSGIMiddleware
-from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from starlette.applications import Starlette
 from starlette.exceptions import HTTPException
@@ -25,13 +23,14 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "voting_site.settings")
 pages: Any = WSGIMiddleware(get_wsgi_application(), workers=16)  # type: ignore[arg-type]
 
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
-from evote.web import publishing  # noqa: E402 - after Django is set up
 from voting_site.accounts.sessions import periodic_cleanup  # noqa: E402
 from voting_site.asset_digests import FOLDERS  # noqa: E402
-from voting_site.desk.views import SECONDS_TO_RESTART, remove_superseded_folders  # noqa: E402
+from voting_site.ballot_publication_tasks import publishing_all_votes  # noqa: E402
+from voting_site.election_mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.office.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
-from voting_site.served_election_registry import make_api, proof_pool, served_elections  # noqa: E402
+from voting_site.served_election_registry import ServedElection, proof_pool  # noqa: E402
+from voting_site.votes import REHEARSAL_PREFIX, split_path  # noqa: E402
 
 INDEXED_PATHS = (
     "/",
@@ -43,10 +42,7 @@ INDEXED_PATHS = (
     "/personal-data/",
     "/accessibility/",
 )
-"""The only paths that search engines may index."""
-
-for starting in served_elections():
-    starting.wait_for_stores()
+"""The only paths, within a vote, that search engines may index."""
 
 
 class SecureStaticFiles(StaticFiles):
@@ -84,6 +80,11 @@ class ResultDownloads(SecureStaticFiles):
     }
 
 
+async def downloads_of(served: ServedElection) -> ASGIApp:
+    """Return the application that serves an election's result files."""
+    return ResultDownloads(directory=served.published, check_dir=False)
+
+
 class NoIndexMiddleware:
     """ASGI middleware that tells search engines not to index the site, except for a few paths.
 
@@ -101,7 +102,9 @@ class NoIndexMiddleware:
                 message["headers"] = [*message.get("headers", ()), (b"x-robots-tag", b"noindex, nofollow")]
             await send(message)
 
-        await self._app(scope, receive, send if scope.get("path") in INDEXED_PATHS else send_with_noindex)
+        vote, path = split_path(scope.get("path", ""))
+        indexed = path in INDEXED_PATHS and not vote.startswith(REHEARSAL_PREFIX)
+        await self._app(scope, receive, send if indexed else send_with_noindex)
 
 
 @asynccontextmanager
@@ -110,12 +113,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
     async with AsyncExitStack() as stack:
         await stack.enter_async_context(periodic_cleanup())
         await stack.enter_async_context(scheduled_checks())
-        if settings.DESK:  # an election that was transferred back leaves its old folder behind
-            cleanup_timer = Timer(SECONDS_TO_RESTART + 5, remove_superseded_folders)
-            cleanup_timer.start()
-            stack.callback(cleanup_timer.cancel)
-        for served in served_elections():
-            await stack.enter_async_context(publishing(served.box))
+        await stack.enter_async_context(publishing_all_votes())
         yield
     proof_pool().shutdown()
 
@@ -124,11 +122,8 @@ application = Starlette(
     lifespan=lifespan,
     middleware=[Middleware(NoIndexMiddleware)],
     routes=[
-        *(Mount(f"/vote/{served.name}", make_api(served)) for served in served_elections()),
-        *(
-            Mount(f"/published/{served.name}", ResultDownloads(directory=served.published, check_dir=False))
-            for served in served_elections()
-        ),
+        *election_mounts("vote", web_api_of),
+        *election_mounts("published", downloads_of),
         *(
             Mount(f"/static/{name}", GZipMiddleware(SecureStaticFiles(directory=folder)))
             for name, folder in FOLDERS.items()

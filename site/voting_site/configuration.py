@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import tomllib
 from difflib import get_close_matches
@@ -19,7 +18,7 @@ SECRET_FILE: Final = "secret"  # noqa: S105 - the name of a file
 PAGE_SETTINGS_FILE: Final = "site.json"
 """The settings that an organiser changes on a page; see `site_settings`."""
 ONLINE_FILE: Final = ".desk/online.json"
-"""The file in the desk's folder that says which of its elections the site serves."""
+"""The file in the desk's folder that names the election that an earlier release put online, at the root."""
 NAMES: Final = """
     ELECTIONS DESK HOST SECRET SITE_DATABASE SITE_POSTGRESQL EVOTE_CONNECTIONS WORKERS ADDRESS PORT PROOFS_AT_ONCE
     WITHOUT_TLS ORGANISER SITE_NAME EMBLEM ACCENT PAGES ACCESSIBILITY SUPPORT_PHONE SUPPORT_HOURS TIME_ZONE
@@ -80,19 +79,6 @@ class Configuration:
         value = self._values.get(name, "")
         parts = value if isinstance(value, list) else self.text(name).split(separator)
         return [str(part).strip() for part in parts if str(part).strip()]
-
-    def online(self) -> dict[str, str]:
-        """Return the folder and settings of the election that an organiser put online from the admin app (the desk).
-
-        The dict is empty if no election was put online that way.
-        """
-        file = self.path(self.text("DESK")) / ONLINE_FILE
-        try:
-            return dict(json.loads(file.read_bytes())) if self.text("DESK") and file.exists() else {}
-        except (OSError, TypeError, ValueError):
-            raise SettingError(
-                f"{file} cannot be read. Remove it, then put the election online again."
-            ) from None
 
     def path(self, configured: str) -> Path:
         """Resolve a configured path against the site's folder."""

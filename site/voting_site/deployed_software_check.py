@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Iterable
 from getpass import getpass
 from html.parser import HTMLParser
-from urllib.parse import urljoin
+from urllib.parse import urljoin, urlsplit
 
 import requests
 
@@ -25,6 +25,9 @@ from evote.record import Amendment, Seal, paths
 from evote.software import software
 from voting_site.asset_digests import grouped_hex, script_names, site_digest, static_file, style_sheet
 from voting_site.security_headers import CSP_HEADER, page_policy
+
+_VOTE_PATH = re.compile("/e/([a-z0-9_-]+)/")
+_MAX_LISTED_VOTES = 500
 
 
 class SiteAltered(Exception):
@@ -94,8 +97,6 @@ def verify_served(address: str, election: str, session: str = "") -> int:
         raise CheckInconclusive("An election ID has 64 digits and letters from a to f.")
     address = address if "://" in address else f"https://{address}"
     browser = requests.Session()
-    cookie = "__Host-sessionid" if address.startswith("https:") else "sessionid"
-    browser.cookies.update({cookie: session} if session else {})
 
     def get(path: str) -> requests.Response:
         response = browser.get(urljoin(address, path), timeout=30)
@@ -117,13 +118,11 @@ def verify_served(address: str, election: str, session: str = "") -> int:
             raise SiteAltered(f"{path} lets a browser run programs of others.")
         return found
 
-    apis = {
-        settings["election"]: settings["api"]
-        for settings in json.loads(PageResources(get("/proof/").text).settings)
-    }
-    if election not in apis:
-        raise SiteAltered("The site shows another election.")
-    sealed = _approved_software(lambda name: fetch(f"{apis[election]}/{name}"), election)
+    home, api = _find_election(address, election, get)
+    cookie = "__Host-sessionid" if address.startswith("https:") else "sessionid"
+    own = "".join(f"-{name}" for name in _VOTE_PATH.findall(home))
+    browser.cookies.update({cookie + own: session} if session else {})
+    sealed = _approved_software(lambda name: fetch(f"{api}/{name}"), election)
     if sealed.digest != software().digest:
         raise CheckInconclusive(
             f"This installation is not the sealed one: install {sealed.name} {sealed.release}."
@@ -136,19 +135,57 @@ def verify_served(address: str, election: str, session: str = "") -> int:
 
     names = (*script_names(), "site/receipt.css")  # all, since a script can import one that no page names
     compare(name for name in names if name.startswith("client/"))
-    if grouped_hex(site_digest()) not in get("/program/").text:
+    if grouped_hex(site_digest()) not in get(f"{home}program/").text:
         raise CheckInconclusive(
-            "The site says that it runs another evote-site than this one; see its page /program/."
+            f"The site says that it runs another evote-site than this one; see its page {home}program/."
         )
     compare(name for name in names if name.startswith("site/"))
-    ballots = get("/scrutins/").text if session else ""
-    voting = re.findall(r'href="(/scrutins/[^"/]+/[^"/]+/)"', ballots)
+    ballots = get(f"{home}scrutins/").text if session else ""
+    voting = re.findall(rf'href="({home}scrutins/[^"/]+/[^"/]+/)"', ballots)
     if session and not voting:
         raise CheckInconclusive("This session has ended, or its voter has no ballot.")
-    loaded = {source for path in ("/", "/sign-in/", "/proof/", *voting) for source in page(path).loaded}
+    loaded = {
+        source for path in (home, f"{home}sign-in/", f"{home}proof/", *voting) for source in page(path).loaded
+    }
     if unexpected := loaded - {f"/static/{name}" for name in names}:
         raise SiteAltered(f"{min(unexpected)} is not of the published program.")
     return len(names)
+
+
+def _find_election(address: str, election: str, get: Callable[[str], requests.Response]) -> tuple[str, str]:
+    """Return the paths of the vote that shows an election, and of its web API.
+
+    An address below `/e/` names the vote. With any other, the root is tried, and then the votes that the site lists.
+    """
+
+    def api_at(home: str) -> str:
+        shown = PageResources(get(f"{home}proof/").text).settings
+        apis = {settings["election"]: settings["api"] for settings in json.loads(shown)}
+        return str(apis.get(election, ""))
+
+    named = _VOTE_PATH.match(f"{urlsplit(address).path}/")
+    home = named[0] if named else "/"
+    try:
+        if api := api_at(home):
+            return home, api
+        failure: Exception = SiteAltered("The site shows another election.")
+    except (CheckInconclusive, ValueError) as error:  # such as a root that only lists votes
+        failure = error
+    try:
+        listed = [] if named else _VOTE_PATH.findall(get("/e/").text)
+    except CheckInconclusive:  # an earlier release has no list
+        listed = []
+    for name in listed[:_MAX_LISTED_VOTES]:
+        try:
+            if api := api_at(f"/e/{name}/"):
+                return f"/e/{name}/", api
+        except CheckInconclusive as error:  # it may be this one
+            failure = error
+    if listed and not isinstance(failure, CheckInconclusive):
+        raise CheckInconclusive(
+            "None of the votes that the site lists has this ID. Give the vote's own address."
+        )
+    raise failure
 
 
 def _approved_software(fetch: Callable[[str], bytes], election: str) -> Software:

@@ -40,7 +40,7 @@ def headers_and_preferences(
                 changed = HttpResponseRedirect(f"{here}?{rest.urlencode()}" if rest else here)
                 changed.set_cookie(cookie, chosen, samesite="Lax")
                 return changed
-        if request.path in ANONYMOUS_PATHS:
+        if request.path_info in ANONYMOUS_PATHS:
             request.COOKIES = {cookie: request.COOKIES.get(cookie, "") for cookie, _ in preferences.values()}
         response = get_response(request)
         for name, value in default_headers.items():

@@ -44,10 +44,26 @@ class HelpDeskAction(models.Model):
         return f"{self.time:%Y-%m-%d %H:%M %Z} {self.officer}"
 
 
+class OfficerVote(models.Model):
+    """Limits an officer to the vote with this key. An officer without such a row serves every vote of the site."""
+
+    officer = models.OneToOneField(
+        settings.AUTH_USER_MODEL, models.CASCADE, primary_key=True, related_name="+"
+    )
+    vote = models.CharField(max_length=12)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Vote of officer {self.pk}"
+
+
 class AttendanceLookup(models.Model):
     """An audit log entry: an officer looked up whether a voter has voted. The answer is not stored."""
 
     officer = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+")
+    vote = models.CharField(max_length=12, blank=True, default="")  # its key
     voter = models.TextField()
     time = models.DateTimeField(auto_now_add=True, db_index=True)
 
@@ -66,6 +82,7 @@ class IntegrityReport(models.Model):
     `actor` names who ran the check, and is empty for an alert.
     """
 
+    vote = models.CharField(max_length=12, blank=True, default="")  # its key
     election = models.CharField(max_length=12)
     actor = models.CharField(max_length=150, blank=True)
     time = models.DateTimeField(default=timezone.now)

@@ -10,24 +10,26 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
-from functools import cache
-from typing import Any
+from typing import Any, cast
 
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.crypto import salted_hmac
+from django.utils.timezone import get_current_timezone_name
 
 from evote.box import Phase, VoterStatus
 from evote.errors import NotEligible, NotOpen
 from evote.manifest import AnyContest
 from voting_site import site_settings
+from voting_site.accounts.voter_usernames import voter_id
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
 from voting_site.served_election_registry import ServedElection, served_elections
-from voting_site.setting_dependent_phrases import provider_name, support_contact
+from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.time_formatting import from_timestamp, in_language, zone_words
+from voting_site.votes import current_vote
 
 KIOSK_SECONDS = 120
 """Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
@@ -54,13 +56,22 @@ class VoteStatus:
         """Whether the opening time has passed but the bureau has not opened the vote yet."""
         return self.phase == "before" and self.opens.timestamp() <= time.time()
 
+    @property
+    def missed(self) -> bool:
+        """Whether even the closing time has passed without an opening."""
+        return self.phase == "before" and self.closes.timestamp() <= time.time()
+
 
 def vote_status_of(served: ServedElection) -> VoteStatus:
     """Return an election's current phase and timetable."""
-    hours = served.box.public.timetable
-    phase = {Phase.SEALED: "before", Phase.OPEN: "open", Phase.GRACE: "grace", Phase.TALLIED: "counted"}.get(
-        served.box.phase, "closed"
-    )
+    hours = served.public.timetable
+    phase = {
+        Phase.DRAFT: "before",
+        Phase.SEALED: "before",
+        Phase.OPEN: "open",
+        Phase.GRACE: "grace",
+        Phase.TALLIED: "counted",
+    }.get(served.phase, "closed")
     if phase == "grace" and time.time() > hours.grace_ends:
         phase = "closed"
     moments = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
@@ -104,16 +115,18 @@ class VoterContest:
         """Derive the storage name or the encryption key under which the browser keeps this voter's ballots.
 
         `purpose` is "place" for the name and "key" for the key. Neither reveals who the voter is.
-
-        Neither reveals who the voter is.
         """
-        owner = json.dumps([self.served.box.public.id.hex(), self.contest.id, self.voter])
+        owner = json.dumps([self.served.public.id.hex(), self.contest.id, self.voter])
         return salted_hmac(f"{purpose} of kept ballots", owner, algorithm="sha256").hexdigest()
 
     @property
     def storage_name(self) -> str:
-        """The name under which the browser stores this voter's encrypted ballots for the contest."""
-        return self.storage_secret("place")
+        """The name under which the browser stores this voter's encrypted ballots for the contest.
+
+        It begins with the vote's path, by which a sign-out finds this vote's entries.
+        """
+        vote = self.served.vote
+        return (vote.path if vote.name else "") + self.storage_secret("place")
 
     @property
     def url(self) -> str:
@@ -123,7 +136,7 @@ class VoterContest:
     @property
     def suspended(self) -> bool:
         """Whether the bureau has suspended voting in this contest."""
-        return self.served.box.public.is_suspended(self.contest.id)
+        return self.served.public.is_suspended(self.contest.id)
 
     @property
     def open(self) -> bool:
@@ -134,10 +147,8 @@ class VoterContest:
 
 def voter_contests(request: HttpRequest) -> Iterator[VoterContest]:
     """Yield the contests in which the signed-in voter may vote, in the order that the elections list them."""
-    if not isinstance(request.user, User) or request.user.is_staff:
-        return
-    voter = request.user.get_username()
-    for served in served_elections():
+    voter = voter_id(request.user)
+    for served in served_elections() if voter else ():
         vote_status = vote_status_of(served)
         with suppress(NotEligible):
             states = served.box.status(voter)
@@ -146,7 +157,7 @@ def voter_contests(request: HttpRequest) -> Iterator[VoterContest]:
                 and vote_status.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE
             ):
                 states = mark_connected(served, voter, states)
-            for contest in served.box.public.manifest.contests:
+            for contest in served.public.manifest.contests:
                 if contest.id in states:
                     yield VoterContest(served, contest, states[contest.id], vote_status, voter)
 
@@ -165,20 +176,15 @@ def mark_connected(
     return served.box.status(voter) if waiting else states
 
 
-@cache
 def event_subject() -> Subject:
     """Return what the served elections ask voters to choose: "lists", "candidates", "questions" or "both" (a mix)."""
-    return subject_of(
-        contest for served in served_elections() for contest in served.box.public.manifest.contests
-    )
+    return subject_of(contest for served in served_elections() for contest in served.public.manifest.contests)
 
 
 def event_topics() -> list[str]:
     """Return the home page's list of what is voted on: the body that each contest elects, or else its questions."""
     titles: list[str] = []
-    for contest in (
-        contest for served in served_elections() for contest in served.box.public.manifest.contests
-    ):
+    for contest in (contest for served in served_elections() for contest in served.public.manifest.contests):
         first, *others = contest.questions
         titles += (
             [contest.body]
@@ -189,9 +195,10 @@ def event_topics() -> list[str]:
 
 
 def _event_context() -> dict[str, Any]:
-    if not served_elections():  # the desk has put none online yet
-        return {"event": site_settings.current().organiser}
-    manifest, vote_status = served_elections()[0].box.public.manifest, overall_status()
+    manifests = [served.public.manifest for served in served_elections()]
+    if not manifests:
+        return {"event": organiser_name()}
+    manifest, vote_status = manifests[0], overall_status()
     return {
         "event": manifest.event,
         "subject": event_subject(),
@@ -199,18 +206,23 @@ def _event_context() -> dict[str, Any]:
         "phase": vote_status.phase,
         "vote_status": vote_status,
         "is_test": manifest.mode == "TEST",
+        "server_held_key": any(one.policy.is_server_held for one in manifests),
     }
 
 
 def base_context(request: HttpRequest) -> dict[str, Any]:
     """Django context processor: return the variables that `base.html` and most pages use."""
     dial = re.sub(r"\(0\)|[^+0-9]", "", site_settings.current().support_phone)
+    vote, voter = current_vote(), voter_id(request.user)
     return {
         **_event_context(),
+        "vote": vote,
+        "session_path": "/" if getattr(request.user, "is_staff", False) else vote.path,
+        "voter_name": voter and (cast("User", request.user).get_full_name() or voter),
         "now": int(time.time()),
         "kiosk": settings.KIOSK,
-        "on_the_desk": settings.EMAIL_BACKEND.endswith(".MailToDesk"),
-        "zone": settings.TIME_ZONE,
+        "on_the_desk": vote.rehearsal or settings.EMAIL_BACKEND.endswith(".MailToDesk"),
+        "zone": get_current_timezone_name(),
         "zone_words": zone_words(),
         "support": {
             "phone": site_settings.current().support_phone,
@@ -220,12 +232,14 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "assistance": support_contact(),
         "voter_contests": list(voter_contests(request)),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
-        "openid": settings.OPENID and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},
-        "organiser": site_settings.current().organiser,
-        "number_name": in_language(settings.NUMBER_NAME),
+        "openid": settings.OPENID
+        and not vote.rehearsal
+        and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},
+        "organiser": organiser_name(),
+        "number_name": in_language(vote.number_name),
         "site_name": in_language(settings.SITE_NAME),
         "accessibility": settings.ACCESSIBILITY,
-        "address": f"{request.scheme}://{request.get_host()}",
+        "address": f"{request.scheme}://{request.get_host()}{vote.path.rstrip('/')}",
         "text_size": size if (size := request.COOKIES.get("text")) in TEXT_SIZES else "1",
         "session_seconds": KIOSK_SECONDS if settings.KIOSK else settings.SESSION_COOKIE_AGE,
     }

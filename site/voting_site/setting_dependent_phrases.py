@@ -9,6 +9,12 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from voting_site import site_settings
+from voting_site.votes import current_vote
+
+
+def organiser_name() -> str:
+    """Return who organises the current vote: its own organiser, or else the site's."""
+    return str(current_vote().organiser or site_settings.current().organiser)
 
 
 def support_contact() -> str:

@@ -22,13 +22,9 @@ SITE_SETTINGS_FILE = page_settings if config.folder and page_settings.exists() e
 # Elections, host and support contacts
 DESK = config.path(config.text("DESK")).absolute() if config.text("DESK") else None
 DESK_IS_LOCAL = False
-online = config.online()  # the election that the desk has put online overrides ELECTIONS
-if DESK and online:
-    ELECTIONS = [DESK / online["folder"]]
-else:
-    ELECTIONS = [config.path(one) for one in config.texts("ELECTIONS", os.pathsep)]
-    if not (ELECTIONS or DESK):
-        config.required("ELECTIONS")
+ELECTIONS = [config.path(one) for one in config.texts("ELECTIONS", os.pathsep)]  # the vote at the root
+if not (ELECTIONS or DESK):
+    config.required("ELECTIONS")
 HOST = config.required("HOST")
 SITE_ADDRESS = f"{'http' if WITHOUT_TLS else 'https'}://{HOST}"
 SUPPORT_PHONE = config.text("SUPPORT_PHONE")
@@ -42,7 +38,7 @@ if config.text("EVOTE_CONNECTIONS"):
 # Appearance
 ORGANISER = config.text("ORGANISER")
 SITE_NAME = config.text("SITE_NAME")
-NUMBER_NAME = config.text("NUMBER_NAME", online.get("number_name", ""))
+NUMBER_NAME = config.text("NUMBER_NAME")
 PAGES = config.path(config.text("PAGES")) if config.text("PAGES") else None
 ACCESSIBILITY = config.choice("ACCESSIBILITY", "none", "partial", "full")
 EMBLEM = config.path(config.text("EMBLEM")) if config.text("EMBLEM") else None
@@ -112,6 +108,7 @@ INSTALLED_APPS = [
 ]
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
+    "voting_site.vote_routing.select_vote",
     "django.middleware.gzip.GZipMiddleware",
     "voting_site.middleware.headers_and_preferences",
     "django.contrib.sessions.middleware.SessionMiddleware",
@@ -119,7 +116,7 @@ MIDDLEWARE = [
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
-    "voting_site.pages.views.no_election_middleware",
+    "voting_site.vote_routing.require_vote",
 ]
 TEMPLATES = [
     {
@@ -196,7 +193,7 @@ LANGUAGE_CODE = "fr"
 LANGUAGES = [("fr", "Français"), ("en", "English")]
 LOCALE_PATHS = [HERE / "locale"]
 try:
-    TIME_ZONE = zone_by_name(online.get("zone") or config.text("TIME_ZONE", "Europe/Paris")).key
+    TIME_ZONE = zone_by_name(config.text("TIME_ZONE", "Europe/Paris")).key
 except ParameterError as error:
     raise SettingError(f"The setting TIME_ZONE: {error}") from None
 USE_TZ = True

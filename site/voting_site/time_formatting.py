@@ -9,12 +9,11 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 
 from django import template
-from django.conf import settings
 from django.utils.dates import MONTHS, WEEKDAYS
 from django.utils.formats import date_format
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.timezone import localtime
+from django.utils.timezone import get_current_timezone_name, localtime
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 
@@ -43,8 +42,8 @@ def from_timestamp(seconds: float) -> datetime:
 
 
 def zone_words() -> str:
-    """Return the name of the site's time zone in words, such as «Paris time»."""
-    return translate(language(), zone_in_words(zone_by_name(settings.TIME_ZONE)))
+    """Return the name of the current time zone in words, such as «Paris time»."""
+    return translate(language(), zone_in_words(zone_by_name(get_current_timezone_name())))
 
 
 @register.simple_tag
@@ -61,7 +60,7 @@ def month_names() -> str:
 
 @register.simple_tag
 def steady_offset(now: int) -> str:
-    """Return the site's UTC offset in seconds, or an empty string within a day of a daylight saving change."""
+    """Return the vote's UTC offset in seconds, or an empty string within a day of a daylight saving change."""
     before, after = (localtime(from_timestamp(now + days * 86_400)).strftime("%z") for days in (-1, 1))
     return (
         f"{(localtime(from_timestamp(now)).utcoffset() or timedelta()).total_seconds():.0f}"

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from django.urls import include, path
+from django.views.decorators.http import require_GET
 
 from voting_site.office import (
     attendance_lookup,
@@ -21,10 +22,12 @@ from voting_site.pages import (
     results,
     software_digests_page,
     views,
+    vote_list,
 )
 
 urlpatterns = [
     path("", views.home, name="home"),
+    path("e/", require_GET(vote_list.vote_list), name="votes"),
     path("", include("voting_site.accounts.urls")),
     path("scrutins/", views.dashboard, name="dashboard"),
     path("scrutins/<slug:election>/<slug:contest>/", views.vote, name="vote"),

@@ -14,7 +14,7 @@ import secrets
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from functools import lru_cache
 from pathlib import Path
 from typing import Final
@@ -28,6 +28,8 @@ from evote.storage import hold_lock, make_folder, remove_file, write_durably
 from voting_site.configuration import ONLINE_FILE
 
 NAME_PATTERN: Final = "[a-z0-9_][a-z0-9_-]{0,99}"
+REHEARSAL_PREFIX: Final = "_rehearsal-"
+"""How the names of rehearsals begin, and those of no other vote."""
 _VOTE_PATH: Final = re.compile(f"/e/({NAME_PATTERN})(/.*)", re.DOTALL)
 _VOTES_FOLDER: Final = ".desk/votes"
 log = logging.getLogger("voting_site")
@@ -70,6 +72,14 @@ class Vote:
         """The full address of its home page, for messages and printed letters."""
         return f"{settings.SITE_ADDRESS}{self.path}"
 
+    def cookie_name(self, name: str) -> str:
+        """Return the name under which its voters' browsers hold a cookie that each vote has for itself."""
+        return f"{name}-{self.name}" if self.name else name
+
+    def scoped(self, text: str) -> str:
+        """Return a rate-limit key or a salt that differs for each vote, and is `text` itself at the root."""
+        return f"{self.key}\0{text}" if self.key else text
+
 
 _current: ContextVar[Vote | None] = ContextVar("vote", default=None)
 
@@ -99,7 +109,7 @@ def root_vote() -> Vote:
     stored = _read(settings.DESK / ONLINE_FILE, "") if settings.DESK else None
     if stored is None:
         return Vote(folders=tuple(folders), number_name=number_name)
-    return Vote(**vars(stored) | {"number_name": number_name or stored.number_name})
+    return replace(stored, number_name=number_name or stored.number_name)
 
 
 def find_vote(name: str) -> Vote | None:
@@ -208,11 +218,16 @@ def _write(vote: Vote) -> None:
 
 
 def _read(file: Path, name: str) -> Vote | None:
-    """Return the vote stored in a file; None if there is none. An error of the disk is raised, and is no 404."""
+    """Return the vote stored in a file; None if there is none, or if the file is damaged or may not be read."""
     try:
         return _parse(file.read_bytes(), name, settings.DESK)
     except (FileNotFoundError, NotADirectoryError):
         return None
+    except (
+        PermissionError,
+        IsADirectoryError,
+    ):  # any other error is the disk's, and must not look like a 404
+        return _parse(b"", name, settings.DESK)
 
 
 @lru_cache(maxsize=1024)  # also logs a damaged file only once
@@ -221,7 +236,7 @@ def _parse(data: bytes, name: str, desk: Path) -> Vote | None:
         stored = json.loads(data)
         key = str(stored["key"]) if name else ""
         if name and not re.fullmatch("[0-9a-f]{12}", key):  # an empty key would give it the root's accounts
-            raise ValueError(key)  # noqa: TRY301
+            raise ValueError(key)
         return Vote(
             name,
             (desk / stored["folder"],),
@@ -234,5 +249,5 @@ def _parse(data: bytes, name: str, desk: Path) -> Vote | None:
             bool(stored.get("rehearsal")),
         )
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
-        log.error("%s is damaged. Remove it, then put the election online again.", _file_of(name))  # noqa: TRY400
+        log.error("%s cannot be read. Remove it, then put the election online again.", _file_of(name))  # noqa: TRY400
         return None

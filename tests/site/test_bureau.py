@@ -40,6 +40,7 @@ from support.waiting import DEADLINE
 from voting_site.demo import VOTERS
 from voting_site.office import integrity_check_subprocess
 from voting_site.time_formatting import from_timestamp as time_at
+from voting_site.votes import Vote
 
 LOOKS = "/bureau/attendance/"
 BUREAU = "bureau@example.org"
@@ -310,9 +311,9 @@ def test_bureau_page_counts_unsent_sign_in_codes_and_recent_officer_actions(
     from voting_site.accounts.models import Account, SignInCode
     from voting_site.models import AttendanceLookup, HelpDeskAction
 
-    for news in ("", "mailed", "not sent", "not sent"):
-        SignInCode.objects.create(news=news)
     account = Account.objects.first()
+    for news in ("", "mailed", "not sent", "not sent"):
+        SignInCode.objects.create(account=account, news=news)
     for ago in (86_400, 86_399):
         site.clock.move_to(NOW - ago)
         HelpDeskAction.objects.create(officer=account.user, account=account)
@@ -350,9 +351,9 @@ def test_next_integrity_check_follows_interval_and_is_skipped_near_closing(
     site = start_site(CHECK_MINUTES="10")
     from voting_site.office import integrity_scheduler
 
-    place = Mock(folder=site.election)
-    place.name, place.box.phase = site.place, integrity_scheduler.Phase.OPEN
-    place.box.public.publication_times, place.box.public.timetable.closes = (), CLOSES
+    place = Mock(folder=site.election, vote=Vote())
+    place.name, place.phase = site.place, integrity_scheduler.Phase.OPEN
+    place.public.publication_times, place.public.timetable.closes = (), CLOSES
 
     def after(start: int) -> float | None:
         os.utime(site.election / "private" / "checking.lock", (start, start))
@@ -361,9 +362,9 @@ def test_next_integrity_check_follows_interval_and_is_skipped_near_closing(
     assert [after(NOW + one) for one in (-601, 0, 60, 61)] == [NOW, NOW + 600, NOW + 660, NOW]
     for ago, (seconds, room) in enumerate(((0, 60), (50, 160), (1000, 300))):
         report(site, -ago, actor="service", seconds=seconds)
-        place.box.public.timetable.closes = NOW + 600 + room
+        place.public.timetable.closes = NOW + 600 + room
         assert [after(NOW - 1), after(NOW)] == [NOW + 599, None]
-    place.box.phase = integrity_scheduler.Phase.GRACE
+    place.phase = integrity_scheduler.Phase.GRACE
     assert after(NOW - 1) is None
 
 
@@ -401,7 +402,7 @@ def test_identical_alerts_are_deduplicated_for_ten_minutes(
         (600, "a", 3),
     ):
         integrity_alert_emails.raise_alert(
-            site.place, {"kind": integrity_check_subprocess.REFUSED, "en": text, "fr": text}
+            site.place, {"kind": integrity_check_subprocess.REFUSED, "en": text, "fr": text}, Vote()
         )
         assert len(site.mails_to(BUREAU)) == mails
     assert site.mails_to(BUREAU)[0].subject.endswith("Alert on the voting site")

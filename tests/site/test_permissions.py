@@ -16,7 +16,7 @@ from support.site_client import Stranger, officer, signed_in
 
 GET, POST, BOTH = ("GET",), ("POST",), ("GET", "POST")
 PUBLIC = {
-    **dict.fromkeys(("", "signed-out/", "sign-in/openid/back/", "results/", "advice/", "emblem"), GET),
+    **dict.fromkeys(("", "e/", "signed-out/", "sign-in/openid/back/", "results/", "advice/", "emblem"), GET),
     **dict.fromkeys(("lists/", "lists/*/*/", "lists/*/*.pdf", "professions/*/*"), GET),
     **dict.fromkeys(("proof/", "proof/offline.html", "proof/units.json", "r"), GET),
     **dict.fromkeys(("program/", "program/SHA256SUMS"), GET),

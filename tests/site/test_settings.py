@@ -13,7 +13,7 @@ import pytest
 from support.django_in_process import SITE, read_settings, site_environment
 from support.site_commands import environment
 from voting_site import serve, theme_colour_contrast
-from voting_site.configuration import FOLDER, ONLINE_FILE, SettingError
+from voting_site.configuration import FOLDER, SettingError
 
 Read = Callable[..., dict[str, object]]
 
@@ -86,17 +86,6 @@ def test_bad_emblem_type_database_path_or_setting_type_is_rejected(read: Read, t
     (tmp_path / "settings.toml").write_text("ORGANISER = true")
     with pytest.raises(SettingError, match="ORGANISER must be text"):
         read(**{FOLDER: str(tmp_path)})
-
-
-def test_election_put_online_by_desk_overrides_site_settings(read: Read, tmp_path: Path) -> None:
-    (file := tmp_path / ONLINE_FILE).parent.mkdir()
-    file.write_text('{"folder": "board", "zone": "Indian/Reunion", "number_name": "Matricule"}')
-    found = read(DESK=str(tmp_path), TIME_ZONE="Europe/Paris")
-    assert found["ELECTIONS"] == [tmp_path / "board"]
-    assert (found["TIME_ZONE"], found["NUMBER_NAME"]) == ("Indian/Reunion", "Matricule")
-    file.write_text("{")
-    with pytest.raises(SettingError, match="put the election online again"):
-        read(DESK=str(tmp_path))
 
 
 def test_accent_colour_is_accepted_only_with_wcag_contrast() -> None:

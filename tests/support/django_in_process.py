@@ -6,6 +6,7 @@ Django is set up once. Each test then runs the product's real settings module on
 
 from __future__ import annotations
 
+import math
 import os
 import runpy
 import sqlite3
@@ -159,7 +160,7 @@ def _waited_for(start: Callable[..., Thread], *given: object) -> Thread:
 @contextmanager
 def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
-    from voting_site import page_context, served_election_registry
+    from voting_site import served_election_registry
     from voting_site.accounts import messaging
     from voting_site.accounts.provider_circuit_breaker import ExternalService
     from voting_site.desk import local_test_site, wizard_thread
@@ -167,13 +168,13 @@ def _own_state() -> Iterator[None]:
     from voting_site.pages import candidate_and_motion_downloads, offline_check_page
 
     caches = (
-        served_election_registry.served_elections,
         served_election_registry.proof_pool,
-        page_context.event_subject,
         offline_check_page.import_map,
         candidate_and_motion_downloads.lists_pdf,
     )
-    services = {name: ExternalService(at_once=40, seconds=600) for name in ("_texts", "_mails")}
+    services = {
+        name: ExternalService(at_once=40, seconds=600) for name in ("_texts", "_mails", "_rehearsals")
+    }
     pools = {"_code_pools": dict.fromkeys(services.values(), _senders), "_notice_pool": _senders}
     with ExitStack() as stack:
         stack.enter_context(patch.object(served_election_registry, "ProofProcesses", ThreadPoolExecutor))
@@ -202,13 +203,10 @@ def _own_state() -> Iterator[None]:
             yield
         finally:
             messages_sent()
-            for place in (
-                served_election_registry.served_elections()
-                if served_election_registry.served_elections.cache_info().currsize
-                else ()
-            ):
-                if "box" in vars(place):
-                    place.box.close()
+            for served in (*served_election_registry._loaded.values(), *served_election_registry._replaced):
+                served.close_if_idle(-math.inf)
+            served_election_registry._loaded.clear()
+            served_election_registry._replaced.clear()
             for one in caches:
                 one.cache_clear()
             translation.deactivate()

@@ -6,7 +6,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import transaction
 
@@ -16,6 +15,8 @@ from evote.tables import FIRST_NAME, BadLine, Column, Faults, clean_cell, read_i
 from voting_site.accounts.contact_validation import mail_address, phone_number, read_cell
 from voting_site.accounts.identifier_normalisation import normal_identifier, number_field
 from voting_site.accounts.models import Account, read_number, sign_out_everywhere
+from voting_site.accounts.voter_usernames import username_of, voter_id, voter_users
+from voting_site.votes import current_vote
 
 COLUMNS = (
     Column(
@@ -112,7 +113,7 @@ def parse_account_row(row: dict[str, str]) -> Fields:
         identifier = read_id(normal_identifier(row["identifier"]), "identifier", 20)
     except BadLine:  # it is secret, and not repeated
         raise BadLine("identifier is empty, longer than 20 characters, or formatted as a number") from None
-    columns = ("number",) if settings.NUMBER_NAME else ("number", "rpps")
+    columns = ("number",) if current_vote().number_name else ("number", "rpps")
     typed = {read_cell(row, column, read_number) for column in columns} - {""}
     numbers = {number_field(number): number for number in typed}
     if not numbers or len(numbers) < len(typed):
@@ -133,7 +134,7 @@ def parse_account_row(row: dict[str, str]) -> Fields:
 
 
 def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:
-    """Create, update and clear voter accounts to match an imported spreadsheet, atomically.
+    """Create, update and clear the current vote's accounts to match an imported spreadsheet, atomically.
 
     Return how many accounts were changed and how many were removed.
 
@@ -146,8 +147,10 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
         ImportRefused: The table names an officer, would remove most accounts, or reuses another account's identifier
             or OpenID subject.
     """
-    known = {user.username: user for user in User.objects.select_related("account")}
-    if officers := [voter for voter in table if voter in known and known[voter].is_staff]:
+    vote = current_vote()
+    known = {voter_id(user, vote): user for user in voter_users().select_related("account")}
+    staff = set(User.objects.filter(is_staff=True).values_list("username", flat=True))
+    if officers := [voter for voter in table if username_of(voter, vote) in staff]:
         raise ImportRefused(f"{officers[0]} is an officer, and needs another name there.")
     old = {voter: user for voter, user in known.items() if _stored_fields(user)["identifier"]}
     if partial:
@@ -168,10 +171,10 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
             sign_out_everywhere(user)
             Account.objects.filter(user=user).update(**CLEARED_FIELDS)  # two may exchange their identifiers
         for user in changed:
-            fields = table[user.username]
+            fields = table[voter_id(user, vote)]
             User.objects.filter(pk=user.pk).update(**{name: fields[name] for name in USER_FIELDS})
             Account.objects.update_or_create(
-                user=user, defaults={name: fields[name] for name in ACCOUNT_FIELDS}
+                user=user, defaults={"vote": vote.key} | {name: fields[name] for name in ACCOUNT_FIELDS}
             )
         _create_accounts({voter: fields for voter, fields in table.items() if voter not in known})
     return len(changed), len(removed)
@@ -195,12 +198,13 @@ def _stored_fields(user: User) -> Fields:
 
 def _create_accounts(table: dict[str, Fields]) -> None:
     """Create new users and accounts in bulk; tens of thousands take a few seconds."""
+    vote = current_vote()
     users = [
-        User(username=voter, **{name: fields[name] for name in USER_FIELDS})
+        User(username=username_of(voter, vote), **{name: fields[name] for name in USER_FIELDS})
         for voter, fields in table.items()
     ]
     created = User.objects.bulk_create(users)
     Account.objects.bulk_create(
-        Account(user=user, **{name: table[user.username][name] for name in ACCOUNT_FIELDS})
-        for user in created
+        Account(user=user, vote=vote.key, **{name: fields[name] for name in ACCOUNT_FIELDS})
+        for user, fields in zip(created, table.values(), strict=True)
     )

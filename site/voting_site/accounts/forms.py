@@ -7,7 +7,6 @@ import re
 from typing import Any
 
 from django import forms
-from django.conf import settings
 from django.forms.renderers import TemplatesSetting
 from django.utils.text import format_lazy
 from django.utils.translation import gettext
@@ -21,6 +20,7 @@ from voting_site.accounts.identifier_normalisation import (
 from voting_site.accounts.models import known_kinds, read_number
 from voting_site.accounts.sign_in_codes import LONG_DIGITS, SHORT_DIGITS
 from voting_site.time_formatting import in_language
+from voting_site.votes import current_vote
 
 LABELS = {
     "rpps": _("RPPS number"),
@@ -55,8 +55,8 @@ class NumberForm(forms.Form):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         field = self.fields["number"]
-        if settings.NUMBER_NAME:
-            self.kinds, field.label = [], in_language(settings.NUMBER_NAME)
+        if current_vote().number_name:
+            self.kinds, field.label = [], in_language(current_vote().number_name)
             del field.widget.attrs["inputmode"]
             return
         self.kinds = known_kinds()
@@ -72,11 +72,11 @@ class NumberForm(forms.Form):
             number = read_number(self.cleaned_data["number"])
         except ValueError:
             number = ""
-        if settings.NUMBER_NAME and not number:
+        if current_vote().number_name and not number:
             raise forms.ValidationError(
                 _("This number has up to ten letters and digits. Check what you typed.")
             )
-        if not settings.NUMBER_NAME and number_field(number) not in self.kinds:
+        if not current_vote().number_name and number_field(number) not in self.kinds:
             raise forms.ValidationError(self._advice(self.cleaned_data["number"]))
         return number
 

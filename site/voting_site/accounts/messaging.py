@@ -11,6 +11,7 @@ import logging
 import sys
 from collections.abc import Callable, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
+from functools import partial
 from typing import NamedTuple
 
 from django.conf import settings
@@ -23,7 +24,9 @@ from voting_site import site_settings
 from voting_site.accounts.models import Account, SignInCode
 from voting_site.accounts.provider_circuit_breaker import ExternalService
 from voting_site.accounts.rate_limits import refund_attempt
-from voting_site.setting_dependent_phrases import support_contact
+from voting_site.accounts.rehearsal_messages import keep_message
+from voting_site.setting_dependent_phrases import organiser_name, support_contact
+from voting_site.votes import current_vote
 
 log = logging.getLogger("voting_site")
 _texts, _mails = ExternalService(at_once=40, seconds=8), ExternalService(at_once=40, seconds=12)
@@ -31,6 +34,7 @@ _code_pools = {
     service: ThreadPoolExecutor(16) for service in (_texts, _mails)
 }  # a hung service blocks only its pool
 _notice_pool = ThreadPoolExecutor(4)
+_rehearsals = ExternalService(at_once=40, seconds=8)  # apart, so that they say nothing of a provider's health
 
 
 class Delivery(NamedTuple):
@@ -59,7 +63,8 @@ def send_code(account: Account, code: SignInCode, digits: str, limit_key: str) -
     """
     text = _("Your sign-in code for the vote: %(code)s") % {"code": digits}
     deliveries = _by_text(account, text) + _by_mail(account, _("Your sign-in code"), text)
-    pool = _code_pools[min(deliveries, key=_is_unresponsive).service] if deliveries else _notice_pool
+    first = min(deliveries, key=_is_unresponsive).service if deliveries else _rehearsals
+    pool = _code_pools.get(first, _notice_pool)
     pool.submit(_deliver_code, code, deliveries, limit_key)
 
 
@@ -100,12 +105,12 @@ def send_identifier(account: Account, limit_key: str = "") -> Future[bool]:
 
 def send_mail(mail: EmailMessage, limit_key: str = "") -> Future[bool]:
     """Send an email in the background; if that fails, it does not count against the rate limit `limit_key`."""
-    return _notice_pool.submit(_send, [Delivery(_mails, mail.send)], limit_key, [])
+    return _notice_pool.submit(_send, [_mail_delivery(mail)], limit_key, [])
 
 
 def mail_now(mail: EmailMessage) -> bool:
     """Send an email synchronously, bypassing the queue; return whether the mail server accepted it."""
-    return _first_that_works([Delivery(_mails, mail.send)]) is not None
+    return _first_that_works([_mail_delivery(mail)]) is not None
 
 
 def _send(deliveries: list[Delivery], limit_key: str, follow_up: list[Delivery]) -> bool:
@@ -125,29 +130,34 @@ def _send(deliveries: list[Delivery], limit_key: str, follow_up: list[Delivery])
 
 
 def with_signature(text: str) -> str:
-    """Append the organiser's name, the site's address and the help desk's number to an email's text."""
+    """Append the organiser's name, the vote's address and the help desk's number to an email's text."""
     call = site_settings.current().support_phone and _("Help desk: %(phone)s") % {
         "phone": site_settings.current().support_phone
     }
-    return "\n".join(
-        filter(None, (f"{text}\n\n-- ", site_settings.current().organiser, settings.SITE_ADDRESS, call))
-    )
+    return "\n".join(filter(None, (f"{text}\n\n-- ", organiser_name(), current_vote().url.rstrip("/"), call)))
+
+
+def _mail_delivery(mail: EmailMessage) -> Delivery:
+    """Return how an email is delivered: by the mail server or, in a rehearsal, to the desk."""
+    if (vote := current_vote()).rehearsal:
+        return Delivery(_rehearsals, partial(keep_message, vote), (", ".join(mail.to), str(mail.body)))
+    return Delivery(_mails, mail.send)
 
 
 def _by_mail(account: Account, subject: str, text: str) -> list[Delivery]:
     address = account.user.email
-    return (
-        [Delivery(_mails, EmailMessage(subject, with_signature(text), to=[address]).send)] if address else []
-    )
+    return [_mail_delivery(EmailMessage(subject, with_signature(text), to=[address]))] if address else []
 
 
 def _by_text(account: Account, text: str) -> list[Delivery]:
+    if account.phone and (vote := current_vote()).rehearsal:
+        return [Delivery(_rehearsals, partial(keep_message, vote), (account.phone, text))]
     return (
         [
             Delivery(
                 _texts,
                 _send_text,
-                (account.phone, " – ".join(filter(None, (site_settings.current().organiser, text)))),
+                (account.phone, " – ".join(filter(None, (organiser_name(), text)))),
             )
         ]
         if account.phone and settings.SEND_TEXT

@@ -12,44 +12,61 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from voting_site.accounts.identifier_normalisation import normal_number, number_field, plain_number
+from voting_site.accounts.voter_usernames import voter_id
+from voting_site.votes import current_vote
 
 
 class Account(models.Model):
-    """A voter's sign-in data and phone number. `user.username` is the voter's id on the roll.
+    """A voter's sign-in data and phone number in one vote. `voter_id(user)` is their id on its roll.
 
     A voter who was removed from the table of accounts has no identifier. One whom the help desk blocked has an
     inactive user.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE)
-    identifier = models.CharField(max_length=20, unique=True, null=True, blank=True)
+    vote = models.CharField(max_length=12, blank=True, default="")  # its key
+    identifier = models.CharField(max_length=20, null=True, blank=True)  # noqa: DJ001 - unique unless null
     professional_number = models.CharField(max_length=11, blank=True, db_index=True)
     rpps = models.CharField(max_length=11, blank=True, db_index=True)
     phone = models.CharField(max_length=20, blank=True)
     openid_subject = models.CharField(max_length=200, blank=True, db_index=True)
     passkeys: models.Manager[Passkey]
 
+    class Meta:
+        constraints = [models.UniqueConstraint(fields=["vote", "identifier"], name="identifier_once_a_vote")]
+
     def __str__(self) -> str:
         return f"Account {self.pk}"
 
 
+def vote_accounts() -> QuerySet[Account]:
+    """Return the accounts of the current vote."""
+    return Account.objects.filter(vote=current_vote().key)
+
+
+def voters_with_accounts() -> set[str]:
+    """Return the ids of the current vote's voters whose account has an identifier."""
+    vote, accounts = current_vote(), vote_accounts().exclude(identifier=None).select_related("user")
+    return {voter_id(account.user, vote) for account in accounts}
+
+
 def accounts_with(number: str) -> QuerySet[Account]:
-    """Return the voter accounts that have this normalised professional, staff or RPPS (health register) number."""
-    return Account.objects.filter(**{number_field(number): number}).select_related("user")
+    """Return the current vote's accounts with this normalised professional, staff or RPPS (health register) number."""
+    return vote_accounts().filter(**{number_field(number): number}).select_related("user")
 
 
 def read_number(typed: str) -> str:
     """Normalise the number that a voter signs in with: a staff or membership number, or a doctor's number.
 
-    It is read as a doctor's professional number unless the setting NUMBER_NAME is set.
+    It is read as a doctor's professional number unless the current vote has a name for it.
     """
-    return plain_number(typed) if settings.NUMBER_NAME else normal_number(typed)
+    return plain_number(typed) if current_vote().number_name else normal_number(typed)
 
 
 def known_kinds() -> list[str]:
     """Return which of the fields "rpps" and "professional_number" any voter account uses; both if neither is used."""
     kinds = ["rpps", "professional_number"]
-    return [kind for kind in kinds if Account.objects.filter(**{f"{kind}__gt": ""}).exists()] or kinds
+    return [kind for kind in kinds if vote_accounts().filter(**{f"{kind}__gt": ""}).exists()] or kinds
 
 
 def sign_out_everywhere(user: AbstractBaseUser) -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import logging
 import re
+import secrets
 import time
 from typing import Any
 from urllib.parse import urlencode
@@ -22,17 +23,19 @@ from django.urls import reverse
 from django.views.decorators.http import require_GET, require_http_methods
 from requests import RequestException
 
-from voting_site.accounts.models import Account
+from voting_site.accounts.models import vote_accounts
 from voting_site.accounts.provider_circuit_breaker import ExternalService
 from voting_site.accounts.views import (
     LOGOUT_URL_KEY,
     accept_identity,
+    provider_state,
     redirect_off_site,
     sign_out_previous_user,
 )
 
 log = logging.getLogger("voting_site")
-FAILED_URL, TIMEOUT_URL = "/sign-in/?failed=1", "/sign-in/?failed=silent"
+CALLBACK_PATH = "/sign-in/openid/back/"
+"""At the root for every vote, because the provider accepts only the address that is registered with it."""
 CLOCK_TOLERANCE_SECONDS = 5
 oauth = OAuth()
 oauth.register(
@@ -83,13 +86,15 @@ def begin(request: HttpRequest) -> HttpResponse:
     if request.method == "GET":
         return redirect("sign-in")
     sign_out_previous_user(request)
-    callback_url = request.build_absolute_uri(reverse("openid-back"))
+    callback_url = request.build_absolute_uri(CALLBACK_PATH)
     try:
-        auth_request = call_provider(_authorization_request, callback_url)
+        auth_request = call_provider(
+            _authorization_request, callback_url, provider_state(secrets.token_urlsafe(24))
+        )
     except IdentityNotConfirmed:
-        return redirect(FAILED_URL)
+        return _failed()
     except TimeoutError:
-        return redirect(TIMEOUT_URL)
+        return _failed("silent")
     request.session[f"openid {auth_request['state']}"] = {
         **auth_request,
         "back": callback_url,
@@ -103,18 +108,22 @@ def callback(request: HttpRequest) -> HttpResponse:
     """Handle the redirect back from the OpenID provider: verify the ID token, then ask for the professional number."""
     auth_request = request.session.pop(f"openid {request.GET.get('state')}", None)
     if auth_request is None or "code" not in request.GET:
-        return redirect(FAILED_URL)
+        return _failed()
     try:
         subject, logout_url = call_provider(_exchange_code, request.GET["code"], auth_request)
     except IdentityNotConfirmed:
-        return redirect(FAILED_URL)
+        return _failed()
     except TimeoutError:
-        return redirect(TIMEOUT_URL)
+        return _failed("silent")
     request.session[LOGOUT_URL_KEY] = logout_url
     rpps = re.fullmatch("8([0-9]{11})", subject) if settings.PRO_SANTE_CONNECT else None
-    if rpps and not Account.objects.filter(openid_subject=subject).exists():
+    if rpps and not vote_accounts().filter(openid_subject=subject).exists():
         return accept_identity(request, "rpps", rpps[1])  # so the table of accounts needs no column openid
     return accept_identity(request, "openid_subject", subject)
+
+
+def _failed(how: str = "1") -> HttpResponse:
+    return redirect(f"{reverse('sign-in')}?failed={how}")
 
 
 def call_provider(function: Any, *args: object) -> Any:
@@ -135,9 +144,11 @@ def call_provider(function: Any, *args: object) -> Any:
         raise (TimeoutError if unreachable else IdentityNotConfirmed) from None
 
 
-def _authorization_request(callback_url: str) -> dict[str, Any]:
+def _authorization_request(callback_url: str, state: str) -> dict[str, Any]:
     level = {"acr_values": settings.OPENID_ACR} if settings.OPENID_ACR else {}
-    return oauth.provider.create_authorization_url(callback_url, prompt="login", max_age="0", **level)
+    return oauth.provider.create_authorization_url(
+        callback_url, state=state, prompt="login", max_age="0", **level
+    )
 
 
 def _subject(claims: dict[str, Any], token: dict[str, Any]) -> str:
@@ -174,6 +185,6 @@ def _exchange_code(code: str, auth_request: dict[str, Any]) -> tuple[str, str]:
     if auth_age > time.time() - auth_request["time"] + CLOCK_TOLERANCE_SECONDS:
         raise StaleAuthentication
     end = provider.load_server_metadata().get("end_session_endpoint")
-    home = auth_request["back"].removesuffix(reverse("openid-back")) + "/"
+    home = auth_request["back"].removesuffix(CALLBACK_PATH) + "/"
     hint = {"id_token_hint": token["id_token"], "post_logout_redirect_uri": home}
     return _subject(claims, token), f"{end}{'&' if '?' in end else '?'}{urlencode(hint)}" if end else ""

@@ -25,11 +25,12 @@ from fido2.webauthn import (
     UserVerificationRequirement,
 )
 
-from voting_site import site_settings
 from voting_site.accounts.messaging import send_notice
 from voting_site.accounts.models import Account, Passkey
 from voting_site.accounts.views import accept_identity, sign_out_previous_user
-from voting_site.setting_dependent_phrases import support_contact
+from voting_site.accounts.voter_usernames import voter_id
+from voting_site.setting_dependent_phrases import organiser_name, support_contact
+from voting_site.votes import current_vote
 
 MAX_PASSKEYS = 10
 CHALLENGE_SECONDS = 300
@@ -42,7 +43,7 @@ def _server() -> Fido2Server:
         raise Http404
     host = settings.HOST.partition(":")[0]
     return Fido2Server(
-        PublicKeyCredentialRpEntity(name=site_settings.current().organiser or host, id=host),
+        PublicKeyCredentialRpEntity(name=organiser_name() or host, id=host),
         verify_origin=lambda origin: origin == settings.SITE_ADDRESS,
         verify_top_origin=reject_cross_origin,
     )
@@ -71,7 +72,9 @@ def _own_account(request: HttpRequest) -> Account:
 def creation_options(request: HttpRequest) -> HttpResponse:
     """Return the WebAuthn options for registering a new passkey."""
     account = _own_account(request)
-    name = account.user.get_full_name() or account.user.get_username()
+    name = account.user.get_full_name() or voter_id(account.user)
+    if vote_name := current_vote().name:  # a device offers the passkeys of all the site's votes together
+        name = f"{name} ({vote_name})"
     handle = salted_hmac("passkey", account.user.get_username(), algorithm="sha256").digest()
     options, state = _server().register_begin(
         PublicKeyCredentialUserEntity(id=handle, name=name, display_name=name),
@@ -92,17 +95,17 @@ def add(request: HttpRequest) -> HttpResponse:
             _pop_challenge(request, "new passkey"), json.loads(request.POST["credential"])
         )
     except Exception:  # noqa: BLE001 - whatever hostile bytes lead to
-        return redirect("/profile/?passkey=failed")
+        return redirect(f"{current_vote().path}profile/?passkey=failed")
     data = registration.credential_data
     if data is None or account.passkeys.count() >= MAX_PASSKEYS:
-        return redirect("/profile/?passkey=failed")
+        return redirect(f"{current_vote().path}profile/?passkey=failed")
     try:
         with transaction.atomic():
             account.passkeys.create(
                 name=Passkey.name_of(data.credential_id), data=bytes(data), uses=registration.counter
             )
     except IntegrityError:
-        return redirect("/profile/?passkey=failed")
+        return redirect(f"{current_vote().path}profile/?passkey=failed")
     send_notice(
         account,
         _("A passkey was added to your account"),
@@ -110,7 +113,7 @@ def add(request: HttpRequest) -> HttpResponse:
         % {"assistance": support_contact()},
         phone_first=True,  # an intruder may have come in through the mailbox
     )
-    return redirect("/profile/?passkey=added")
+    return redirect(f"{current_vote().path}profile/?passkey=added")
 
 
 @require_POST
@@ -118,7 +121,7 @@ def add(request: HttpRequest) -> HttpResponse:
 def remove(request: HttpRequest) -> HttpResponse:
     """Delete all of the signed-in voter's passkeys."""
     _own_account(request).passkeys.all().delete()
-    return redirect("/profile/?passkey=removed")
+    return redirect(f"{current_vote().path}profile/?passkey=removed")
 
 
 @require_POST
@@ -136,16 +139,18 @@ def sign_in(request: HttpRequest) -> HttpResponse:
         assertion = AuthenticationResponse.from_dict(json.loads(request.POST["credential"]))
         name, uses = Passkey.name_of(assertion.raw_id), assertion.response.authenticator_data.counter
     except Exception:  # noqa: BLE001 - whatever hostile bytes lead to
-        return redirect("/sign-in/?failed=passkey")
-    known = Passkey.objects.filter(name=name)
+        return redirect(f"{current_vote().path}sign-in/?failed=passkey")
+    known = Passkey.objects.filter(name=name, account__vote=current_vote().key)
     passkey = known.first()
     try:
         server.authenticate_complete(
             state, [AttestedCredentialData(bytes(passkey.data))] if passkey else [], assertion
         )
     except Exception:  # noqa: BLE001 - likewise
-        return redirect("/sign-in/?failed=passkey")
+        return redirect(f"{current_vote().path}sign-in/?failed=passkey")
     if not (known.filter(uses__lt=uses) if uses else known.filter(uses=0)).update(uses=uses):
-        return redirect("/sign-in/?failed=passkey")  # a counter that did not grow means a cloned key
+        return redirect(
+            f"{current_vote().path}sign-in/?failed=passkey"
+        )  # a counter that did not grow means a cloned key
     sign_out_previous_user(request)
     return accept_identity(request, "passkeys__name", name)

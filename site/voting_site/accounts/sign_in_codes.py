@@ -18,6 +18,7 @@ from django.utils import timezone
 from django.utils.crypto import salted_hmac
 
 from voting_site.accounts.models import Account, SignInCode
+from voting_site.votes import current_vote
 
 CODE_LIFETIME = timedelta(minutes=15)
 REPLAY_WINDOW = timedelta(minutes=1)
@@ -71,8 +72,8 @@ def use_code(request: HttpRequest, typed: str) -> SignInCode | None:
 
 
 def _browser_id(request: HttpRequest) -> str:
-    """Return an id for the requesting browser: a keyed hash of its CSRF cookie."""
-    return _digest(request.COOKIES.get(settings.CSRF_COOKIE_NAME, ""))
+    """Return an id for the requesting browser within the current vote: a keyed hash of its CSRF cookie."""
+    return _digest(current_vote().scoped(request.COOKIES.get(settings.CSRF_COOKIE_NAME, "")))
 
 
 def _digest(secret: str) -> str:

@@ -15,6 +15,7 @@ from django.contrib.auth.decorators import login_required
 from django.contrib.auth.models import User
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
@@ -33,6 +34,7 @@ from voting_site.accounts.rate_limits import (
 from voting_site.accounts.sign_in_codes import new_code, use_code, valid_codes
 from voting_site.pages.ballot_status_after_sign_out import with_ballot_summary
 from voting_site.setting_dependent_phrases import support_contact
+from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"
 """Session key of the URL that signs the browser out of the OpenID provider."""
@@ -40,12 +42,7 @@ PROVEN_IDENTITY_KEY = (
     "proven"  # in a session: the field of accounts, and its value, that a provider or a passkey vouched for
 )
 """Session key of the account field and value that an OpenID provider or a passkey has vouched for."""
-SIGNED_OUT_URLS = {
-    "signed-out": "/signed-out/",
-    "idle": "/signed-out/?idle",
-    "everywhere": "/signed-out/?everywhere",
-    "here": "/signed-out/?here",
-}
+SIGN_OUT_REASONS = ("signed-out", "idle", "everywhere", "here")
 
 
 @require_http_methods(["GET", "POST"])
@@ -58,7 +55,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
         account = accounts_with(number).filter(identifier=identifier).first()
         if account and not account.user.is_active:
             return render(request, "accounts/blocked.html")
-        limit_key = f"codes {identifier} {number}"
+        limit_key = current_vote().scoped(f"codes {identifier} {number}")
         code, typed = new_code(request, account, long=not within_limit(limit_key, MAX_CODES))
         if account and typed:
             send_code(account, code, typed, limit_key)
@@ -104,7 +101,7 @@ def enter_number(request: HttpRequest) -> HttpResponse:
         return redirect("sign-in")
     form = NumberForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
-        limit_key = f"identity {value}"
+        limit_key = current_vote().scoped(f"identity {value}")
         allowed = within_limit(limit_key, MAX_NUMBER_ATTEMPTS)
         account = accounts_with(form.cleaned_data["number"]).filter(**{field: value}).first()
         if allowed and account:
@@ -158,7 +155,7 @@ def recover(request: HttpRequest) -> HttpResponse:
         if not within_limit(address, MAX_RECOVERIES_PER_ADDRESS):  # bulk requests are abuse
             return render(request, "accounts/recover.html", {"form": form, "limit": True}, status=429)
         wanted = form.cleaned_data["number"]
-        limit_key = f"recoveries {wanted}"
+        limit_key = current_vote().scoped(f"recoveries {wanted}")
         for account in accounts_with(wanted) if within_limit(limit_key, MAX_RECOVERIES) else ():
             send_identifier(account, limit_key)
         return render(request, "accounts/recovered.html")
@@ -183,18 +180,34 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
     An automatic sign-out after inactivity keeps the stored encrypted ballots that are not acknowledged yet.
     """
     logout_url = request.session.get(LOGOUT_URL_KEY)
-    reason = next((key for key in SIGNED_OUT_URLS if key in request.POST), "signed-out")
+    reason = next((key for key in SIGN_OUT_REASONS if key in request.POST), "signed-out")
     if reason == "everywhere":
         if not isinstance(request.user, User) or request.user.is_staff:
             reason = "here"  # this session had ended, so it can end no others
         else:
             sign_out_everywhere(request.user)
     logout(request)
-    after = "home" if settings.KIOSK else SIGNED_OUT_URLS[reason]
-    response = redirect_off_site(request, f"{logout_url}&state={reason}") if logout_url else redirect(after)
-    erased = '"cache"' if "idle" in request.POST else '"cache", "storage"'
+    after = "home" if settings.KIOSK else signed_out_url(reason)
+    state = provider_state(reason)
+    response = redirect_off_site(request, f"{logout_url}&state={state}") if logout_url else redirect(after)
+    erased = '"cache"' if "idle" in request.POST or settings.DESK else '"cache", "storage"'
     response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else erased
     return response
+
+
+def signed_out_url(reason: str) -> str:
+    """Return the address of the page that follows a sign-out for one of `SIGN_OUT_REASONS`.
+
+    On a site with a desk, the browser's storage also holds other votes' ballots and a trustee's memory (RMT-8), so
+    it must not be cleared as a whole. `#erase` has the page erase only this vote's entries.
+    """
+    query = "" if reason == "signed-out" else f"?{reason}"
+    return reverse("signed-out") + query + ("#erase" if settings.DESK and reason != "idle" else "")
+
+
+def provider_state(value: str) -> str:
+    """Return an OpenID `state` that names the current vote, to which the root then forwards the returning browser."""
+    return f"{name}.{value}" if (name := current_vote().name) else value
 
 
 @require_GET

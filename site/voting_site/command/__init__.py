@@ -18,6 +18,9 @@ from evote.storage import require_posix
 from voting_site.configuration import FOLDER
 
 folder_argument = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
+vote_option = click.option(
+    "--vote", default="", metavar="NAME", help="The vote at /e/NAME/; needed if the site has several."
+)
 existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
@@ -228,12 +231,13 @@ def serve(folder: Path, host: str) -> None:
 @folder_argument
 @click.option("--email", default="", metavar="ADDRESS", help="Also send a test email.")
 @click.option("--phone", default="", metavar="NUMBER", help="Also send a test text message.")
-def check(folder: Path, email: str, phone: str) -> None:
+@click.option("--vote", default="", metavar="NAME", help="Check only the vote at /e/NAME/.")
+def check(folder: Path, email: str, phone: str, vote: str) -> None:
     """List what is missing before a real election; exit with 1 if anything is."""
     with django_for(folder):
         from voting_site.command.production_readiness_check import report
 
-        ready = report(email, phone)
+        ready = report(email, phone, vote)
     raise SystemExit(0 if ready else 1)
 
 
@@ -242,50 +246,55 @@ def check(folder: Path, email: str, phone: str) -> None:
 @click.argument("table", type=click.Path(path_type=Path))
 @click.option("--add", is_flag=True, help="Voters who are not in the table keep their accounts.")
 @click.option("--all", "complete", is_flag=True, help="They lose them, even if they are the majority.")
-def load_accounts(folder: Path, table: Path, add: bool, complete: bool) -> None:
+@vote_option
+def load_accounts(folder: Path, table: Path, add: bool, complete: bool, vote: str) -> None:
     """Load the voters' accounts from CSV or .xlsx.
 
     The columns are voter, identifier, name, number or rpps, phone or email, and optionally openid. Voters who are
     changed or removed are signed out at once.
     """
-    manage(folder, "load_accounts", table, *["--add"] * add, *["--all"] * complete)
+    manage(folder, "load_accounts", table, *["--add"] * add, *["--all"] * complete, vote=vote)
 
 
 @main.command()
 @folder_argument
 @click.argument("name")
 @click.option("--role", required=True, type=click.Choice(["bureau", "supervision", "help-desk", "organiser"]))
-def make_officer(folder: Path, name: str, role: str) -> None:
+@click.option("--vote", default="", metavar="NAME", help="Limit the officer to the vote at /e/NAME/.")
+def make_officer(folder: Path, name: str, role: str, vote: str) -> None:
     """Make or reset an account of the election office.
 
     Prints a password that works once, and a QR code for an authenticator app. NAME is published if this officer runs
     an integrity check.
     """
-    manage(folder, "make_officer", name, role=role)
+    manage(folder, "make_officer", name, role=role, vote=vote)
 
 
 @main.command()
 @folder_argument
 @click.argument("table", type=click.Path(dir_okay=False, path_type=Path))
 @click.option("--excel", is_flag=True, help="Use semicolons, for a spreadsheet in French.")
-def mail_merge(folder: Path, table: Path, excel: bool) -> None:
+@vote_option
+def mail_merge(folder: Path, table: Path, excel: bool, vote: str) -> None:
     """Write the voters' identifiers to a secret table, for letters."""
-    manage(folder, "mail_merge", table, excel=excel, mark=True)
+    manage(folder, "mail_merge", table, excel=excel, mark=True, vote=vote)
 
 
 @main.command()
 @folder_argument
-def publish_results(folder: Path) -> None:
+@vote_option
+def publish_results(folder: Path, vote: str) -> None:
     """After the count, verify the record and offer it and the minutes for download."""
-    manage(folder, "publish_results")
+    manage(folder, "publish_results", vote=vote)
 
 
 @main.command()
 @folder_argument
 @click.confirmation_option(prompt="Delete every voter's account, and the office's history?")
-def forget_voters(folder: Path) -> None:
-    """Delete all that the site knows about voters."""
-    manage(folder, "forget_voters")
+@vote_option
+def forget_voters(folder: Path, vote: str) -> None:
+    """Delete all that the site knows about the voters of a vote."""
+    manage(folder, "forget_voters", vote=vote)
 
 
 @main.command()

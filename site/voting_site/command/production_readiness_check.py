@@ -14,22 +14,28 @@ from django.utils.module_loading import import_string
 from evote import Office, RecordFolder
 from evote.software import software
 from voting_site import site_settings
-from voting_site.accounts.models import Account
+from voting_site.accounts.models import vote_accounts, voters_with_accounts
+from voting_site.management.vote_option import chosen_vote
+from voting_site.office.integrity_alert_emails import alert_recipients
+from voting_site.office.officer_sign_in import BUREAU, has_permission
 from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
 from voting_site.pages.custom_pages import TITLES, page_text
+from voting_site.served_election_registry import ELECTION_FAILURES
+from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
 TEST_MESSAGE = "This is a test message from your voting site."
 
 
-def report(email: str = "", phone: str = "") -> bool:
+def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     """Print what the site still lacks for a real election, and return True if it lacks nothing.
 
-    A test message is sent to `email` and to `phone`, if they are given.
+    A test message is sent to `email` and to `phone`, if they are given. `vote` names the only vote to check.
     """
+    votes = [chosen_vote(vote)] if vote else [one for one in all_votes() if not one.rehearsal]
     missing = [
-        *_election_problems(),
-        *_account_problems(),
+        *(sentence for one in votes or [Vote()] for sentence in _vote_problems(one)),
+        *_setting_problems(),
         *_appearance_problems(),
         *_messaging_problems(email, phone),
     ]
@@ -46,30 +52,45 @@ def _mail_server() -> str:
     return f"{server.host}:{server.port}"
 
 
+def _vote_problems(vote: Vote) -> list[str]:
+    """Return what a vote lacks. Each sentence names the vote, unless it is the root's."""
+    with using_vote(vote):
+        try:
+            found = [*_election_problems(), *_account_problems(vote)]
+        except ELECTION_FAILURES as error:
+            if not vote.name:
+                raise
+            found = [f"It cannot be read: {error}"]
+    return [f"{vote.path}: {sentence}" if vote.name else sentence for sentence in found]
+
+
 def _election_problems() -> Iterator[str]:
-    for folder in settings.ELECTIONS:
+    for folder in current_vote().folders:
         election = RecordFolder(folder / "record").election()
         if election.manifest.mode == "TEST":
             yield f"{folder} is a test election, and every page says so."
         if election.software != software():
             yield f"{folder} was sealed with another version of evote than this one."
+
+
+def _account_problems(vote: Vote) -> Iterator[str]:
+    roll = {voter.id for folder in vote.folders for voter in Office(folder).voters()}
+    if without := len(roll - voters_with_accounts()):
+        yield f"Voters without an account: {without} of {len(roll)}. See: evote-site load-accounts --help"
+    by_text_only = vote_accounts().exclude(identifier=None).filter(user__email="")
+    if not settings.SEND_TEXT and (unreachable := by_text_only.count()):
+        yield f"Voters who have no email address, and so cannot receive a code: {unreachable}."
+    if not any(has_permission(officer, BUREAU, vote) for officer in User.objects.filter(is_staff=True)):
+        yield "The bureau has no account. See: evote-site make-officer --help"
+    if not alert_recipients():
+        yield "ALERTS_TO is empty, so nobody is emailed when a check finds something."
+
+
+def _setting_problems() -> Iterator[str]:
     if settings.WITHOUT_TLS:
         yield "WITHOUT_TLS is on. Browsers encrypt ballots only over TLS, or on localhost."
-
-
-def _account_problems() -> Iterator[str]:
-    accounts = Account.objects.exclude(identifier=None)
-    roll = {voter.id for folder in settings.ELECTIONS for voter in Office(folder).voters()}
-    if without := len(roll - set(accounts.values_list("user__username", flat=True))):
-        yield f"Voters without an account: {without} of {len(roll)}. See: evote-site load-accounts --help"
     if not settings.SEND_TEXT:
         yield "SEND_TEXT is none, so a voter's mailbox receives both the sign-in code and a lost identifier."
-        if unreachable := accounts.filter(user__email="").count():
-            yield f"Voters who have no email address, and so cannot receive a code: {unreachable}."
-    if not User.objects.filter(user_permissions__codename="see_turnout").exists():
-        yield "The bureau has no account. See: evote-site make-officer --help"
-    if not site_settings.current().alerts_to:
-        yield "ALERTS_TO is empty, so nobody is emailed when a check finds something."
 
 
 def _appearance_problems() -> Iterator[str]:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from django import forms
 from django.contrib.auth.models import User
 from django.core.paginator import Paginator
-from django.db.models import OuterRef, Q, Subquery, Value
+from django.db.models import OuterRef, Subquery, TextField, Value
 from django.db.models.functions import Concat
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
@@ -18,12 +18,13 @@ from django.views.decorators.http import require_http_methods
 from evote.box import Phase
 from evote.errors import NotEligible
 from voting_site.accounts.forms import NO_AUTOCOMPLETE
-from voting_site.accounts.identifier_normalisation import number_field
-from voting_site.accounts.models import read_number
+from voting_site.accounts.models import accounts_with, read_number
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_LOOKUPS, within_limit
+from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
 from voting_site.models import AttendanceLookup
 from voting_site.office.officer_sign_in import bureau_only
 from voting_site.served_election_registry import served_elections
+from voting_site.votes import current_vote
 
 VOTING_PHASES = (Phase.OPEN, Phase.GRACE, Phase.CLOSING)
 PAGE_SIZE = 50
@@ -46,7 +47,7 @@ class SearchForm(forms.Form):
 @bureau_only
 def attendance(request: HttpRequest) -> HttpResponse:
     """Let the bureau search for a voter and then see in which contests that voter has voted, but never when."""
-    voting = any(served.box.phase in VOTING_PHASES for served in served_elections())
+    voting = any(served.phase in VOTING_PHASES for served in served_elections())
     form = SearchForm(request.POST if "wanted" in request.POST else None)
     context: dict[str, object] = {"form": form, "voting": voting, "most": MAX_ATTENDANCE_LOOKUPS}
     voter, status = request.POST.get("voter", "").replace("\0", ""), 200
@@ -54,13 +55,17 @@ def attendance(request: HttpRequest) -> HttpResponse:
         context["found"] = _matching_voters(form.cleaned_data["wanted"])
     elif voting and voter and (marks := _attendance_by_contest(voter)):
         if within_limit(f"looks of {request.user.get_username()}", MAX_ATTENDANCE_LOOKUPS):
-            AttendanceLookup.objects.create(officer_id=request.user.pk, voter=voter)
-            context |= {"voter": voter, "name": _full_name(voter), "marks": marks}
+            AttendanceLookup.objects.create(officer_id=request.user.pk, vote=current_vote().key, voter=voter)
+            context |= {"voter": voter, "name": full_name_of(voter), "marks": marks}
         else:
             context["limit"], status = True, 429
-    names = User.objects.filter(username=OuterRef("voter"), is_staff=False)
+    names = User.objects.filter(
+        username=Concat(Value(username_of("")), OuterRef("voter"), output_field=TextField()), is_staff=False
+    )
     name = Subquery(names.values(name=Concat("first_name", Value(" "), "last_name")))
-    lookups = AttendanceLookup.objects.select_related("officer").annotate(name=name)
+    lookups = (
+        AttendanceLookup.objects.filter(vote=current_vote().key).select_related("officer").annotate(name=name)
+    )
     context["looks"] = Paginator(lookups, PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "office/attendance.html", context, status=status)
 
@@ -69,15 +74,8 @@ def _matching_voters(typed: str) -> list[tuple[str, str]]:
     """Return id and name of each voter whose roll id or professional number is the one that was typed."""
     voters = {typed}
     with suppress(ValueError):
-        number = read_number(typed)
-        known = User.objects.filter(Q(**{f"account__{number_field(number)}": number}))
-        voters |= set(known.values_list("username", flat=True))
-    return [(voter, _full_name(voter)) for voter in sorted(voters) if _attendance_by_contest(voter)]
-
-
-def _full_name(voter: str) -> str:
-    user = User.objects.filter(username=voter, is_staff=False).first()
-    return user.get_full_name() if user else ""
+        voters |= {voter_id(account.user) for account in accounts_with(read_number(typed))}
+    return [(voter, full_name_of(voter)) for voter in sorted(voters) if _attendance_by_contest(voter)]
 
 
 def _attendance_by_contest(voter: str) -> list[tuple[str, bool]]:
@@ -85,6 +83,6 @@ def _attendance_by_contest(voter: str) -> list[tuple[str, bool]]:
     marks = []
     for served in served_elections():
         with suppress(NotEligible):
-            states = served.box.status(voter) if served.box.phase in VOTING_PHASES else {}
+            states = served.box.status(voter) if served.phase in VOTING_PHASES else {}
             marks += [(served.contest(contest).title, state == "voted") for contest, state in states.items()]
     return marks

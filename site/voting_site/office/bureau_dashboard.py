@@ -13,6 +13,7 @@ from django.conf import settings
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
@@ -20,16 +21,16 @@ from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
 from evote.record import Closing, MinutesAct, Opening, paths
-from voting_site import site_settings
 from voting_site.accounts.models import SignInCode
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.office import integrity_scheduler, turnout
-from voting_site.office.integrity_alert_emails import run_in_background
+from voting_site.office.integrity_alert_emails import alert_recipients, run_in_background
 from voting_site.office.integrity_check_subprocess import NOTICE, UNCHECKED
-from voting_site.office.officer_sign_in import bureau_only
+from voting_site.office.officer_sign_in import BUREAU, bureau_or_organiser, has_permission
 from voting_site.page_context import vote_status_of
 from voting_site.served_election_registry import ServedElection, served_elections
 from voting_site.time_formatting import day_and_time, from_timestamp, language
+from voting_site.votes import current_vote
 
 CHECK_WAIT_SECONDS = 25
 """How long a request waits for an integrity check; a longer check continues in the background."""
@@ -50,9 +51,12 @@ class AttentionItem:
 
 
 @require_http_methods(["GET", "POST"])
-@bureau_only
+@bureau_or_organiser
 def bureau(request: HttpRequest) -> HttpResponse:
-    """Show the bureau's dashboard. A POST runs an integrity check of every election, which the public log records."""
+    """Show the bureau's dashboard. A POST runs an integrity check of every election, which the public log records.
+
+    An organiser sees the totals that the desk shows too, but not when people voted, nor the attendance look-ups.
+    """
     if request.method == "POST":
         end = time.monotonic() + CHECK_WAIT_SECONDS
         for thread in [
@@ -62,14 +66,20 @@ def bureau(request: HttpRequest) -> HttpResponse:
             thread.join(end - time.monotonic())
         return redirect("bureau")
     items = [item for served in served_elections() for item in (*_findings(served), *_overdue_steps(served))]
-    items += _service_warnings()
+    is_bureau = has_permission(request.user, BUREAU, current_vote())
+    items += _service_warnings(is_bureau=is_bureau)
     context = {
         "points": sorted(items, key=lambda item: not item.grave),
+        "is_bureau": is_bureau,
         "elections": [_election_context(request, served) for served in served_elections()],
-        "helped": HelpDeskAction.objects.select_related("officer", "account__user")[:HISTORY_LENGTH],
+        "helped": _help_desk_actions().select_related("officer", "account__user")[:HISTORY_LENGTH],
         "moment": timezone.now(),
     }
     return render(request, "office/bureau.html", context)
+
+
+def _help_desk_actions() -> QuerySet[HelpDeskAction]:
+    return HelpDeskAction.objects.filter(account__vote=current_vote().key)
 
 
 def _election_context(request: HttpRequest, served: ServedElection) -> dict[str, Any]:
@@ -109,7 +119,7 @@ def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
         (_("Minutes published"), ""),
     ]
     reached = {Phase.SEALED: 1, Phase.OPEN: 2, Phase.CLOSED: 4, Phase.TALLIED: 5 + served.is_published}
-    now = reached.get(served.box.phase, 3)
+    now = reached.get(served.phase, 3)
     return [
         ("done" if index < now else "now" if index == now else "", *step) for index, step in enumerate(steps)
     ]
@@ -134,7 +144,7 @@ def _findings(served: ServedElection) -> Iterator[AttentionItem]:
             )
         else:
             yield AttentionItem(_("Found on %(time)s: %(text)s") % values, grave=found["kind"] != NOTICE)
-    if settings.CHECK_MINUTES and served.box.phase == Phase.OPEN:
+    if integrity_scheduler.is_scheduled(served):
         since = last.time if last else from_timestamp(served.record.read(paths.OPEN, Opening).time)
         if timezone.now() - since > timedelta(minutes=2 * settings.CHECK_MINUTES + 10):
             yield AttentionItem(
@@ -147,7 +157,7 @@ def _with_findings(served: ServedElection) -> QuerySet[IntegrityReport]:
 
 
 def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:
-    election, phase = served.box.public, served.box.phase
+    election, phase = served.public, served.phase
     if vote_status_of(served).late:
         yield AttentionItem(
             _("The opening time has passed, but the vote is not open. Voters are waiting for the bureau.")
@@ -163,13 +173,13 @@ def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:
             yield AttentionItem(_("Suspended: %(contest)s.") % {"contest": contest.title})
 
 
-def _service_warnings() -> Iterator[AttentionItem]:
-    day_ago = timezone.now() - DAY
-    if not site_settings.current().alerts_to:
+def _service_warnings(*, is_bureau: bool) -> Iterator[AttentionItem]:
+    day_ago, key = timezone.now() - DAY, current_vote().key
+    if not alert_recipients():
         yield AttentionItem(_("No email address is set for alerts: they appear only on this page."))
-    elif IntegrityReport.objects.exclude(mail_due=None).exists():
+    elif IntegrityReport.objects.filter(vote=key).exclude(mail_due=None).exists():
         yield AttentionItem(_("An alert has not been emailed yet. The site tries again every minute."))
-    if count := SignInCode.objects.filter(news=SignInCode.DeliveryStatus.NOT_SENT).count():
+    if count := SignInCode.objects.filter(account__vote=key, news=SignInCode.DeliveryStatus.NOT_SENT).count():
         yield AttentionItem(
             ngettext(
                 "%(count)s sign-in code could not be sent in the last 15 minutes.",
@@ -178,9 +188,9 @@ def _service_warnings() -> Iterator[AttentionItem]:
             )
             % {"count": count}
         )
-    if count := HelpDeskAction.objects.filter(time__gt=day_ago).count():
+    if count := _help_desk_actions().filter(time__gt=day_ago).count():
         text = _("Help desk actions on accounts in the last 24 hours: %(count)s.")
         yield AttentionItem(text % {"count": count}, link="#helped")
-    if count := AttendanceLookup.objects.filter(time__gt=day_ago).count():
+    if is_bureau and (count := AttendanceLookup.objects.filter(vote=key, time__gt=day_ago).count()):
         text = _("Attendance look-ups in the last 24 hours: %(count)s.")
-        yield AttentionItem(text % {"count": count}, link="/bureau/attendance/#looks")
+        yield AttentionItem(text % {"count": count}, link=f"{reverse('looks')}#looks")

@@ -10,7 +10,7 @@ from django import forms
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import connection
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import render
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import override
@@ -19,9 +19,9 @@ from django.views.decorators.http import require_http_methods
 from evote.errors import ParameterError
 from voting_site.accounts.forms import NumberForm
 from voting_site.accounts.messaging import send_identifier
-from voting_site.accounts.models import Account, accounts_with, sign_out_everywhere
+from voting_site.accounts.models import Account, accounts_with, sign_out_everywhere, vote_accounts
 from voting_site.models import HelpDeskAction
-from voting_site.office.officer_sign_in import help_desk_only
+from voting_site.office.officer_sign_in import help_desk_or_organiser
 from voting_site.served_election_registry import served_elections
 
 
@@ -34,7 +34,7 @@ class ShortCodeForm(forms.Form):
 
 
 @require_http_methods(["GET", "POST"])
-@help_desk_only
+@help_desk_or_organiser
 def help_desk(request: HttpRequest) -> HttpResponse:
     """Let the help desk look up a ballot by its tracking code, without asking who is calling or storing anything."""
     form = ShortCodeForm(request.POST or None)
@@ -54,14 +54,17 @@ def help_desk(request: HttpRequest) -> HttpResponse:
 
 
 class AccountActionForm(forms.Form):
-    """Selects an account and the help desk action to apply to it."""
+    """Selects an account of the current vote and the help desk action to apply to it."""
 
-    account = forms.ModelChoiceField(Account.objects.select_related("user"))
     deed = forms.ChoiceField(choices=HelpDeskAction.Kind.choices, required=False)
+
+    def __init__(self, data: QueryDict) -> None:
+        super().__init__(data)
+        self.fields["account"] = forms.ModelChoiceField(vote_accounts().select_related("user"))
 
 
 @require_http_methods(["GET", "POST"])
-@help_desk_only
+@help_desk_or_organiser
 def callers(request: HttpRequest) -> HttpResponse:
     """Let the help desk find a voter by number, then resend their sign-in identifier, or block or unblock them."""
     form, action_form = NumberForm(request.POST or None), AccountActionForm(request.POST)

@@ -25,6 +25,7 @@ from voting_site.accounts.messaging import mail_now
 from voting_site.models import IntegrityReport
 from voting_site.office.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.time_formatting import language
+from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 RETRY_INTERVAL = timedelta(minutes=1)
 DUPLICATE_ALERT_SECONDS = 600
@@ -50,7 +51,7 @@ def run_in_background(work: Callable[..., object], *args: object) -> threading.T
     return thread
 
 
-def raise_alert(election: str, found: Finding) -> None:
+def raise_alert(election: str, found: Finding, vote: Vote) -> None:
     """Store an integrity alert and email it to the election bureau, in the background.
 
     Each process drops duplicates of an alert for ten minutes.
@@ -65,7 +66,7 @@ def raise_alert(election: str, found: Finding) -> None:
         minute = timezone.now().replace(
             second=0, microsecond=0
         )  # rounded like the register, since the time shows when somebody voted
-        file_report(IntegrityReport(election=election, time=minute, findings=[found]))
+        file_report(IntegrityReport(vote=vote.key, election=election, time=minute, findings=[found]))
 
     run_in_background(report_unless_duplicate)
 
@@ -100,8 +101,16 @@ def _mail(report: IntegrityReport) -> bool:
 
     The details are left out: reading them needs a sign-in.
     """
-    if not (report.findings and site_settings.current().alerts_to):
-        return True
+    with using_vote(next((vote for vote in all_votes() if vote.key == report.vote), Vote())):
+        return not (report.findings and alert_recipients()) or mail_now(_alert_mail(report))
+
+
+def alert_recipients() -> list[str]:
+    """Return who is emailed the current vote's alerts: the site's recipients, and the vote's own."""
+    return list(dict.fromkeys([*site_settings.current().alerts_to, *current_vote().alerts_to]))
+
+
+def _alert_mail(report: IntegrityReport) -> EmailMessage:
     subjects, bodies = [], []
     for code, _name in settings.LANGUAGES:
         with override(code):
@@ -111,12 +120,10 @@ def _mail(report: IntegrityReport) -> bool:
             context = {
                 "report": report,
                 "kinds": [*map(_describe_kind, kinds)],
-                "address": settings.SITE_ADDRESS,
+                "address": current_vote().url,
             }
             bodies.append(render_to_string("office/alert.txt", context))
-    return mail_now(
-        EmailMessage(" / ".join(subjects), "\n".join(bodies), to=site_settings.current().alerts_to)
-    )
+    return EmailMessage(" / ".join(subjects), "\n".join(bodies), to=alert_recipients())
 
 
 def _describe_kind(kind: str) -> str:

@@ -8,6 +8,7 @@ import json
 import os
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, suppress
@@ -23,7 +24,7 @@ from evote.storage import try_lock
 from voting_site.models import IntegrityReport
 from voting_site.office.integrity_alert_emails import file_report, mail_overdue, run_in_background
 from voting_site.office.integrity_check_subprocess import UNCHECKED, Finding
-from voting_site.served_election_registry import ServedElection, served_elections
+from voting_site.served_election_registry import ServedElection, unfinished_elections
 
 SCHEDULED_ACTOR = "service"
 """The actor name recorded for scheduled checks."""
@@ -39,11 +40,16 @@ def last_check(served: ServedElection) -> IntegrityReport | None:
     return IntegrityReport.objects.filter(election=served.name).exclude(actor="").first()
 
 
+def is_scheduled(served: ServedElection) -> bool:
+    """Tell whether an election is checked periodically now: it is open, and no rehearsal."""
+    return bool(settings.CHECK_MINUTES) and not served.vote.rehearsal and served.phase == Phase.OPEN
+
+
 def next_check(served: ServedElection) -> float | None:
     """Return the POSIX time of the next scheduled integrity check, or None if there will be none."""
-    if not settings.CHECK_MINUTES or served.box.phase != Phase.OPEN:
+    if not is_scheduled(served):
         return None
-    election, now, seconds = served.box.public, time.time(), 0
+    election, now, seconds = served.public, time.time(), 0
     with suppress(DatabaseError):  # checks must still run while the database is down
         seconds = last.seconds if (last := last_check(served)) else 0
     with try_lock(_lock_path(served)):  # makes it, the first time
@@ -109,7 +115,11 @@ def run_check(served: ServedElection, officer: str = "") -> None:
         actor, started = officer or SCHEDULED_ACTOR, time.monotonic()
         findings = _run_worker(served, actor)
         seconds = round(time.monotonic() - started)
-        file_report(IntegrityReport(election=served.name, actor=actor, findings=findings, seconds=seconds))
+        file_report(
+            IntegrityReport(
+                vote=served.vote.key, election=served.name, actor=actor, findings=findings, seconds=seconds
+            )
+        )
 
 
 def _is_due(served: ServedElection) -> bool:
@@ -146,17 +156,23 @@ def _check_if_due(served: ServedElection) -> None:
 
 @asynccontextmanager
 async def scheduled_checks() -> AsyncIterator[None]:
-    """Start scheduled integrity checks and retry unsent alert emails in the background while this context is open."""
+    """While this context is open, start every vote's scheduled integrity checks and retry unsent alert emails."""
+    threads: dict[ServedElection | None, threading.Thread] = {}  # None stands for the emails
+
+    def start_due_work() -> None:
+        for subject in [subject for subject, thread in threads.items() if not thread.is_alive()]:
+            del threads[subject]
+        if None not in threads:  # what hangs gets no second thread, and holds up nothing else
+            threads[None] = run_in_background(mail_overdue)
+        for served in unfinished_elections():
+            if served not in threads:
+                threads[served] = run_in_background(_check_if_due, served)
 
     async def watch() -> None:
         while True:
-            threads = [
-                run_in_background(mail_overdue),
-                *(run_in_background(_check_if_due, served) for served in served_elections()),
-            ]
+            with suppress(OSError):  # the list of votes cannot be read now; ballot publication logs that
+                await asyncio.to_thread(start_due_work)
             await asyncio.sleep(POLL_SECONDS)
-            while all(thread.is_alive() for thread in threads):  # noqa: ASYNC110 - no new threads while all hang
-                await asyncio.sleep(POLL_SECONDS)
 
     task = asyncio.create_task(watch())
     yield

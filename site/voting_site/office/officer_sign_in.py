@@ -20,28 +20,49 @@ from django.views.decorators.http import require_http_methods
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from voting_site.accounts.rate_limits import within_limit
+from voting_site.models import OfficerVote
+from voting_site.votes import Vote, current_vote
 
 MAX_FAILED_SIGN_INS = 30
+BUREAU, HELP_DESK, ORGANISER = (
+    "voting_site.see_turnout",
+    "voting_site.help_voters",
+    "voting_site.prepare_elections",
+)
 
 
-def officer_required(permission: str) -> Callable[[Callable[..., HttpResponse]], Callable[..., HttpResponse]]:
-    """Return a view decorator that admits only election officers who have a given permission.
+def has_permission(user: object, permission: str, vote: Vote) -> bool:
+    """Tell whether a user is an officer with this permission, and is not limited to another vote."""
+    if not isinstance(user, User) or not user.has_perm(permission):
+        return False
+    return not OfficerVote.objects.filter(officer=user).exclude(vote=vote.key).exists()
 
-    Other officers get a 403 response, and everyone else is redirected to the officers' sign-in page.
+
+def officer_required(
+    permission: str, *, or_organiser: bool = False
+) -> Callable[[Callable[..., HttpResponse]], Callable[..., HttpResponse]]:
+    """Return a view decorator that admits only election officers who have a given permission in the current vote.
+
+    Other officers get a 403 response, and everyone else is redirected to the officers' sign-in page. `or_organiser`
+    also admits organisers, except to the vote at the root, which need not be one of the desk's.
     """
 
-    def has_permission(user: object) -> bool:
-        if not isinstance(user, User):
-            return False
-        if user.is_staff and not user.has_perm(permission):
+    def is_admitted(user: object) -> bool:
+        vote = current_vote()
+        if has_permission(user, permission, vote) or (
+            or_organiser and vote.name and has_permission(user, ORGANISER, vote)
+        ):
+            return True
+        if isinstance(user, User) and user.is_staff:
             raise PermissionDenied
-        return user.has_perm(permission)
+        return False
 
-    return user_passes_test(has_permission, login_url="officer-sign-in")
+    return user_passes_test(is_admitted, login_url="officer-sign-in")
 
 
-bureau_only = officer_required("voting_site.see_turnout")
-help_desk_only = officer_required("voting_site.help_voters")
+bureau_only = officer_required(BUREAU)
+bureau_or_organiser = officer_required(BUREAU, or_organiser=True)
+help_desk_or_organiser = officer_required(HELP_DESK, or_organiser=True)
 
 
 class OfficerForm(AuthenticationForm):
@@ -97,11 +118,24 @@ def office(request: HttpRequest) -> HttpResponse:
     """Make a new officer choose a password, and redirect other officers to the page for their role."""
     officer = cast("User", request.user)
     if officer.has_usable_password() or not officer.is_staff:
-        if officer.has_perm("voting_site.prepare_elections"):
+        if officer.has_perm(ORGANISER):
             return redirect("desk:index")
-        return redirect("bureau" if officer.has_perm("voting_site.see_turnout") else "help-desk")
+        return _choose_vote(request, officer)
     form = SetPasswordForm(officer, request.POST or None)
     if not form.is_valid():
         return render(request, "office/password.html", {"form": form})
     update_session_auth_hash(request, form.save())
     return redirect("office")
+
+
+def _choose_vote(request: HttpRequest, officer: User) -> HttpResponse:
+    """Send a member of the bureau or the help desk to their page in their only vote, or else list their votes."""
+    from voting_site.pages.vote_list import listed_votes  # the served elections import this module
+
+    permission, page = (BUREAU, "bureau/") if officer.has_perm(BUREAU) else (HELP_DESK, "help-desk/")
+    if not officer.is_staff:
+        return redirect("help-desk")
+    votes = [one for one in listed_votes() if has_permission(officer, permission, one.vote)]
+    if len(votes) == 1:
+        return redirect(votes[0].vote.path + page)
+    return render(request, "office/votes.html", {"votes": votes[::-1], "page": page})

@@ -29,7 +29,7 @@ class Turnout:
 
 def by_contest(served: ServedElection) -> list[Turnout]:
     """Return the turnout of each contest."""
-    manifest, voted = served.box.public.manifest, served.box.turnout()
+    manifest, voted = served.public.manifest, served.box.turnout()
     return [
         Turnout(contest, voted[contest.id], manifest.voters_of(contest.id)) for contest in manifest.contests
     ]
@@ -45,7 +45,7 @@ def by_hour(served: ServedElection, day: str, contest: str) -> dict[str, Any] | 
         return None
     closed = served.record.read(paths.CLOSE, Closing).time if served.record.has(paths.CLOSE) else time.time()
     first = served.record.read(paths.OPEN, Opening).time // HOUR * HOUR
-    last = max(first, int(min(closed, served.box.public.timetable.grace_ends)))
+    last = max(first, int(min(closed, served.public.timetable.grace_ends)))
     counts = served.box.turnout_by_hour()
     chosen = [counts[contest]] if contest in counts else list(counts.values())
     days: dict[str, list[tuple[datetime, int]]] = {}

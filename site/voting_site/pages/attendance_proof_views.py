@@ -15,7 +15,6 @@ import segno
 import typst
 from django.conf import settings
 from django.contrib.auth.decorators import login_required
-from django.contrib.auth.models import User
 from django.core.exceptions import ValidationError
 from django.core.mail import EmailMessage
 from django.core.validators import validate_email
@@ -30,13 +29,15 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
-from voting_site import site_settings
 from voting_site.accounts.messaging import send_mail, with_signature
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
+from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.asset_digests import PACKAGE, grouped_hex
 from voting_site.pages.custom_pages import emblem_file
 from voting_site.served_election_registry import ServedElection, election_or_404, served_elections
+from voting_site.setting_dependent_phrases import organiser_name
 from voting_site.time_formatting import from_timestamp, language, time_with_zone
+from voting_site.votes import current_vote
 
 LINK = re.compile(rb"proof=([\w-]{100,4000})")
 MAX_PROOFS_TO_OTHERS = 10
@@ -61,12 +62,12 @@ class VerifiedAttendance:
 
         Raise one of the exceptions in `REFUSALS` if this election did not sign it.
         """
-        return cls(served, signed, AttendanceNote.from_note(signed, served.box.public))
+        return cls(served, signed, AttendanceNote.from_note(signed, served.public))
 
     @property
     def is_test(self) -> bool:
         """Whether this proof of having voted comes from a test election."""
-        return self.served.box.public.manifest.mode == "TEST"
+        return self.served.public.manifest.mode == "TEST"
 
     @property
     def facts(self) -> list[tuple[str, str]]:
@@ -74,11 +75,10 @@ class VerifiedAttendance:
 
         The voter's name comes from their account, not from the signed statement.
         """
-        user = User.objects.filter(username=self.note.voter, is_staff=False).first()
         facts = [
-            (_("Name"), user.get_full_name() if user else ""),
+            (_("Name"), full_name_of(self.note.voter)),
             (_("Number on the roll"), self.note.voter),
-            (_("Election"), self.served.box.public.manifest.event),
+            (_("Election"), self.served.public.manifest.event),
             (_("Ballot"), self.served.contest(self.note.contest).title),
             (_("Voted on"), time_with_zone(from_timestamp(self.note.minute))),
         ]
@@ -105,7 +105,7 @@ def as_pdf(proof: VerifiedAttendance) -> bytes:
     data = {
         "language": language(),
         "accent": settings.ACCENT,
-        "organiser": site_settings.current().organiser,
+        "organiser": organiser_name(),
         "title": _("Proof of voting"),
         "test": _("Test election. Results are not binding.") if proof.is_test else "",
         "lead": _("The person named below has voted. This document says nothing about their choice."),
@@ -118,7 +118,7 @@ def as_pdf(proof: VerifiedAttendance) -> bytes:
         "page": proof.link.partition("?")[0],
         "link": proof.link,
         "qr": picture.getvalue().decode(),
-        "election": [_("Election ID"), grouped_hex(proof.served.box.public.id)],
+        "election": [_("Election ID"), grouped_hex(proof.served.public.id)],
     }
     layout = (PACKAGE / "documents" / "attendance.typ").read_bytes()
 
@@ -137,7 +137,7 @@ def _voter_attendance(request: HttpRequest, election: str, contest: str) -> Veri
     served = election_or_404(election)
     try:
         return VerifiedAttendance.verified(
-            served, served.box.attendance_note(request.user.get_username(), contest)
+            served, served.box.attendance_note(voter_id(request.user), contest)
         )
     except REFUSALS as error:
         raise Http404 from error
@@ -148,7 +148,7 @@ def _voter_attendance(request: HttpRequest, election: str, contest: str) -> Veri
 def download(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     """Download the signed-in voter's proof of having voted in a contest, as a PDF."""
     proof = _voter_attendance(request, election, contest)
-    if not within_limit(f"downloads of {proof.note.voter}", MAX_ATTENDANCE_PROOFS):
+    if not within_limit(current_vote().scoped(f"downloads of {proof.note.voter}"), MAX_ATTENDANCE_PROOFS):
         return _outcome_page(request, "limit")
     headers = {"Content-Disposition": f'attachment; filename="{_file_name(proof)}"'}
     return HttpResponse(as_pdf(proof), content_type="application/pdf", headers=headers)
@@ -166,7 +166,7 @@ def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     recipient = request.POST.get("recipient", own).strip()
     if not _is_address(recipient):
         return _outcome_page(request, "invalid", recipient)
-    limit_key = f"proofs of {proof.note.voter}"
+    limit_key = current_vote().scoped(f"proofs of {proof.note.voter}")
     elsewhere = recipient.casefold() != own.casefold()  # what fails there still counts
     if not within_limit(limit_key, MAX_ATTENDANCE_PROOFS) or (
         elsewhere and not within_limit(f"{limit_key} to others", MAX_PROOFS_TO_OTHERS)

@@ -25,7 +25,7 @@ _reading = Lock()  # reading every ballot takes seconds, and many voters may ask
 
 def has_whole_log(served: ServedElection) -> bool:
     """Tell whether the vote is closed, so that the public log holds every ballot."""
-    return served.box.phase in (Phase.CLOSED, Phase.TALLIED)
+    return served.phase in (Phase.CLOSED, Phase.TALLIED)
 
 
 def units_of(served: ServedElection) -> tuple[int, ...]:
@@ -35,7 +35,7 @@ def units_of(served: ServedElection) -> tuple[int, ...]:
 
     The list is empty while the log is not public (WEB-5), or if its ballots cannot be read.
     """
-    if not has_whole_log(served) and served.box.public.manifest.publication.audience != "public":
+    if not has_whole_log(served) and served.public.manifest.publication.audience != "public":
         return ()
     try:
         with _reading:
@@ -51,7 +51,7 @@ def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
 
     An entry that is not a ballot gives -1. `_head` is only the cache key, so the log is read again when it grows.
     """
-    election = served.box.public
+    election = served.public
     indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
     ballots = (item.ballot for item in served.record.log(election).items())
     return tuple(indexes[json.loads(ballot)["unit"]] if ballot else -1 for ballot in ballots)
@@ -60,5 +60,5 @@ def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
 @require_GET
 def units(request: HttpRequest) -> JsonResponse:
     """Return as JSON, by election id, the counting unit (group tallied together) of each ballot in the public log."""
-    lists = {served.box.public.id.hex(): units_of(served) for served in served_elections()}
+    lists = {served.public.id.hex(): units_of(served) for served in served_elections()}
     return JsonResponse(lists, json_dumps_params={"separators": (",", ":")})

@@ -20,15 +20,16 @@ from django.shortcuts import render
 from django.urls import reverse
 
 from evote.errors import EvoteError, NotEligible
+from voting_site.accounts.voter_usernames import voter_id
 from voting_site.page_context import vote_status_of
 from voting_site.served_election_registry import served_elections
+from voting_site.votes import current_vote
 
 COOKIE: Final = "ballots"
 TOKEN_SECONDS: Final = 3600
 COOKIE_SECONDS: Final = 120
 """The cookie's lifetime: enough for a detour to the OpenID provider or a change of language, and no longer."""
 KIOSK_WARNING_SECONDS: Final = 20
-_TOKEN_SALT: Final = "voter of a page"  # noqa: S105 - no secret
 
 BallotStates = list[tuple[str, str, bool]]
 """For each of a voter's ballots: name of the election, contest id, and whether they have voted."""
@@ -107,15 +108,20 @@ def page_context(request: HttpRequest) -> dict[str, object]:
         )
     except signing.BadSignature:
         ballots = None
-    token = "" if voter is None else signing.dumps(voter, salt=_TOKEN_SALT)
+    token = "" if voter is None else signing.dumps(voter, salt=_token_salt())
     return {"voter_token": token, "at_sign_out": ballots}
+
+
+def _token_salt() -> str:
+    """Return a salt of this vote's own: in another vote, the same number is somebody else's."""
+    return current_vote().scoped("voter of a page")
 
 
 def _voter_signed_in(request: HttpRequest) -> str | None:
     """Return the signed-in voter's id; "" for an officer, and None if nobody is signed in."""
     if not isinstance(request.user, User):
         return None
-    return "" if request.user.is_staff else request.user.get_username()
+    return voter_id(request.user)
 
 
 def _voter_leaving(request: HttpRequest) -> str | None:
@@ -124,7 +130,7 @@ def _voter_leaving(request: HttpRequest) -> str | None:
     if not (token := request.POST.get("page_voter")):
         return signed_in
     try:
-        voter = str(signing.loads(token, salt=_TOKEN_SALT, max_age=TOKEN_SECONDS))
+        voter = str(signing.loads(token, salt=_token_salt(), max_age=TOKEN_SECONDS))
     except signing.BadSignature:
         return None
     # A kiosk answers the form with a page, so the next voter could go back and send it again.
@@ -153,7 +159,7 @@ def _titles(ballot_states: BallotStates) -> dict[str, list[str]]:
     known = {(name, contest): voted for name, contest, voted in ballot_states}
     titles: dict[str, list[str]] = {"recorded": [], "missing": []}
     for served in served_elections() if known else ():
-        for contest in served.box.public.manifest.contests:
+        for contest in served.public.manifest.contests:
             if (voted := known.get((served.name, contest.id))) is not None:
                 titles["recorded" if voted else "missing"].append(contest.title)
     return titles

@@ -3,10 +3,10 @@
 
 from __future__ import annotations
 
-from functools import cache
+from functools import lru_cache
 
-from django.conf import settings
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
+from django.utils.timezone import get_current_timezone_name
 from django.views.decorators.http import require_GET
 
 from evote.documents import render_candidate_lists
@@ -22,27 +22,29 @@ def printed_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
     """Serve the candidate lists of one contest as a PDF."""
     served = election_or_404(election)
     try:
-        pdf = lists_pdf(served, contest, language(), len(served.box.public.amendments))
+        pdf = lists_pdf(
+            served, contest, language(), len(served.public.amendments), get_current_timezone_name()
+        )
     except REFUSALS as error:
         raise Http404 from error
     return HttpResponse(pdf, content_type="application/pdf")
 
 
-@cache
-def lists_pdf(served: ServedElection, contest: str, language: Language, amendments: int) -> bytes:
+@lru_cache(maxsize=256)
+def lists_pdf(served: ServedElection, contest: str, language: Language, amendments: int, zone: str) -> bytes:
     """Render a contest's candidate lists as a PDF, and cache it.
 
     `amendments`, the number of amendments to the election, is only a cache key: each may change the voting hours.
     """
-    with using_zone(settings.TIME_ZONE):
-        return render_candidate_lists(served.box.public, language, [contest], pdf=True)
+    with using_zone(zone):
+        return render_candidate_lists(served.public, language, [contest], pdf=True)
 
 
 @require_GET
 def profession(request: HttpRequest, election: str, file: str) -> FileResponse:
     """Serve a file attached to the election: a candidate statement or a motion's text. Only a PDF is shown inline."""
     served = election_or_404(election)
-    if all(attachment.file != file for attachment in served.box.public.manifest.attachments):
+    if all(attachment.file != file for attachment in served.public.manifest.attachments):
         raise Http404
     content = (served.folder / "record" / "professions" / file).open("rb")
     if file_kind(file) == "PDF":

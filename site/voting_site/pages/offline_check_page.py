@@ -30,10 +30,10 @@ _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 
 def page_settings(served: ServedElection) -> dict[str, object]:
     """Return the data about one election that the script of the page for checking a cast ballot needs."""
-    counted = served.box.phase == Phase.TALLIED
+    counted = served.phase == Phase.TALLIED
     return {
         "api": served.api,
-        "election": served.box.public.id.hex(),
+        "election": served.public.id.hex(),
         "counted": counted,
         "withheld": _withheld(served) if counted else [],
     }
@@ -44,7 +44,7 @@ def _withheld(served: ServedElection) -> list[str] | None:
 
     Return None if the results cannot be read. Spec: SUM-2.
     """
-    election = served.box.public
+    election = served.public
     at_risk = (contest for contest in election.manifest.contests if not contest.accept_small)
     try:
         return [
@@ -61,9 +61,9 @@ def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
 
     The log is included only once the vote is closed: an earlier copy would report later ballots as missing.
     """
-    election = served.box.public
+    election = served.public
     record = served.record
-    yield "election", json.dumps({"amendments": len(election.amendments), "phase": served.box.phase}).encode()
+    yield "election", json.dumps({"amendments": len(election.amendments), "phase": served.phase}).encode()
     for name in (paths.SEAL, paths.MANIFEST, paths.KEYS):
         yield name, record.bytes_of(name)
     names = [paths.amendment_path(number) for number in range(1, len(election.amendments) + 1)]

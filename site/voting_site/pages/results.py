@@ -36,10 +36,10 @@ def results(request: HttpRequest) -> HttpResponse:
         {
             "served": served,
             "contests": [
-                contest_context(served.record, served.box.public, contest, f"-{served.name}")
-                for contest in served.box.public.manifest.contests
+                contest_context(served.record, served.public, contest, f"-{served.name}")
+                for contest in served.public.manifest.contests
             ],
-            "audience": audience_context(served.record, served.box.public),
+            "audience": audience_context(served.record, served.public),
             "files": [(name, words) for name, words in FILES.items() if (served.published / name).is_file()],
         }
         for served in counted

@@ -20,7 +20,7 @@ running_software = cache(software)  # the integrity check detects later changes 
 def software_page(request: HttpRequest) -> HttpResponse:
     """Show the digests of the running evote library, site and scripts, so that anybody can compare them."""
     context = {
-        "elections": [served.box.public for served in served_elections()],
+        "elections": [served.public for served in served_elections()],
         "running": running_software(),
         "site_digest": site_digest(),
         "files": [(name, sha256_of(name)) for name in script_names()],

@@ -4,12 +4,10 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 
-from django.conf import settings
 from django.contrib.auth.decorators import login_required
-from django.core.exceptions import MiddlewareNotUsed
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.crypto import salted_hmac
@@ -17,7 +15,8 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote.errors import REFUSALS, NotEligible
 from evote.manifest import AnyContest
-from voting_site.accounts.views import SIGNED_OUT_URLS
+from voting_site.accounts.views import SIGN_OUT_REASONS, signed_out_url
+from voting_site.accounts.voter_usernames import voter_id
 from voting_site.page_context import voter_contests
 from voting_site.pages.ballot_counting_unit_lookup import has_whole_log
 from voting_site.pages.ballot_status_after_sign_out import delete_summary_cookie
@@ -30,23 +29,13 @@ from voting_site.time_formatting import language
 
 log = logging.getLogger("voting_site")
 
-_PATHS_WITHOUT_ELECTION = (
-    "/office/",
-    "/sign-out/",
-    "/emblem",
-    "/legal-notice/",
-    "/personal-data/",
-    "/accessibility/",
-)
-
 
 @require_GET
 def home(request: HttpRequest) -> HttpResponse:
     """Show the home page: the voting hours, a countdown before the opening, and the link to sign in."""
-    if (
-        request.GET.get("state") in SIGNED_OUT_URLS
-    ):  # back from the identity provider, which knows this address alone
-        return redirect(SIGNED_OUT_URLS[request.GET["state"]])
+    reason = request.GET.get("state", "").rpartition(".")[2]
+    if reason in SIGN_OUT_REASONS:  # back from the identity provider, which knows this address alone
+        return redirect(signed_out_url(reason))
     return render(request, "home.html", {"eligibility": page_text("eligibility", language())})
 
 
@@ -67,9 +56,10 @@ def dashboard(request: HttpRequest) -> HttpResponse:
 
 
 def _without_candidates(request: HttpRequest) -> Iterator[AnyContest]:
-    for served in () if getattr(request.user, "is_staff", False) else served_elections():
+    voter = voter_id(request.user)
+    for served in served_elections() if voter else ():
         with suppress(NotEligible):
-            yield from map(served.contest, served.box.without_candidates(request.user.get_username()))
+            yield from map(served.contest, served.box.without_candidates(voter))
 
 
 @require_GET
@@ -84,9 +74,9 @@ def vote(request: HttpRequest, election: str, contest: str) -> HttpResponse:
         mark_opened(request, voter_contest)
     settings = {
         "api": voter_contest.served.api,
-        "election": voter_contest.served.box.public.id.hex(),
+        "election": voter_contest.served.public.id.hex(),
         "contest": voter_contest.contest.id,
-        "voter": request.user.get_username(),
+        "voter": voter_contest.voter,
         "open": voter_contest.open,
         "voted": voter_contest.state == "voted",
         "place": voter_contest.storage_name,
@@ -111,7 +101,7 @@ def lists(request: HttpRequest) -> HttpResponse:
     """Show the public list of all contests, grouped by the body that they elect."""
     bodies: dict[str, list[tuple[ServedElection, AnyContest]]] = {}
     for served in served_elections():
-        for contest in served.box.public.manifest.contests:
+        for contest in served.public.manifest.contests:
             bodies.setdefault(contest.body, []).append((served, contest))
     return render(request, "lists.html", {"bodies": list(bodies.items())})
 
@@ -159,20 +149,3 @@ def copied(request: HttpRequest) -> HttpResponse:
 def advice(request: HttpRequest) -> HttpResponse:
     """Show advice on recognising the genuine site and keeping a device safe."""
     return render(request, "advice.html", {"served_elections": served_elections()})
-
-
-def no_election_middleware(
-    get_response: Callable[[HttpRequest], HttpResponse],
-) -> Callable[[HttpRequest], HttpResponse]:
-    """Django middleware: while no election is online, serve only the officers' pages and the legal pages."""
-    if settings.ELECTIONS:
-        raise MiddlewareNotUsed
-
-    def middleware(request: HttpRequest) -> HttpResponse:
-        return (
-            get_response(request)
-            if request.path.startswith(_PATHS_WITHOUT_ELECTION)
-            else render(request, "no-election.html")
-        )
-
-    return middleware

@@ -51,6 +51,6 @@ def _remember(request: HttpRequest, voter_contests: list[VoterContest]) -> None:
 
 def _is_near_closing(voter_contest: VoterContest) -> bool:
     """Tell whether the vote closes within one session lifetime, when every signed-in voter counts as in progress."""
-    election = voter_contest.served.box.public
+    election = voter_contest.served.public
     closes = min(election.manifest.timetable.closes, election.timetable.closes)  # it may have been put off
     return bool(closes - time.time() < settings.SESSION_COOKIE_AGE)

@@ -8,6 +8,15 @@ const { body } = document;
 const find = (selector) => document.querySelector(selector);
 const kiosk = body.classList.contains("kiosk");
 const kept = kiosk ? sessionStorage : localStorage;
+// Each vote has its own session and its own entries in the storage. An officer's session is the root's.
+const { sessionPath } = body.dataset;
+const prefix = sessionPath === "/" ? "" : sessionPath;
+if (location.hash === "#erase" && !body.dataset.session) { // after a sign-out
+  const isOwn = (name) => (prefix ? name.startsWith(prefix) : /^(active|[0-9a-f]{64})$/.test(name));
+  for (const name of Object.keys(kept).filter(isOwn)) kept.removeItem(name);
+  history.replaceState(null, "", location.pathname + location.search);
+}
+for (const link of document.querySelectorAll("a[data-reference]")) link.hash = location.hash; // from a QR code
 if (kiosk) {
   for (const form of document.forms) {
     form.autocomplete = "off";
@@ -85,10 +94,10 @@ if (session) stayOrLeave();
 function stayOrLeave() {
   const button = find("#sign-out");
   const reloaded = performance.getEntriesByType("navigation")[0]?.type === "reload";
-  const timer = new IdleTimer({ who: body.dataset.who, length: session, reloaded }, kept, {
+  const timer = new IdleTimer({ who: body.dataset.who, length: session, reloaded, prefix }, kept, {
     isHeld: keeps,
     warn: (soon) => find(".leaving")?.toggleAttribute("hidden", !soon),
-    keepAlive: () => fetch("/").catch(() => {}),
+    keepAlive: () => fetch(sessionPath).catch(() => {}),
     signOut() {
       button.name = "idle"; // nobody asked for it: ballots without a receipt stay
       button.click();
@@ -103,7 +112,7 @@ function stayOrLeave() {
       for (const one of document.querySelectorAll(".named, .chosen > *, [name=page_voter]")) one.remove();
       dispatchEvent(new Event("signedout"));
     },
-    leave: (idle) => location.replace(kiosk ? "/" : idle ? "/signed-out/?idle" : "/?left"),
+    leave: (idle) => location.replace(sessionPath + (kiosk ? "" : idle ? "signed-out/?idle" : "?left")),
   });
   addEventListener("submit", ({ target }) => target.action === button.form.action && timer.asked());
   for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])

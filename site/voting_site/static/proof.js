@@ -31,7 +31,7 @@ const manifestOf = async (one) => (await (one.opened = one.opened.catch(one.open
 
 /** Return the counting unit of an entry of the log, if it can be had. All are read, so the site learns nothing. */
 async function unitAt(one, manifest, index) {
-  const read = async () => (await (await fetch("/proof/units.json", { credentials: "omit" })).json())[one.election];
+  const read = async () => (await (await fetch(`${document.body.dataset.path}proof/units.json`, { credentials: "omit" })).json())[one.election];
   const units = one.units ?? (await read().catch(() => undefined));
   return manifest.counting.units[units?.[index]];
 }

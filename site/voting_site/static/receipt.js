@@ -25,7 +25,7 @@ export function draw({ code, reference, sections, weight }, time) {
   find(".when").hidden = !time;
   const facts = [...document.querySelectorAll("#receipt dl > :not([hidden], .own)")]; // neither the voter nor the minute
   const parts = [
-    [document.querySelector(".organiser"), find(".voted-now p"), document.querySelector(".test")],
+    [document.querySelector(".organiser"), find(".voted-now p"), ...document.querySelectorAll(".test, .server-key")],
     [find(".keep h2"), find(".code")],
     ...facts.map((one) => [...one.children]),
     [find(".where-to-check"), find(".left-out")],
@@ -40,9 +40,10 @@ let drawer;
 /** Draw the QR code of a reference. */
 export async function drawQr({ reference }) {
   find(".qr").replaceChildren(); // never that of the rehearsal
+  const text = qrText(reference, location.origin).replace("/r#", `${document.body.dataset.path}r#`);
   drawer ??= new Worker("/static/site/qr-worker.js", { type: "module" });
   const { data } = await new Promise((onmessage, onerror) => {
-    Object.assign(drawer, { onmessage, onerror }).postMessage(qrText(reference, location.origin));
+    Object.assign(drawer, { onmessage, onerror }).postMessage(text);
   });
   find(".qr").replaceChildren(new DOMParser().parseFromString(data, "image/svg+xml").documentElement);
 }
@@ -103,7 +104,7 @@ export function offer(done) {
   });
   for (const one of document.querySelectorAll(".print")) one.addEventListener("click", () => print());
   addEventListener("afterprint", taken);
-  find(".open").addEventListener("click", () => open("/proof/", find(".reference").textContent)); // its name: addresses stay in histories
+  find(".open").addEventListener("click", () => open(`${document.body.dataset.path}proof/`, find(".reference").textContent)); // its name: addresses stay in histories
   for (const [button, place] of [[".copy", ".reference"], [".copy-code", ".code"]])
     find(button).addEventListener("click", async ({ target }) => {
       const copied = await copy(find(place));

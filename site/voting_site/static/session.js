@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 // The idle time-out: sign out once nobody has done anything for a while, in any tab. It touches no DOM.
 
-const ACTIVE = "active"; // in the browser's storage: "WHO TIME", or "ended WHO"
 const MILLISECONDS_TO_SIGN_OUT = 30_000;
 
 export class IdleTimer {
+  /** The name of the storage's entry "WHO TIME", or "ended WHO". */
+  #entry;
   #who;
   #length;
   #storage;
@@ -19,8 +20,8 @@ export class IdleTimer {
   #stage = "watching";
 
   /**
-   * @param {{ who: string, length: number, reloaded: boolean }} session `who` stands for this sign-in, and tells no name;
-   *   `length` is in milliseconds. A reload is no sign of life.
+   * @param {{ who: string, length: number, reloaded: boolean, prefix?: string }} session `who` stands for this sign-in, and
+   *   tells no name; `length` is in milliseconds. A reload is no sign of life. `prefix` keeps the sessions of votes apart.
    * @param {Storage} storage Shared by the tabs.
    * @param {object} page
    * @param {() => boolean} page.isHeld Whether it shows what cannot be had again.
@@ -31,7 +32,8 @@ export class IdleTimer {
    * @param {() => void} page.signedOut The session is over, and the page stays.
    * @param {(idle: boolean) => void} page.leave Go away; `idle` unless the session ended in another tab.
    */
-  constructor({ who, length, reloaded }, storage, page) {
+  constructor({ who, length, reloaded, prefix = "" }, storage, page) {
+    this.#entry = `${prefix}active`;
     this.#who = who;
     this.#length = length;
     this.#storage = storage;
@@ -72,18 +74,18 @@ export class IdleTimer {
   }
 
   get #last() {
-    return (this.#storage.getItem(ACTIVE) ?? "").split(" ");
+    return (this.#storage.getItem(this.#entry) ?? "").split(" ");
   }
 
   #active() {
-    this.#storage.setItem(ACTIVE, `${this.#who} ${Date.now()}`);
+    this.#storage.setItem(this.#entry, `${this.#who} ${Date.now()}`);
   }
 
   #stay(left) {
     if (this.#stage === "staying") return;
     this.#stage = "staying";
     if (!left) {
-      this.#storage.setItem(ACTIVE, `ended ${this.#who}`);
+      this.#storage.setItem(this.#entry, `ended ${this.#who}`);
       this.#page.signOutInPlace().catch(() => {}); // the server ends the session by itself
     }
     this.#page.signedOut();
@@ -95,7 +97,7 @@ export class IdleTimer {
     const idle = this.#stage === "staying" && this.#last[1] === this.#who; // and nobody has signed in since
     this.#stage = "gone";
     if (left) return this.#page.leave(idle);
-    this.#storage.removeItem(ACTIVE);
+    this.#storage.removeItem(this.#entry);
     this.#page.signOut();
   }
 }

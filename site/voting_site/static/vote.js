@@ -55,7 +55,7 @@ const controller = new Controller(settings, {
     return client;
   },
   pause: (milliseconds) => new Promise((go) => (setTimeout(go, milliseconds), addEventListener("online", go, { once: true }))),
-  reportCopy: () => fetch("/copied/", { method: "POST", headers: { "X-CSRFToken": find("[name=csrfmiddlewaretoken]").value } }),
+  reportCopy: () => fetch(`${document.body.dataset.path}copied/`, { method: "POST", headers: { "X-CSRFToken": find("[name=csrfmiddlewaretoken]").value } }),
 });
 
 addEventListener("signedout", () => controller.signedOut());

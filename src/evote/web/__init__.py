@@ -14,7 +14,7 @@ except ModuleNotFoundError as error:
     ) from None
 
 from evote.web.app import SILENT, create_app
-from evote.web.background_ballot_publisher import publishing
+from evote.web.background_ballot_publisher import logging_file_limit, publishing
 from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
 from evote.web.route_dependencies import Hook, verify_same_voter
 
@@ -26,6 +26,7 @@ __all__ = [
     "NotSignedIn",
     "RequestRefused",
     "create_app",
+    "logging_file_limit",
     "publishing",
     "verify_same_voter",
 ]

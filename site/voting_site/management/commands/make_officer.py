@@ -13,6 +13,9 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
+from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.models import OfficerVote
+
 ROLE_PERMISSIONS = {
     "bureau": "see_turnout",
     "supervision": "see_turnout",
@@ -28,16 +31,21 @@ class Command(BaseCommand):
     help = "Make an account of the election office, and print its password once; it is good for the first sign-in."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Declare the officer's name and the options `--role` and `--password-alone`."""
+        """Declare the officer's name and the options."""
         parser.add_argument("name")
+        add_vote_option(parser)
         parser.add_argument("--role", choices=ROLE_PERMISSIONS, required=True)
         parser.add_argument(
             "--password-alone", action="store_true", help="no authenticator: for demonstrations"
         )
 
     @transaction.atomic
-    def handle(self, *, name: str, role: str, password_alone: bool, **_: object) -> None:
+    def handle(self, *, name: str, role: str, password_alone: bool, vote: str, **_: object) -> None:
         """Create or reset the account with its role's permission, and print its password and TOTP QR code."""
+        if vote and role == "organiser":
+            raise CommandError(
+                "An organiser sees every election on the desk, and cannot be limited to one vote."
+            )
         officer, created = User.objects.get_or_create(username=name, defaults={"is_staff": True})
         if not created and not officer.is_staff:
             raise CommandError(f"{name} is a voter. An officer needs a name of their own.")
@@ -46,6 +54,10 @@ class Command(BaseCommand):
         officer.last_login = None
         officer.save()
         officer.user_permissions.set([Permission.objects.get(codename=ROLE_PERMISSIONS[role])])
+        if vote:  # without it, a new password leaves an officer's limit as it is
+            OfficerVote.objects.update_or_create(officer=officer, defaults={"vote": chosen_vote(vote).key})
+        elif role == "organiser":
+            OfficerVote.objects.filter(officer=officer).delete()
         TOTPDevice.objects.filter(user=officer).delete()
         self.stdout.write(f"Password of {name}, for the first sign-in: {password}")
         if not password_alone:

@@ -3,11 +3,15 @@
 
 from __future__ import annotations
 
+from argparse import ArgumentParser
+
 from django.core.management.base import BaseCommand, CommandError
 
+from voting_site.management.vote_option import add_vote_option, chosen_vote
 from voting_site.page_context import overall_phase
 from voting_site.result_publishing import publish
 from voting_site.served_election_registry import served_elections
+from voting_site.votes import using_vote
 
 
 class Command(BaseCommand):
@@ -17,11 +21,16 @@ class Command(BaseCommand):
         "After the count: verify every record, and make minutes, tables and an archive of it for everybody."
     )
 
-    def handle(self, **_: object) -> None:
-        """Verify each served election's record and write its result files."""
-        if overall_phase() != "counted":
-            raise CommandError("The record is not ended: there are no results yet.")
-        for served in served_elections():
-            if not publish(served.folder):
-                raise CommandError("The record is not verified. See: evote verify")
-            self.stdout.write(f"{served.published}")
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        """Declare the option `--vote`."""
+        add_vote_option(parser)
+
+    def handle(self, *, vote: str, **_: object) -> None:
+        """Verify the record of each of a vote's elections, and write its result files."""
+        with using_vote(chosen_vote(vote)) as chosen:
+            if not chosen.folders or overall_phase() != "counted":
+                raise CommandError("The record is not ended: there are no results yet.")
+            for served in served_elections():
+                if not publish(served.folder):
+                    raise CommandError("The record is not verified. See: evote verify")
+                self.stdout.write(f"{served.published}")

@@ -6,14 +6,15 @@ from __future__ import annotations
 from argparse import ArgumentParser
 from pathlib import Path
 
-from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
 from evote import Office
 from evote.errors import EvoteError
 from evote.notices import collect_notices
 from voting_site.accounts.account_import import ImportRefused, RollIndex, read_table, sync_accounts
-from voting_site.accounts.models import Account
+from voting_site.accounts.models import voters_with_accounts
+from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.votes import current_vote, using_vote
 
 
 class Command(BaseCommand):
@@ -27,7 +28,8 @@ class Command(BaseCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Declare the file argument and the options `--add` and `--all`."""
+        """Declare the file argument and the options."""
+        add_vote_option(parser)
         parser.add_argument("file", type=Path)
         whole = parser.add_mutually_exclusive_group()
         whole.add_argument("--add", action="store_true", help="who is not in the file keeps their account")
@@ -35,16 +37,22 @@ class Command(BaseCommand):
             "--all", action="store_true", help="who is not in the file shall not vote, however many they are"
         )
 
-    def handle(self, *, file: Path, add: bool, all: bool, **_: object) -> None:
-        """Import the accounts atomically, and report voters on the roll who have none."""
+    def handle(self, *, file: Path, add: bool, all: bool, vote: str, **_: object) -> None:
+        """Import a vote's accounts atomically, and report voters on the roll who have none."""
+        with using_vote(chosen_vote(vote)):
+            self._load(file, partial=add, complete=all)
+
+    def _load(self, file: Path, *, partial: bool, complete: bool) -> None:
         try:
-            roll = RollIndex(voter.id for folder in settings.ELECTIONS for voter in Office(folder).voters())
+            roll = RollIndex(
+                voter.id for folder in current_vote().folders for voter in Office(folder).voters()
+            )
             with collect_notices() as noticed:
                 table = read_table(file, roll)
-            changed, gone = sync_accounts(table, partial=add, complete=all)
+            changed, gone = sync_accounts(table, partial=partial, complete=complete)
         except (ImportRefused, EvoteError) as error:
             raise CommandError(f"{error} Nothing was loaded.") from error
-        accounts = set(Account.objects.exclude(identifier=None).values_list("user__username", flat=True))
+        accounts = voters_with_accounts()
         self.stdout.write(f"{len(accounts)} accounts.")
         for sentence in noticed.sentences:
             self.stderr.write(f"Note: {sentence}")

@@ -12,6 +12,8 @@ from evote.errors import StorageError
 from evote.storage import write_durably
 from evote.tables import write_table
 from voting_site.accounts.models import Account
+from voting_site.accounts.voter_usernames import voter_id
+from voting_site.management.vote_option import add_vote_option, chosen_vote
 
 
 class Command(BaseCommand):
@@ -24,6 +26,7 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Declare the output file and the CSV format options."""
+        add_vote_option(parser)
         parser.add_argument("file", type=Path)
         parser.add_argument(
             "--excel", action="store_true", help="with semicolons and --mark, for a spreadsheet in French"
@@ -32,13 +35,17 @@ class Command(BaseCommand):
             "--mark", action="store_true", help="with a byte order mark, so that spreadsheets keep accents"
         )
 
-    def handle(self, *, file: Path, excel: bool, mark: bool, **_: object) -> None:
+    def handle(self, *, file: Path, excel: bool, mark: bool, vote: str, **_: object) -> None:
         """Write every voter's id, name and identifier to a CSV file that only its owner can read."""
+        chosen = chosen_vote(vote)
         accounts = (
-            Account.objects.exclude(identifier=None).select_related("user").order_by("user__last_name", "pk")
+            Account.objects.filter(vote=chosen.key)
+            .exclude(identifier=None)
+            .select_related("user")
+            .order_by("user__last_name", "pk")
         )
         rows = [
-            (account.user.get_username(), account.user.get_full_name(), account.identifier)
+            (voter_id(account.user, chosen), account.user.get_full_name(), account.identifier)
             for account in accounts
         ]
         table = write_table(

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Authenticates requests to an election's web API by the site's sessions. It runs in the API's worker threads."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from importlib import import_module
+from typing import cast
+
+from django.conf import settings
+from django.contrib.auth import get_user
+from django.contrib.auth.models import AnonymousUser, User
+from django.db import close_old_connections
+from django.http import HttpRequest
+from starlette.requests import Request
+
+from evote.web import BureauOnly, NotSignedIn
+from voting_site.accounts.voter_usernames import voter_id
+from voting_site.office.officer_sign_in import BUREAU, has_permission
+from voting_site.votes import Vote
+
+
+def authenticate_voter(vote: Vote, request: Request) -> str:
+    """Return the id on the roll of the voter who is signed in to this vote; raise NotSignedIn if there is none."""
+    with _session_user(request, vote.cookie_name(settings.SESSION_COOKIE_NAME)) as user:
+        if voter := voter_id(user, vote):
+            return voter
+    raise NotSignedIn
+
+
+def authenticate_bureau(vote: Vote, request: Request) -> str:
+    """Return the user name of the signed-in member of this vote's bureau; raise BureauOnly for anybody else."""
+    with _session_user(request, settings.SESSION_COOKIE_NAME) as user:
+        if has_permission(user, BUREAU, vote):
+            return user.get_username()
+    raise BureauOnly
+
+
+@contextmanager
+def _session_user(request: Request, cookie: str) -> Iterator[User | AnonymousUser]:
+    """Yield the user whom a session cookie identifies, and afterwards give the database connection back."""
+    close_old_connections()
+    try:
+        django_request = HttpRequest()
+        django_request.session = import_module(settings.SESSION_ENGINE).SessionStore(
+            request.cookies.get(cookie)
+        )
+        yield cast("User | AnonymousUser", get_user(django_request))
+    finally:
+        close_old_connections()

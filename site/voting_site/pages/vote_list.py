@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The public list of the site's votes: at `/e/`, and at the root if no vote is served there."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.utils.translation import gettext as _
+
+from evote.record import paths
+from voting_site.served_election_registry import ELECTION_FAILURES, served_elections
+from voting_site.time_formatting import from_timestamp, time_with_zone
+from voting_site.votes import Vote, all_votes, using_vote
+
+
+@dataclass(frozen=True)
+class ListedVote:
+    """One line of the list. `state` says in words, in the vote's own time zone, where it stands."""
+
+    vote: Vote
+    event: str
+    state: str
+    closes: float = 0
+    is_past: bool = False
+    is_test: bool = False
+
+
+def listed_votes() -> list[ListedVote]:
+    """Return all votes but rehearsals, by closing time. Only their public records are read, and no database."""
+    return sorted(
+        (_listed(vote) for vote in all_votes() if not vote.rehearsal), key=lambda listed: listed.closes
+    )
+
+
+def _listed(vote: Vote) -> ListedVote:
+    try:
+        served = served_elections(vote)[0]
+        public, finished, record = served.public, served.is_finished, served.record
+        opened, closed = record.has(paths.OPEN), record.has(paths.CLOSE)
+    except ELECTION_FAILURES:
+        return ListedVote(vote, vote.path, _("This vote cannot be shown at the moment"))
+    hours, now = public.timetable, time.time()
+    is_past = closed or now >= hours.closes
+    with using_vote(vote):
+        opens, closes = (time_with_zone(from_timestamp(moment)) for moment in (hours.opens, hours.closes))
+    if finished:
+        state = _("The results are in")
+    elif is_past:
+        state = _("Voting is closed")
+    elif opened:
+        state = _("Voting is open until %(closes)s.") % {"closes": closes}
+    elif now < hours.opens:
+        state = _("Voting opens on %(opens)s.") % {"opens": opens}
+    else:
+        state = _("Voting has not opened yet")
+    manifest = public.manifest
+    return ListedVote(vote, manifest.event, state.rstrip("."), hours.closes, is_past, manifest.mode == "TEST")
+
+
+def vote_list(request: HttpRequest) -> HttpResponse:
+    """Show the current and the past votes. From a receipt's address, each link leads to that vote's check page."""
+    listed = listed_votes()
+    is_check = request.path_info in ("/r", "/proof/")
+    context = {
+        "current": [one for one in listed if not one.is_past],
+        "past": [one for one in reversed(listed) if one.is_past],
+        "page": request.path_info[1:] if is_check else "",
+    }
+    # As for `scanned`: status 404 keeps a reference out of the browser's history.
+    return render(request, "vote-list.html", context, status=404 if request.path_info == "/r" else 200)
