@@ -16,10 +16,11 @@ from evote.languages import display_zone, utc_offset_warning
 from evote.manifest import Draft, Manifest, verify_election
 from evote.phrases import Phrase, printable
 from evote.storage.file_location_type import Location, LocationLike, as_location
-from evote.storage.files import is_file, read_bounded, write_durably
+from evote.storage.files import exists, is_file, read_bounded, remove_file, write_durably
 
 DRAFT_FILE: Final = "manifest.json"
 """The name of the draft's file in an election folder."""
+_FROZEN_MARKER: Final = "private/frozen"
 _ROLL_COMMITMENT_BYTES: Final = 256  # added per counting unit at sealing
 _TIMETABLE_FIELDS: Final = ("opens", "closes", "grace_ends")
 
@@ -52,14 +53,40 @@ def odd_hours(directory: Location) -> list[Phrase]:
     ]
 
 
+def is_frozen(directory: Location) -> bool:
+    """Tell whether a hosted election was submitted for sealing, which forbids changes to its draft and roll."""
+    return exists(directory / _FROZEN_MARKER)
+
+
+def set_frozen(directory: Location, *, frozen: bool) -> None:
+    """Forbid or allow changes to a hosted election's draft and roll."""
+    if frozen:
+        write_durably(directory / _FROZEN_MARKER, b"", mode=0o600)
+    else:
+        remove_file(directory / _FROZEN_MARKER)
+
+
+def verify_not_frozen(directory: Location) -> None:
+    """Raise `StateError` if the election was submitted for sealing.
+
+    Spec: RMT-15
+    """
+    if is_frozen(directory):
+        raise StateError(
+            "The election was submitted to the trustees, and cannot be changed until the organiser reopens it.",
+            check="RMT-15",
+        )
+
+
 def write_draft(directory: LocationLike, draft: Draft) -> None:
     """Write an election's draft manifest to `manifest.json` for hand editing: indented, with ISO 8601 times.
 
     The times include their UTC offsets.
 
-    Raises `EncodingError` if it is too large to seal (ENC-6).
+    Raises `EncodingError` if it is too large to seal (ENC-6), and `StateError` if the draft is frozen (RMT-15).
     """
     directory = as_location(directory)
+    verify_not_frozen(directory)
     _verify_size(draft)
     fields: dict[str, Any] = draft.model_dump(mode="json", exclude_none=True)
     # Reusing the times as they were written keeps an odd offset visible.

@@ -157,6 +157,15 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change
         raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
 
 
+def is_too_late(folder: ActsFolder, election: PublicElection, change: Change, now: float) -> bool:
+    """Tell whether the vote has advanced too far for this kind of amendment ever to take effect."""
+    try:
+        _verify_in_time(folder, election, change, now)
+    except StateError:
+        return True
+    return False
+
+
 def _verify_amendable(private: Location) -> None:
     """Raise `StateError` unless the election is sealed and its log has not ended (ACT-7)."""
     phase = log_phase(private)

@@ -49,6 +49,7 @@ from evote.storage.files import (
 
 _MIRRORED_FOLDERS: Final = ("record", "acts")  # an export removes from these what the office no longer has
 _MERGED_FOLDERS: Final = ("ceremony", DRAWS, INBOX)
+EXPORTED_FOLDERS: Final = (*_MIRRORED_FOLDERS, *_MERGED_FOLDERS)
 _MAX_ENTRIES: Final = 10_000
 
 
@@ -126,7 +127,7 @@ def export_election(directory: Location, folder: Location) -> Exported:
     home = ElectionFolder(directory)
     # The lock keeps the export from running during a publication.
     with locks.sequencer_lock(home.private) if home.is_office else nullcontext():
-        names = list(_exported_names(directory))
+        names = list(exported_names(directory))
         _verify_target(directory, folder)
         _verify_no_damage(directory, folder, names)
         if owners := sorted({file.header.name for _, file in read_share_files(folder)}):
@@ -158,7 +159,7 @@ def _verify_is_election(directory: Location) -> None:
         read_draft(directory)  # raises: this is not an election folder
 
 
-def _exported_names(directory: Location) -> Iterator[str]:
+def exported_names(directory: Location) -> Iterator[str]:
     """Yield the relative path of every file to export; trustees' decryption shares are left out."""
     _verify_is_election(directory)
     if is_file(directory / DRAFT_FILE):
@@ -184,7 +185,7 @@ def _verify_target(directory: Location, folder: Location) -> None:
             folder=printable(folder),
             check="EXC-4",
         )
-    for top in (DRAFT_FILE, *_MIRRORED_FOLDERS, *_MERGED_FOLDERS):
+    for top in (DRAFT_FILE, *EXPORTED_FOLDERS):
         path = folder / top
         links = [entry.path for entry in walk_files(path) if is_link(entry.path)]
         if is_link(path) or links:

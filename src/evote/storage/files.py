@@ -13,8 +13,10 @@ from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from errno import EISDIR, EXDEV
 from fnmatch import fnmatchcase
+from hashlib import sha256
 from io import SEEK_END
 from itertools import islice
+from pathlib import Path
 from typing import BinaryIO, Final, Generic, LiteralString, NamedTuple, TypeVar, cast
 
 from evote.encoding import Document
@@ -82,6 +84,20 @@ def file_info(path: Location, *, follow_links: bool = True) -> FileInfo | None:
         if is_about_the_file(error):
             return None
         raise unreadable(path, error) from None
+
+
+def change_stamp(path: Location) -> str:
+    """Return a text that changes whenever a file's contents do; "" if it is missing. On a disk, nothing is read."""
+    try:
+        if not isinstance(path, Path):
+            return sha256(read_bounded(path, _MAX_FILE_BYTES)).hexdigest()
+        found = path.stat()
+    except OSError as error:
+        if is_about_the_file(error):
+            return ""
+        raise unreadable(path, error) from None
+    # An atomic write makes a new inode, which tells apart two versions written within one tick of the clock.
+    return f"{found.st_ino}-{found.st_mtime_ns}-{found.st_size}"
 
 
 def exists(path: Location) -> bool:

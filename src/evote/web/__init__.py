@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ballot box's web API, an ASGI application to serve or mount. Requires `evote[web]`.
+"""The web APIs of the ballot box and for trustees: ASGI applications to serve or mount. Requires `evote[web]`.
 
 Spec: WEB
 """
@@ -15,8 +15,10 @@ except ModuleNotFoundError as error:
 
 from evote.web.app import SILENT, create_app
 from evote.web.background_ballot_publisher import logging_file_limit, publishing
+from evote.web.background_steps import advancing
 from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
 from evote.web.route_dependencies import Hook, verify_same_voter
+from evote.web.trustee_app import create_trustee_app
 
 __all__ = [
     "SILENT",
@@ -25,7 +27,9 @@ __all__ = [
     "Hook",
     "NotSignedIn",
     "RequestRefused",
+    "advancing",
     "create_app",
+    "create_trustee_app",
     "logging_file_limit",
     "publishing",
     "verify_same_voter",

@@ -11,7 +11,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from evote.board.manifest_draft_file import read_draft, write_draft
+from evote.board.manifest_draft_file import read_draft, verify_not_frozen, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
 from evote.manifest import AnyContest, Draft, Drawing, DrawingSubject, Profession, Question, verify_election
@@ -27,11 +27,12 @@ _SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
 
 
 def verify_lists_editable(directory: Location) -> None:
-    """Raise `StateError` if the vote was opened, after which the candidate lists cannot change (BOX-3)."""
+    """Raise `StateError` if the candidate lists cannot change: the vote was opened (BOX-3), or see RMT-15."""
     if ElectionFolder(directory).record.has(paths.OPEN):
         raise StateError(
             "The vote has been opened; its lists can no longer change.", check="BOX-3", subject="lists"
         )
+    verify_not_frozen(directory)
 
 
 def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingSubject]:

@@ -12,7 +12,7 @@ import secrets
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, verify_not_frozen, write_draft
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
@@ -123,6 +123,7 @@ def import_roll(
     roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
     with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
         verify_not_opened(context)
+        verify_not_frozen(directory)
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         context.record_operation("roll-imported", actor=actor, detail=detail)
         context.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))

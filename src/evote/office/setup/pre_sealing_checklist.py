@@ -53,6 +53,10 @@ from evote.storage.file_location_type import Location
 from evote.translatable_count_phrases import ballots_in_words
 from evote.verify.dkg_statement_check import describe_circle
 
+_KEY, _DRILL = Phrase("Key"), Phrase("Drill")
+KEY_CHECKS = (_KEY, _DRILL)
+"""The names of the checks that fail until the key ceremony is over."""
+
 
 @dataclass(frozen=True, slots=True)
 class CheckItem:
@@ -133,8 +137,8 @@ def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
         (Phrase("Order of the lists"), _check_order, ()),
         (Phrase("Electoral roll"), _check_roll, ()),
         (Phrase("Timetable"), _check_timetable, odd_hours(context.directory)),
-        (Phrase("Key"), _check_key, ()),
-        (Phrase("Drill"), _check_drill, ()),
+        (_KEY, _check_key, ()),
+        (_DRILL, _check_drill, ()),
         (Phrase("Counting plan"), _describe_counting_plan, ()),
         (Phrase("Software"), lambda *_: Phrase("digest {digest}", digest=software().digest.hex()[:16]), ()),
         (Phrase("Box and attendance list"), _check_empty, ()),

@@ -1,0 +1,226 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Exchange`: the server's interface to an election whose trustees are remote, or whose key the server holds.
+
+Spec: RMT-15 to RMT-19, RMT-21, RMT-22
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Sequence
+from hashlib import sha256
+from hmac import compare_digest
+from pathlib import Path
+from typing import ClassVar
+
+from evote.clock import Clock, system_clock
+from evote.errors import ParameterError, StateError
+from evote.languages import display_zone, zone_by_name
+from evote.office.organiser_api import Office
+from evote.office.remote import key_meeting, submission
+from evote.office.remote.advance import take_due_steps
+from evote.office.remote.refusal import ExchangeRefusal
+from evote.office.remote.seat import Seat, advance_lock, close_remarks
+from evote.office.remote.snapshot import STATION, Snapshot
+from evote.office.remote.status import ExchangeStatus, read_status
+from evote.office.remote.stored_state import (
+    TokenHash,
+    exchange_folder,
+    lock_path,
+    read_state,
+    set_state,
+    update_state,
+)
+from evote.office.remote.used_keys import UsedKeys
+from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.storage.files import lock_file
+from evote.verify.parallel.cache import state_folder
+
+
+class Exchange:
+    """Runs an election on a server, from the key meeting to the end of the log, with trustees who are elsewhere.
+
+    The organiser prepares the draft, proposes amendments and draws lots through `Office`, and decides here when the key
+    is made and the draft sealed. Trustees post through their `Seat`, and `advance` does the rest. The bureau signs
+    every act, in both modes. Everything is kept in the folder, so several threads and processes may serve it.
+
+    Args:
+        folder: The election folder, in any storage.
+        actor: Who takes the automatic steps; published in the log of operations.
+        workers: How many cores verify the record; None for all.
+        clock: Returns the time in POSIX seconds.
+        zone: The IANA name of the time zone in which trustees read times; by default that of `evote.languages`.
+        used_keys: A folder that all the server's elections share, so that a key opens only one of them (RMT-22). For an
+            election on a disk, the default is in the user's state folder; in other storages there is none.
+    """
+
+    STATION: ClassVar[str] = STATION
+    """The participant id of the bureau's laptop, which brings a key and posts for any trustee."""
+
+    def __init__(
+        self,
+        folder: LocationLike,
+        *,
+        actor: str = "server",
+        workers: int | None = 1,
+        clock: Clock = system_clock,
+        zone: str = "",
+        used_keys: LocationLike | None = None,
+    ) -> None:
+        directory = as_location(folder)
+        if used_keys is None:
+            used_keys = (
+                state_folder() if isinstance(directory, Path) else exchange_folder(directory)
+            ) / "used-keys"
+        self._office: Office[Location] = Office(directory, actor, signed=True, workers=workers, clock=clock)
+        self._used_keys = UsedKeys(as_location(used_keys))
+        self._zone = (zone_by_name(zone) if zone else display_zone()).key
+
+    @property
+    def office(self) -> Office[Location]:
+        """The election's office, with this exchange's actor and clock."""
+        return self._office
+
+    def _snapshot(self) -> Snapshot:
+        return Snapshot(self._office.folder, self._office.clock())
+
+    def status(self) -> ExchangeStatus:
+        """Return where the election stands. It changes nothing, waits for nothing, and takes milliseconds."""
+        return read_status(self._snapshot())
+
+    def advance(self, *, wait: bool = True) -> list[str]:
+        """Take every step that needs no decision, and return their names; call it after posts, and every few seconds.
+
+        It is cheap when nothing is due, and safe to repeat after a crash. A step that fails becomes an alert in
+        `status`, and is tried again. Without `wait`, it does nothing while another thread or process is advancing.
+
+        Spec: RMT-18
+        """
+        with lock_file(lock_path(self._office.folder, "advance")) as acquire:
+            return take_due_steps(self._office, self._used_keys) if acquire(wait=wait) else []
+
+    # Participants
+
+    def issue_token(self, participant: str) -> str:
+        """Return a new secret token for a trustee, an observer or `STATION`, and revoke their former one.
+
+        Only its hash is stored. A change of the participant's name voids it. An unknown id raises `ParameterError`.
+
+        Spec: RMT-19
+        """
+        person = self._snapshot().participants.get(participant)
+        if person is None:
+            raise ParameterError("No trustee is called {trustee!r}.", trustee=participant, check="RMT-19")
+        token = secrets.token_urlsafe(32)
+        self._replace_tokens(
+            participant, TokenHash.make(participant=participant, name=person.name, digest=_hash(token))
+        )
+        return token
+
+    def revoke_token(self, participant: str) -> None:
+        """Make a participant's token useless, if they have one."""
+        self._replace_tokens(participant)
+
+    def _replace_tokens(self, participant: str, *new: TokenHash) -> None:
+        update_state(
+            self._office.folder,
+            lambda state: state.replace(
+                tokens=(*(token for token in state.tokens if token.participant != participant), *new)
+            ),
+        )
+
+    def identify(self, token: str) -> str:
+        """Return the id of the participant who was given this untrusted token, or raise `ExchangeRefusal`."""
+        digest = _hash(token)
+        for known in read_state(self._office.folder).tokens:
+            if compare_digest(known.digest, digest):
+                person = self._snapshot().participants.get(known.participant)
+                if person and person.has_token:
+                    return person.id
+        raise _unknown_link()
+
+    def seat(self, participant: str) -> Seat:
+        """Return the access of a participant whom the caller has authenticated; `ExchangeRefusal` for an unknown id."""
+        person = self._snapshot().participants.get(participant)
+        if person is None:
+            raise _unknown_link()
+        return Seat(person, self._office, self._used_keys, self._zone)
+
+    # The organiser's decisions. Those that take the lock of `advance` wait for a step that is under way.
+
+    def open_key_meeting(
+        self, *, on_laptop: bool = False, store_shares: bool = True, observers: Sequence[str] = ()
+    ) -> None:
+        """Invite the draft's trustees to make a key, replacing any earlier invitation; possible until the vote opens.
+
+        The vote does not open during a meeting. A new key replaces the former, and a sealed election is sealed again.
+
+        Args:
+            on_laptop: The station brings the key; otherwise the trustees generate it together, online.
+            store_shares: Keep the trustees' encrypted share files for them.
+            observers: The names of people who join online and get no share; their ids are `observer-1` and so on.
+
+        Raises:
+            ParameterError: An online meeting would not have three to nine participants (DKG-1).
+            StateError: The vote was opened (KEY-8), or the server holds the key (RMT-21).
+        """
+        with advance_lock(self._office.folder):
+            key_meeting.open_meeting(
+                self._snapshot(), on_laptop=on_laptop, store_shares=store_shares, observers=observers
+            )
+
+    def cancel_key_meeting(self) -> None:
+        """Close the key meeting without a new key, if one is open."""
+        with advance_lock(self._office.folder):
+            if (snapshot := self._snapshot()).meeting and key_meeting.has_new_key(snapshot):
+                key_meeting.close_meeting(snapshot)  # too late: the key was kept just before a crash
+            elif snapshot.meeting:
+                set_state(self._office.folder, meeting="", attempt="")
+
+    def submit(self, reason: str = "") -> None:
+        """Freeze the draft, the lists and the roll. Their seal is proposed as soon as there is a tested key.
+
+        Raises the first failure of `Office.check_list` that does not concern the key. An election that has changed
+        since it was sealed needs a `reason`, which is published (ACT-1).
+
+        Spec: RMT-15
+        """
+        with advance_lock(self._office.folder):
+            submission.submit_draft(self._office, self._snapshot(), reason)
+
+    def unfreeze(self) -> None:
+        """Make the draft editable again. The vote does not open until it is submitted again, even if it was sealed.
+
+        Raises `StateError` once the vote was opened (ACT-1).
+        """
+        with advance_lock(self._office.folder):
+            submission.withdraw_submission(self._office, self._snapshot())
+
+    def hold(self, held: bool = True) -> None:
+        """Keep the vote from opening, or let it open; trustees see this. Raises `StateError` to hold an opened vote."""
+        with advance_lock(self._office.folder):
+            if held and self._snapshot().is_opened:
+                raise StateError("The vote is already open.", check="RMT-15")
+            set_state(self._office.folder, hold=held)
+
+    def end_log(self) -> None:
+        """Close the remarks in the chair's place; the log ends once a quorum has signed the minutes.
+
+        Raises `StateError` before the minutes are proposed (RMT-18).
+        """
+        try:
+            close_remarks(self._snapshot())
+        except ExchangeRefusal as refusal:
+            raise StateError(refusal.phrase, check=refusal.check) from None
+
+
+def _hash(token: str) -> bytes:
+    return sha256(token.encode(errors="replace")).digest()
+
+
+def _unknown_link() -> ExchangeRefusal:
+    return ExchangeRefusal(
+        "This link is not valid, or no longer. Ask the organiser for a new one.",
+        kind="unknown",
+        check="RMT-19",
+    )

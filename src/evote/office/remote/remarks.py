@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each trustee's remarks for the minutes of a hosted election, and proposing the minutes again when they change.
+
+Spec: RMT-18, MIN-2
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from evote.board.acts_awaiting_signatures import MINUTES
+from evote.board.operations_journal import Journal
+from evote.board.record_folder import ElectionFolder
+from evote.box import locks
+from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks
+from evote.office.organiser_api import Office
+from evote.office.remote.refusal import ExchangeRefusal, judging
+from evote.office.remote.snapshot import STATION, Snapshot
+from evote.office.remote.stored_state import StoredState, TrusteeRemarks, update_state
+from evote.phrases import Phrase
+from evote.record import MinutesAct, paths
+from evote.record.operations_audit_log import withdrawal
+from evote.storage.file_location_type import Location
+from evote.storage.files import remove_file
+
+MAX_CHARACTERS: Final = 10_000  # for one participant, so that nobody can fill the minutes alone
+
+
+def combined_remarks(snapshot: Snapshot, entries: Sequence[TrusteeRemarks]) -> str:
+    """Return the minutes' text: the bureau's common remarks, then each trustee's, in the policy's order.
+
+    Every line of a trustee's begins with their name, so that none can write in another's.
+    """
+    texts = {entry.participant: entry.text for entry in entries}
+    lines = [] if STATION in snapshot.trustees else texts.get(STATION, "").splitlines()
+    for _, member in snapshot.plan.policy.members:
+        lines += (f"[{member.name}] {line}" for line in texts.get(member.id, "").splitlines() if line.strip())
+    return "\n".join(lines)
+
+
+def wanted_remarks(snapshot: Snapshot) -> str | None:
+    """Return the text that the minutes must have; None if nobody has posted any, and the proposed text stands."""
+    return combined_remarks(snapshot, snapshot.state.remarks) if snapshot.state.remarks else None
+
+
+def store_remarks(snapshot: Snapshot, participant: str, text: str) -> None:
+    """Replace one participant's remarks. The caller holds the lock of `advance`."""
+    if len(text) > MAX_CHARACTERS:
+        message = Phrase(
+            "Remarks may have {most} characters; put longer ones in an annex.", most=MAX_CHARACTERS
+        )
+        raise ExchangeRefusal(message, kind="too-large", check="MIN-2")
+    with judging():
+        text = publishable_remarks(text).strip()
+    if snapshot.stage not in ("closing", "decryption", "tie", "minutes", "ended"):
+        raise ExchangeRefusal("Remarks are taken once the vote has closed.", kind="conflict", check="MIN-2")
+    # A trustee who has destroyed their share could not sign again.
+    is_final = snapshot.record.has(paths.MINUTES) or any(map(snapshot.has_destroyed, snapshot.trustees))
+    earlier = Remarks(snapshot.directory).proposed()
+
+    def changed(state: StoredState) -> StoredState:
+        texts = {entry.participant: entry.text for entry in state.remarks}
+        if texts.get(participant, "") == text:
+            return state
+        if is_final or state.remarks_closed:
+            raise ExchangeRefusal(
+                "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
+                "sign it by hand.",
+                kind="conflict",
+                check="ACT-8",
+            )
+        if earlier and not texts:  # entered by a command, before anybody posted here
+            texts[STATION] = earlier
+        texts[participant] = text
+        entries = [TrusteeRemarks.make(participant=author, text=words) for author, words in texts.items()]
+        with judging():
+            publishable_remarks(combined_remarks(snapshot, entries))
+        return state.replace(remarks=entries)
+
+    update_state(snapshot.directory, changed)
+
+
+def are_minutes_outdated(snapshot: Snapshot) -> bool:
+    """Tell whether the proposed minutes lack remarks that were posted since."""
+    wanted = wanted_remarks(snapshot)
+    return (
+        wanted is not None
+        and snapshot.is_proposed(MINUTES)
+        and snapshot.acts.read(MINUTES, MinutesAct).remarks != wanted
+    )
+
+
+def propose_minutes_again(office: Office[Location], snapshot: Snapshot) -> None:
+    """Propose the same minutes with the present remarks. Signatures are void, and the log says so if there were any.
+
+    Unlike `Office.withdraw`, this replaces minutes that have their quorum: two signatures of three must not shut out
+    the third trustee's objection.
+    """
+    acts, private = snapshot.acts, ElectionFolder(office.folder).private
+    with locks.all_locks(private):
+        former = acts.read(MINUTES, MinutesAct)
+        if acts.is_signed(MINUTES, snapshot.election.keys):
+            detail = withdrawal(MINUTES, former)
+            Journal(private).record(
+                "act-withdrawn", actor=office.actor, now=snapshot.now, detail=detail, once=True
+            )
+        for trustee in snapshot.trustees:
+            remove_file(acts.signature_path(MINUTES, trustee))
+        act = former.replace(remarks=wanted_remarks(snapshot) or "", signatures=())
+        time = max(int(snapshot.now), former.time)
+        acts.propose(
+            MINUTES, acts.first_not_withdrawn(MINUTES, lambda moment: act.replace(time=moment), time)
+        )

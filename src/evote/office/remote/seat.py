@@ -1,0 +1,275 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Seat`: what one remote participant may read from and post to a hosted election.
+
+Spec: RMT-17, RMT-19
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from contextlib import AbstractContextManager
+from dataclasses import asdict, dataclass, field
+from hashlib import sha256
+from typing import Any, Final
+
+from evote.board.acts_awaiting_signatures import act_of_signature
+from evote.board.trustee_inbox import DESTROYED, DRILL_CONTRIBUTION, inbox_folder, post
+from evote.languages import Language, translate
+from evote.office.organiser_api import Office
+from evote.office.remote import key_meeting, remarks, shared_files, stored_shares
+from evote.office.remote.refusal import ExchangeRefusal, absent, forbidden, judging, verify_size
+from evote.office.remote.relay import OPENINGS, FileRelay
+from evote.office.remote.snapshot import Participant, Snapshot
+from evote.office.remote.status import read_status
+from evote.office.remote.stored_state import lock_path, read_state, set_state, state_lock
+from evote.office.remote.used_keys import UsedKeys
+from evote.office.trustee_file_checks import InboxValidator
+from evote.record import DecryptionShare, paths
+from evote.record.key_share import KeyShareFile, ShareCheck
+from evote.record.keys import DrillContribution
+from evote.storage.file_location_type import Location
+from evote.storage.files import hold_lock, holds, is_file, read_bounded
+
+_ATTEMPT: Final = re.compile(r"[0-9a-f]{16}")
+_MAX_CLOCK_SKEW: Final = 24 * 3600  # seconds
+
+
+def advance_lock(directory: Location) -> AbstractContextManager[None]:
+    """Lock out `Exchange.advance`, in every process, waiting for a step that is under way."""
+    return hold_lock(lock_path(directory, "advance"))
+
+
+def close_remarks(snapshot: Snapshot) -> None:
+    """Let the log end as soon as a quorum has signed the minutes; refuse before they are proposed."""
+    if snapshot.stage not in ("minutes", "ended"):
+        raise ExchangeRefusal("The minutes are not proposed yet.", kind="conflict", check="RMT-18")
+    set_state(snapshot.directory, remarks_closed=True)
+
+
+@dataclass(frozen=True, slots=True)
+class Seat:
+    """One participant's access to a hosted election, with a method for each route of the trustees' web API.
+
+    Get it from `Exchange.seat`. Every argument is untrusted: a method raises `ExchangeRefusal` for a bad request, and
+    may be repeated. Call `Exchange.advance` after a post.
+
+    Attributes:
+        participant: Whose seat this is.
+    """
+
+    participant: Participant
+    _office: Office[Location] = field(repr=False)
+    _used_keys: UsedKeys = field(repr=False)
+    _zone: str = field(repr=False)
+
+    @property
+    def _directory(self) -> Location:
+        return self._office.folder
+
+    def _snapshot(self) -> Snapshot:
+        return Snapshot(self._directory, self._office.clock())
+
+    def _require_role(self, *roles: str) -> None:
+        if self.participant.role not in roles:
+            raise forbidden()
+
+    def state(self, language: Language = "en") -> dict[str, Any]:
+        """Return the election's stage and this participant's duties, as the JSON object of the route `state`."""
+        # First, so that a change during this call shows as a new revision at the next one.
+        stamp = shared_files.files_stamp(self._directory)
+        snapshot, you = self._snapshot(), self.participant
+        status = read_status(snapshot)
+        shown_remarks = {} if you.role == "observer" else status.remarks
+        state = {
+            "version": 1,
+            "event": status.event,
+            "mode": status.mode,
+            "zone": self._zone,
+            "you": {"id": you.id, "name": you.name, "role": you.role, "chair": you.chair},
+            "trustees": [
+                {"id": member.id, "name": member.name} for _, member in snapshot.plan.policy.members
+            ],
+            "stage": status.stage,
+            "meeting": status.meeting,
+            "attempt": status.attempt,
+            "duties": [asdict(duty) for duty in status.duties.get(you.id, ())],
+            "awaited": list(status.awaited),
+            "signers": list(status.signers),
+            "hold": status.hold,
+            "alerts": list(dict.fromkeys(translate(language, alert.text) for alert in status.alerts)),
+            "stores_shares": status.stores_shares,
+            "share_stored": you.role == "trustee" and self._stored_share(snapshot, "") is not None,
+            "remarks": [{"trustee": author, "text": text} for author, text in shown_remarks.items() if text],
+            "remarks_closed": status.remarks_closed,
+        }
+        revision = sha256(json.dumps([state, stamp]).encode()).hexdigest()[:32]
+        return state | {"revision": revision, "time": int(snapshot.now)}
+
+    # Files
+
+    def files(self) -> dict[str, tuple[int, str]]:
+        """Return the size and tag of every file of an export (EXC-4), by name. A tag changes with the contents."""
+        self._require_role("trustee", "station")
+        return shared_files.list_files(self._directory)
+
+    def read_file(self, name: str) -> bytes:
+        """Return the contents of one of `files`."""
+        self._require_role("trustee", "station")
+        return shared_files.read_file(self._directory, name)
+
+    def post_file(self, name: str, data: bytes, *, trustee: str = "") -> None:
+        """Verify a trustee's file (EXC-1, EXC-2), and put it into the inbox unless one as good is there (EXC-3).
+
+        `trustee` is the participant by default; only the station may name another.
+        """
+        trustee = trustee or self.participant.id
+        self._require_role(*(("trustee",) if trustee == self.participant.id else ("station",)))
+        snapshot = self._snapshot()
+        if trustee not in snapshot.trustees:
+            raise absent()
+        if snapshot.meeting or snapshot.keys is None:
+            raise ExchangeRefusal("The key is not made yet.", kind="conflict", check="KEY-8")
+        validator = InboxValidator.of(self._directory)
+        if (kind := validator.document_type(name)) is None:
+            raise ExchangeRefusal("Trustees post no file of this name.", kind="absent", check="EXC-2")
+        verify_size(data, kind.max_bytes)
+        if (act := act_of_signature(name)) and (not snapshot.acts.has(act) or snapshot.acts.is_in_force(act)):
+            return  # the others' signatures were enough
+        if holds(inbox_folder(self._directory, trustee) / name, data):
+            return
+        if kind is DecryptionShare and not (snapshot.state.sums_published or snapshot.record.has(paths.END)):
+            # Without the sums its proof could not be verified, and a bad share would be counted towards the quorum.
+            raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="SUM-3")
+        with judging():
+            new = validator.verify_file(trustee, name, data)
+        if isinstance(new, ShareCheck) and new.time > snapshot.now + _MAX_CLOCK_SKEW:
+            # It would stand for every later check.
+            raise ExchangeRefusal("This device's clock is ahead; correct it and try again.", check="KEY-10")
+        old = validator.read_valid(self._directory, trustee, name)
+        if old is None or validator.should_replace(new, old, self._contributions(validator)):
+            post(self._directory, trustee, name, new)
+        if name == DESTROYED:
+            with state_lock(self._directory):
+                stored_shares.erase_shares(self._directory, trustee)
+
+    def _contributions(self, validator: InboxValidator) -> dict[str, DrillContribution]:
+        posted = {
+            trustee: validator.read_valid(self._directory, trustee, DRILL_CONTRIBUTION)
+            for trustee in validator.trustees
+        }
+        return {trustee: found for trustee, found in posted.items() if isinstance(found, DrillContribution)}
+
+    def post_key(self, files: Mapping[str, bytes]) -> None:
+        """Bring the station's key (EXC-5): `keys.json` and the files of its circle, by name. It closes the meeting."""
+        self._require_role("station")
+        with advance_lock(self._directory):
+            key_meeting.keep_laptop_key(self._office, self._snapshot(), files, self._used_keys)
+
+    # The encrypted share file
+
+    def read_share(self, keys: str = "") -> bytes:
+        """Return this trustee's stored share file, for the election's key or the one with this hexadecimal digest."""
+        self._require_role("trustee")
+        if (path := self._stored_share(self._snapshot(), keys)) is None:
+            raise ExchangeRefusal("The server has no share file of yours.", kind="absent", check="RMT-7")
+        return read_bounded(path, KeyShareFile.max_bytes)
+
+    def _stored_share(self, snapshot: Snapshot, keys: str) -> Location | None:
+        stored = stored_shares.stored_keys(self._directory, self.participant.id)
+        if not keys and snapshot.keys:
+            keys = snapshot.keys.digest().hex()
+        elif not keys and len(stored) == 1:  # the first key is being made
+            keys = stored[0]
+        return (
+            stored_shares.share_path(self._directory, self.participant.id, keys) if keys in stored else None
+        )
+
+    def store_share(self, data: bytes) -> None:
+        """Store this trustee's encrypted share file (KEY-9). Once its key is the election's, it cannot be replaced."""
+        self._require_role("trustee")
+        verify_size(data, KeyShareFile.max_bytes)
+        with judging():
+            file = KeyShareFile.from_bytes(data)
+        trustee, keys = file.header.trustee, file.header.keys.hex()
+        if trustee != self.participant.id:
+            raise forbidden()
+        with state_lock(self._directory):
+            snapshot, path = self._snapshot(), stored_shares.share_path(self._directory, trustee, keys)
+            if holds(path, data):
+                return
+            if not snapshot.state.stores_shares or snapshot.has_destroyed(trustee):
+                raise ExchangeRefusal(
+                    "The server does not keep this share file.", kind="conflict", check="RMT-7"
+                )
+            sealed = snapshot.election.keys if snapshot.record.has(paths.SEAL) else None
+            kept = {record.digest().hex() for record in (snapshot.dealt_keys, sealed) if record}
+            if keys in kept and is_file(path):  # otherwise a stolen token could destroy the share
+                raise ExchangeRefusal(
+                    "Another share file of yours is stored.", kind="conflict", check="RMT-7"
+                )
+            if keys not in kept and snapshot.meeting != "online":
+                raise ExchangeRefusal("The key share belongs to another election.", check="KEY-8")
+            stored_shares.store_share(self._directory, file)
+            stored_shares.erase_shares(self._directory, trustee, keep={*kept, keys})
+
+    # The minutes
+
+    def post_remarks(self, text: str) -> None:
+        """Replace this participant's remarks for the minutes, which are then proposed again and must be signed again.
+
+        A trustee's are published under their name; the station's are the bureau's.
+        """
+        self._require_role("trustee", "station")
+        with advance_lock(self._directory):
+            remarks.store_remarks(self._snapshot(), self.participant.id, text)
+            if remarks.are_minutes_outdated(snapshot := self._snapshot()):
+                remarks.propose_minutes_again(self._office, snapshot)
+
+    def end_log(self) -> None:
+        """As the chair or the station, close the remarks; the log ends once a quorum has signed the minutes."""
+        if not self.participant.chair:
+            self._require_role("station")
+        close_remarks(self._snapshot())
+
+    # The relay of distributed key generation
+
+    def invitation(self) -> bytes:
+        """Return the invitation to the last attempt at key generation."""
+        if not (attempt := read_state(self._directory).attempt):
+            raise absent()
+        return FileRelay(self._directory, attempt).invitation.to_bytes()
+
+    def restart_attempt(self) -> None:
+        """As the chair, replace the attempt at key generation with a new one."""
+        if not self.participant.chair:
+            raise forbidden()
+        key_meeting.restart_attempt(self._snapshot())
+
+    def _relay(self, attempt: str) -> FileRelay:
+        if not _ATTEMPT.fullmatch(attempt):
+            raise absent()
+        if attempt != read_state(self._directory).attempt:
+            raise ExchangeRefusal("Another attempt has begun; join that one.", kind="replaced", check="RMT-4")
+        return FileRelay(self._directory, attempt)
+
+    def senders(self, attempt: str, round_name: str) -> tuple[list[int], bool]:
+        """Return the indices of those who have posted in a round, and whether it is complete or somebody has refused.
+
+        A round is named by its number (0 for the openings), or `commit` or `reveal`.
+        """
+        relay = self._relay(attempt)
+        return relay.senders(round_name), relay.is_complete(round_name) or bool(relay.senders(OPENINGS))
+
+    def read_message(self, attempt: str, round_name: str, sender: int) -> bytes:
+        """Return a participant's message for a round of key generation."""
+        return self._relay(attempt).read(round_name, sender)
+
+    def post_message(self, attempt: str, round_name: str, sender: int, message: bytes) -> None:
+        """Post this participant's message for a round of key generation; `sender` must be their own index."""
+        with state_lock(self._directory):
+            relay, snapshot = self._relay(attempt), self._snapshot()
+            if dict(enumerate(snapshot.seats, 1)).get(sender) != self.participant.id:
+                raise forbidden()
+            relay.post(round_name, sender, message, is_open=snapshot.meeting == "online")

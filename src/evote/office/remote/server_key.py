@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A key that the server holds: dealing it, acting as its only trustee, and destroying it after the count.
+
+The share's code lies beside the share, since the server must use both with nobody present. What protects them is the
+permissions of `private/`, which no export or archive includes.
+
+Spec: RMT-21
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
+from evote.crypto.password_encryption import TOY_COST
+from evote.keys.activation_codes import random_code
+from evote.keys.dealer import deal_keys
+from evote.keys.share_encryption import open_key_share, seal_key_share
+from evote.manifest import Draft
+from evote.manifest.trustee_threshold_policy import SERVER
+from evote.office.ceremony.dealer_key_generation import dealing_lock, save_deal
+from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
+from evote.office.ceremony.share_files import read_share_file
+from evote.office.organiser_api import Office
+from evote.office.remote.stored_shares import erase_files
+from evote.office.remote.stored_state import exchange_folder, make_private_folder
+from evote.office.trustee_api import Trustee
+from evote.record.key_share import ShareDestruction
+from evote.record.keys import KeyRecord
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, is_folder, read_bounded, read_document, remove_tree, write_durably
+
+_MAX_CODE_BYTES: Final = 1024
+
+
+def _folder(directory: Location) -> Location:
+    return exchange_folder(directory) / "server-key"
+
+
+def _share_path(directory: Location, keys: KeyRecord) -> Location:
+    return _folder(directory) / f"{keys.digest().hex()}.json"
+
+
+def _read_code(directory: Location) -> str:
+    return read_bounded(_folder(directory) / "code", _MAX_CODE_BYTES).decode()
+
+
+def holds_share(directory: Location, keys: KeyRecord) -> bool:
+    """Tell whether the server has the share of this key."""
+    return is_file(_share_path(directory, keys))
+
+
+def has_secrets(directory: Location) -> bool:
+    """Tell whether anything remains of a key that the server dealt for this election."""
+    return is_folder(_folder(directory))
+
+
+def deal_server_key(office: Office[Location], draft: Draft) -> None:
+    """Generate the election's key, and keep its only share. The key counts once the share is on the disk."""
+    directory = office.folder
+    with dealing_lock(directory, again=True):
+        dealt = deal_keys(draft)
+        make_private_folder(_folder(directory))
+        if not is_file(
+            _folder(directory) / "code"
+        ):  # a key that this one replaces may still be the sealed one
+            write_durably(_folder(directory) / "code", random_code().encode(), mode=0o600)
+        # The lowest cost, since a slow hash cannot protect a code that lies beside the file.
+        file = seal_key_share(dealt.record, SERVER, dealt.secrets[SERVER], _read_code(directory), TOY_COST)
+        write_durably(_share_path(directory, dealt.record), file.to_bytes(), mode=0o600)
+        save_deal(directory, dealt.record, actor=office.actor, clock=office.clock)
+
+
+def server_trustee(office: Office[Location], keys: KeyRecord) -> Trustee[Location]:
+    """Open the server's share of a verified key."""
+    directory = office.folder
+    file = _share_path(directory, keys)
+    return Trustee.open(directory, file, _read_code(directory), keys=keys, clock=office.clock)
+
+
+def destroy_server_key(office: Office[Location]) -> None:
+    """Erase the server's share and code once it has signed the minutes, and post the statement of KEY-12.
+
+    The statement needs the share, and must not be posted while the share exists; so it waits in the private folder.
+    """
+    directory, election = office.folder, office.election
+    staged = _folder(directory) / DESTROYED
+    if not is_file(inbox_folder(directory, SERVER) / DESTROYED):
+        if not is_file(staged):
+            file = read_share_file(_share_path(directory, election.keys))
+            share = open_key_share(election.keys, file, _read_code(directory))
+            statement = sign_destruction_statement(election, share, office.clock(), "overwritten")
+            write_durably(staged, statement.to_bytes())
+        erase_files(_folder(directory), keep={DESTROYED})
+        post(directory, SERVER, DESTROYED, read_document(staged, ShareDestruction))
+    erase_server_key(directory)
+
+
+def erase_server_key(directory: Location) -> None:
+    """Erase every share and code that the server dealt for an election."""
+    erase_files(_folder(directory))
+    remove_tree(_folder(directory))

@@ -1,0 +1,167 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status of a hosted election, for the organiser's pages and the trustees' polling: stage, duties and alerts.
+
+Spec: RMT-15, RMT-17
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Final, Literal
+
+from evote.languages import Language
+from evote.office.remote.snapshot import ExchangeStage, Participant, RemoteDuty, Snapshot
+from evote.office.remote.used_keys import KEY_ALREADY_USED
+from evote.phrases import Phrase
+from evote.record import paths
+
+DIFFERENCES: Final = {
+    "software": Phrase(
+        "The server's software is not the one that was sealed. The trustees must accept it by an amendment; until "
+        "then the vote cannot open."
+    ),
+    "draft": Phrase("The election's description differs from the sealed one. Restore it, or seal again."),
+    "key": Phrase("The election's key differs from the sealed one. Seal again."),
+    "roll": Phrase("The electoral roll differs from the sealed one. Seal again."),
+}
+_STEP_FAILED: Final = Phrase(
+    "The server could not take the next step. It keeps trying; the organiser can see why."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """Something about a hosted election that needs a person's attention.
+
+    Attributes:
+        kind: `software`, `draft`, `key` or `roll` differs from the seal; the opening is `late`; the key `meeting` is
+            for other trustees than the draft's; or an automatic step ended in `failure`.
+        text: A sentence for the organiser and the trustees.
+        check: The rule concerned, if any.
+    """
+
+    kind: str
+    text: Phrase
+    check: str
+    _details: Mapping[Language, str] = field(default_factory=dict, repr=False, hash=False)
+
+    def detail(self, language: Language = "en") -> str:
+        """Return why a step failed, or "". It may name the server's files, so show it to the organiser only."""
+        return self._details.get(language, "")
+
+
+@dataclass(frozen=True, slots=True)
+class ExchangeStatus:
+    """Where a hosted election stands.
+
+    Attributes:
+        stage: `preparation` (no key), `key` (it is being made), `drill`, `ready` (to be submitted), `seal`, `opening`
+            (to be signed), `scheduled`, `voting`, `closing`, `decryption`, `tie` (lots must be drawn), `minutes` or
+            `ended`.
+        event: The election's name.
+        mode: `REAL` or `TEST`.
+        participants: The trustees, then the observers; no trustee if the server holds the key.
+        duties: What each participant and the station is asked to do now, by id.
+        awaited: The ids of the participants for whom the election waits.
+        act: The name of the first act that takes signatures, or "".
+        signers: The ids of the trustees who have signed it.
+        decrypted: In stage `decryption`, the ids of the trustees who have decrypted.
+        hold: Whether the organiser keeps the vote from opening.
+        frozen: Whether the draft is submitted or sealed, and so cannot be edited.
+        server_held: Whether the server holds the key.
+        has_key: Whether there is a key for the draft's trustees.
+        meeting: Whether a key meeting is open, `online` or on the `laptop`.
+        attempt: The name of the last attempt at distributed key generation, until the vote opens.
+        stores_shares: Whether the server keeps the trustees' encrypted share files.
+        remarks: The remarks for the minutes, by participant id.
+        remarks_closed: Whether the log ends as soon as a quorum has signed the minutes.
+        can_end: Whether a quorum has signed the minutes, and `Exchange.end_log` would end the log.
+        alerts: What needs attention.
+    """
+
+    stage: ExchangeStage
+    event: str
+    mode: str
+    participants: tuple[Participant, ...]
+    duties: Mapping[str, tuple[RemoteDuty, ...]]
+    awaited: tuple[str, ...]
+    act: str
+    signers: tuple[str, ...]
+    decrypted: tuple[str, ...]
+    hold: bool
+    frozen: bool
+    server_held: bool
+    has_key: bool
+    meeting: Literal["", "online", "laptop"]
+    attempt: str
+    stores_shares: bool
+    remarks: Mapping[str, str]
+    remarks_closed: bool
+    can_end: bool
+    alerts: tuple[Alert, ...]
+
+
+def read_status(snapshot: Snapshot) -> ExchangeStatus:
+    """Describe a hosted election."""
+    state, everybody = snapshot.state, snapshot.participants.values()
+    people = tuple(person for person in everybody if person.role != "station")
+    duties = {person.id: tuple(snapshot.duties_of(person)) for person in everybody}
+    if snapshot.meeting == "online":
+        awaited = [snapshot.seats[index - 1] for index in snapshot.relay.awaited()]
+    else:
+        awaited = [person.id for person in people if duties[person.id] and snapshot.stage != "ended"]
+    act = next(iter(snapshot.pending_acts), "")
+    return ExchangeStatus(
+        stage=snapshot.stage,
+        event=snapshot.plan.event,
+        mode=snapshot.plan.mode,
+        participants=people,
+        duties=duties,
+        awaited=tuple(awaited),
+        act=act,
+        signers=tuple(snapshot.signatures(act).act.signers) if act else (),
+        decrypted=tuple(snapshot.decrypted) if snapshot.stage == "decryption" else (),
+        hold=state.hold and not snapshot.is_opened,
+        frozen=snapshot.is_submitted or (snapshot.record.has(paths.SEAL) and state.submission != "withdrawn"),
+        server_held=snapshot.is_server_held,
+        has_key=snapshot.keys is not None,
+        meeting=snapshot.meeting,
+        attempt=state.attempt,
+        stores_shares=state.stores_shares,
+        remarks={remarks.participant: remarks.text for remarks in state.remarks},
+        remarks_closed=state.remarks_closed,
+        can_end=snapshot.can_end,
+        alerts=tuple(_alerts(snapshot)),
+    )
+
+
+def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
+    """Yield what needs attention: a difference from the seal, a late opening, an outdated meeting, failed steps."""
+    state = snapshot.state
+    if state.difference and snapshot.is_sealed and snapshot.stage != "ended":
+        yield Alert(state.difference, DIFFERENCES[state.difference], "RMT-15")
+    if _is_late(snapshot):
+        yield Alert("late", Phrase("The opening time has passed, and the vote is not open."), "RMT-15")
+    if snapshot.meeting == "online":
+        invitation, draft = snapshot.relay.invitation, snapshot.draft
+        if (invitation.mode, invitation.parameters, invitation.policy) != (
+            draft.mode,
+            draft.parameters,
+            draft.policy,
+        ):
+            text = Phrase(
+                "The trustees or the mode have changed since the key meeting was opened. Open it again."
+            )
+            yield Alert("meeting", text, "KEY-8")
+    for failure in state.failures:
+        text = KEY_ALREADY_USED if failure.check == "RMT-22" else _STEP_FAILED
+        yield Alert("failure", text, failure.check, {"en": failure.english, "fr": failure.french})
+
+
+def _is_late(snapshot: Snapshot) -> bool:
+    """Tell whether a vote that was sealed in time should be open, and waits for signatures or a new seal."""
+    state = snapshot.state
+    if snapshot.stage not in ("preparation", "key", "drill", "ready", "seal", "opening") or state.hold:
+        return False
+    return 0 < state.sealed_at < snapshot.plan.timetable.opens <= snapshot.now

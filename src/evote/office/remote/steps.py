@@ -1,0 +1,245 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps that the server takes by itself in a hosted election, and when each is due.
+
+Whether a step is due is read from the folder each time, and every step can be repeated. So a step that a crash
+interrupts is simply due again.
+
+Spec: RMT-15, RMT-16, RMT-18, RMT-21
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from functools import partial
+from typing import Final
+
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
+from evote.board.manifest_draft_file import is_frozen, set_frozen
+from evote.board.witness.quorum import count_cosignatures
+from evote.box import BallotBox, Phase
+from evote.errors import StateError
+from evote.manifest.trustee_threshold_policy import SERVER
+from evote.office.amendments import is_too_late
+from evote.office.organiser_api import Office
+from evote.office.remote import key_meeting, remarks, server_key, submission
+from evote.office.remote.relay import relay_folder
+from evote.office.remote.snapshot import RemoteDuty, Snapshot
+from evote.office.remote.stored_shares import erase_shares, stored_keys
+from evote.office.remote.stored_state import set_state, state_lock
+from evote.office.remote.used_keys import UsedKeys
+from evote.office.trustee_api import Proposal, read_verified_closing
+from evote.record import Amendment, Opening, paths
+from evote.storage.file_location_type import Location
+from evote.storage.files import remove_tree
+from evote.verify.report import no_progress
+
+Step = tuple[str, Callable[[], object]]
+_COMPARISON_SECONDS: Final = 3600
+_RECOMPARISON_SECONDS: Final = 60  # while something differs, so that the alert ends soon after the repair
+
+
+@dataclass(frozen=True)
+class Steps:
+    """Finds and takes the automatic steps of one hosted election. The caller holds the lock of `advance`."""
+
+    office: Office[Location]
+    snapshot: Snapshot
+    used_keys: UsedKeys
+
+    def due(self) -> Iterator[Step]:
+        """Yield the name and function of each step that is due, most urgent first."""
+        snapshot = self.snapshot
+        if snapshot.stage == "ended":
+            if snapshot.acts.has(MINUTES):  # interrupted after the log's last entry
+                yield "end", self._count
+        else:
+            yield from self._freezing()
+            yield from self._after_sealing() if snapshot.is_sealed else self._before_sealing()
+            if snapshot.is_server_held and snapshot.keys:
+                for duty in snapshot.trustee_duties(SERVER):
+                    yield f"server-{duty.step}", partial(self._act_as_trustee, duty)
+        for trustee in snapshot.trustees if snapshot.is_opened else ():
+            if snapshot.has_destroyed(trustee) and stored_keys(snapshot.directory, trustee):
+                yield "erase-share", partial(erase_shares, snapshot.directory, trustee)
+
+    def _freezing(self) -> Iterator[Step]:
+        """Yield the steps that freeze an election sealed by other means, and finish `submit` or `unfreeze`."""
+        snapshot, directory = self.snapshot, self.snapshot.directory
+        if snapshot.is_sealed and not snapshot.state.submission:
+            yield "adopt", partial(set_state, directory, submission="sealed", sealed_at=int(snapshot.now))
+        wanted = snapshot.state.submission in ("pending", "proposed", "sealed")
+        if wanted != is_frozen(directory):
+            yield "freeze" if wanted else "unfreeze", partial(set_frozen, directory, frozen=wanted)
+
+    def _before_sealing(self) -> Iterator[Step]:
+        snapshot, office = self.snapshot, self.office
+        if snapshot.meeting:
+            # A draft that was given a server-held key has no use for its meeting.
+            if key_meeting.has_new_key(snapshot) or snapshot.is_server_held:
+                yield "close-meeting", partial(key_meeting.close_meeting, snapshot)
+            elif snapshot.meeting == "online" and snapshot.relay.is_finished():
+                yield "keep-key", partial(key_meeting.keep_generated_key, office, snapshot)
+        elif snapshot.stage == "key":
+            yield "deal-key", partial(server_key.deal_server_key, office, snapshot.draft)
+        elif snapshot.stage == "drill" and not snapshot.drill_progress.without_shares:
+            yield "finish-drill", office.drill
+        elif snapshot.stage == "seal":
+            seal = partial(submission.seal_submitted, office, snapshot, self.used_keys)
+            if not snapshot.is_proposed(SEAL):
+                yield "propose-seal", seal
+            elif snapshot.has_quorum(SEAL):
+                yield "seal", seal
+
+    def _after_sealing(self) -> Iterator[Step]:
+        snapshot, state = self.snapshot, self.snapshot.state
+        yield from self._amending()
+        if snapshot.phase == Phase.SEALED:
+            yield from self._opening()
+        elif snapshot.acts.has(OPEN) or not state.key_registered:
+            yield "finish-opening", self._finish_opening
+        if snapshot.phase in (Phase.OPEN, Phase.CLOSING):
+            yield from self._closing()
+        elif snapshot.phase == Phase.CLOSED:
+            yield from self._counting()
+        interval = _RECOMPARISON_SECONDS if state.difference else _COMPARISON_SECONDS
+        if not state.compared_at <= snapshot.now < state.compared_at + interval:
+            yield "compare", self._compare
+
+    def _compare(self) -> None:
+        difference = submission.find_difference(self.snapshot)
+        set_state(self.office.folder, difference=difference, compared_at=int(self.snapshot.now))
+
+    # Amendments, and proposals that can no longer take effect
+
+    def _amending(self) -> Iterator[Step]:
+        snapshot, acts = self.snapshot, self.snapshot.acts
+        applied, name = len(snapshot.election.amendments), snapshot.next_amendment
+        if applied and acts.has(amendment_name(applied)):  # interrupted after it was written to the record
+            yield "amend", self._amend
+        for pending in acts.proposed():
+            if pending != SEAL and (snapshot.is_for_another_seal(pending) or acts.is_withdrawn(pending)):
+                yield "discard-act", partial(acts.clear, pending)
+        if snapshot.is_proposed(name):
+            if is_too_late(acts, snapshot.election, acts.read(name, Amendment).change, snapshot.now):
+                yield "withdraw-amendment", partial(self.office.withdraw, name)
+            elif snapshot.has_quorum(name):
+                yield "amend", self._amend
+
+    def _amend(self) -> None:
+        if self.snapshot.state.difference:  # the amendment may accept the software
+            set_state(self.office.folder, compared_at=0)
+        self.office.amend()
+
+    # Opening and closing. The times are checked here, because in mode TEST the box itself would act at once.
+
+    def _opening(self) -> Iterator[Step]:
+        snapshot = self.snapshot
+        if snapshot.is_opened:  # interrupted before it was logged
+            yield "open", self.office.open_vote
+        elif not snapshot.is_proposed(OPEN):
+            yield "propose-opening", self._propose_opening
+        elif snapshot.has_quorum(OPEN) and not snapshot.state.hold:
+            signed_for = snapshot.acts.read(OPEN, Opening).time
+            if snapshot.now >= max(snapshot.election.timetable.opens, signed_for):
+                yield "open", self._open
+
+    def _propose_opening(self) -> None:
+        # Dated at the sealed hour, or else a rehearsal's minutes would say that it opened early.
+        moment = max(self.snapshot.now, self.snapshot.election.timetable.opens)
+        with BallotBox.open(self.office.folder, clock=lambda: moment) as box:
+            box.propose_opening()
+
+    def _open(self) -> None:
+        with self.used_keys.claiming(self.snapshot.election):
+            self.office.open_vote()
+
+    def _finish_opening(self) -> None:
+        """List the key as used, and delete what only a change of key could have needed."""
+        snapshot, directory = self.snapshot, self.snapshot.directory
+        self.used_keys.add(snapshot.election)
+        snapshot.acts.clear(OPEN)
+        set_state(directory, meeting="", attempt="")
+        with state_lock(directory):
+            remove_tree(relay_folder(directory))
+            for trustee in snapshot.trustees:
+                erase_shares(directory, trustee, keep={snapshot.election.keys.digest().hex()})
+        if not snapshot.is_server_held:
+            server_key.erase_server_key(directory)
+        set_state(directory, key_registered=True)
+
+    def _closing(self) -> Iterator[Step]:
+        snapshot, hours = self.snapshot, self.snapshot.election.timetable
+        if snapshot.has_quorum(CLOSE):
+            yield "close", self.office.close_vote
+        elif snapshot.phase == Phase.OPEN and snapshot.now >= hours.closes:
+            is_grace_over = snapshot.now >= hours.grace_ends
+            if is_grace_over or not self.office.connected_voters():
+                yield "propose-closing", self._propose_closing
+
+    def _propose_closing(self) -> None:
+        with BallotBox.open(self.office.folder, clock=self.office.clock) as box:
+            box.propose_closing()
+
+    # The count
+
+    def _counting(self) -> Iterator[Step]:
+        snapshot = self.snapshot
+        if snapshot.acts.has(CLOSE) or not snapshot.record.has(paths.CLOSING_CHECKPOINT):  # interrupted
+            yield "close", self.office.close_vote
+        elif snapshot.stage == "closing":
+            yield "start-count", self._start_count
+        elif snapshot.stage == "decryption" and snapshot.can_count:
+            yield "count", self._count
+        elif snapshot.stage == "minutes":
+            yield from self._ending()
+
+    def _start_count(self) -> None:
+        snapshot = self.snapshot
+        if not count_cosignatures(
+            snapshot.record, snapshot.election.manifest, paths.CLOSING_CHECKPOINT
+        ).complete:
+            self.office.close_vote()  # asks the witnesses again
+        self.office.start_count()
+        set_state(self.office.folder, sums_published=True)
+
+    def _count(self) -> None:
+        """Publish the results and propose the minutes, or end the log if they are signed; a tie stops it."""
+        try:
+            outcome = self.office.count(remarks=remarks.wanted_remarks(self.snapshot))
+        except StateError as error:
+            if error.check != "SEA-6":
+                raise
+        else:
+            if outcome.unlogged:
+                raise outcome.unlogged
+
+    def _ending(self) -> Iterator[Step]:
+        snapshot, office = self.snapshot, self.office
+        if snapshot.record.has(paths.MINUTES):  # interrupted before the log's last entry
+            yield "end", self._count
+        elif remarks.are_minutes_outdated(snapshot):
+            yield "propose-minutes", partial(remarks.propose_minutes_again, office, snapshot)
+        elif not snapshot.state.remarks_closed:
+            if set(snapshot.signatures(MINUTES).act.signers) == set(snapshot.trustees):
+                yield "close-remarks", partial(set_state, office.folder, remarks_closed=True)
+        elif snapshot.has_quorum(MINUTES):
+            if snapshot.is_server_held and server_key.has_secrets(office.folder):
+                yield "destroy-key", partial(server_key.destroy_server_key, office)
+            else:
+                yield "end", self._count
+
+    # A server-held key
+
+    def _act_as_trustee(self, duty: RemoteDuty) -> None:
+        """Do the duty of a server-held key's only trustee, with the checks that any trustee's program makes."""
+        office = self.office
+        trustee = server_key.server_trustee(office, self.snapshot.keys or self.snapshot.election.keys)
+        if duty.step == "drill":
+            trustee.drill()
+        elif duty.step == "sign":
+            trustee.sign(Proposal.read(office.folder, duty.act, workers=office.workers, clock=office.clock))
+        else:
+            trustee.decrypt(
+                read_verified_closing(office.folder, office.workers, no_progress), common_machine=True
+            )

@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`private/exchange/state.json`: the organiser's decisions, the tokens' hashes and the trustees' remarks.
+
+Everything else about a hosted election is read from its folder. The file is replaced atomically, under a lock that is
+never held for long, so any number of server processes can share it.
+
+Spec: RMT-17 to RMT-19
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from typing import Annotated, Any, ClassVar, Literal
+
+from evote.board.record_folder import ElectionFolder
+from evote.box.stores.database_locations import private_folder
+from evote.encoding import Digest, Document, Field, LongRemark, Part, Remark, Text, Time
+from evote.storage.file_location_type import Location
+from evote.storage.files import hold_lock, is_file, make_folder, read_document, storing, write_durably
+
+Meeting = Literal["", "online", "laptop"]
+Difference = Literal["", "software", "draft", "key", "roll"]
+
+
+class TokenHash(Part):
+    """The SHA-256 of a participant's token. `name` voids it if the draft gives their id to somebody else."""
+
+    participant: str
+    name: str
+    digest: Digest
+
+
+class TrusteeRemarks(Part):
+    """What one participant wants written in the minutes."""
+
+    participant: str
+    text: LongRemark
+
+
+class Failure(Part):
+    """The last failure of one of the server's automatic steps, with its message in each language."""
+
+    step: str
+    time: Time
+    check: str
+    english: str
+    french: str
+
+
+class StoredState(Document):
+    """What the server must remember about a hosted election, beyond the files that every election has.
+
+    Attributes:
+        meeting: The kind of key meeting that is open, if any.
+        attempt: The name of the last attempt at distributed key generation.
+        replaces: The hexadecimal digest of the key that existed when the meeting was opened.
+        submission: "" until the organiser submits the draft; then `pending`, `proposed` (to the trustees) and `sealed`;
+            or `withdrawn`.
+        draft: The hexadecimal digest of the submitted draft.
+        reason: Why the election is sealed again.
+        difference: What differed from the seal at `compared_at`.
+        key_registered: Whether the key is in the server's list of used keys.
+        sums_published: Whether the count has started.
+    """
+
+    max_bytes: ClassVar[int] = 4 << 20
+
+    type: Literal["evote/exchange-state"] = "evote/exchange-state"
+    version: Literal[1] = 1
+    tokens: tuple[TokenHash, ...] = ()
+    meeting: Meeting = ""
+    attempt: str = ""
+    replaces: str = ""
+    observers: Annotated[tuple[Text, ...], Field(max_length=8)] = ()
+    stores_shares: bool = False
+    submission: Literal["", "pending", "proposed", "sealed", "withdrawn"] = ""
+    draft: str = ""
+    reason: Remark = ""
+    sealed_at: Time = 0
+    compared_at: Time = 0
+    difference: Difference = ""
+    hold: bool = False
+    key_registered: bool = False
+    sums_published: bool = False
+    remarks: tuple[TrusteeRemarks, ...] = ()
+    remarks_closed: bool = False
+    failures: tuple[Failure, ...] = ()
+
+
+def exchange_folder(directory: Location) -> Location:
+    """Return the private folder in which the server keeps what concerns remote trustees."""
+    return ElectionFolder(directory).private / "exchange"
+
+
+def make_private_folder(folder: Location) -> None:
+    """Create a folder that only its owner may read, if it is missing."""
+    with storing(folder):
+        make_folder(folder, mode=0o700)
+
+
+def lock_path(directory: Location, name: str) -> Location:
+    """Return the path of one of a hosted election's locks; raise `StateError` outside an office's folder (BOX-12)."""
+    private_folder(directory)
+    make_private_folder(exchange_folder(directory))
+    return exchange_folder(directory) / f"{name}.lock"
+
+
+def state_lock(directory: Location) -> AbstractContextManager[None]:
+    """Lock the stored state, the relay and the stored shares. Take it after the lock of `advance`, never before."""
+    return hold_lock(lock_path(directory, "state"))
+
+
+def read_state(directory: Location) -> StoredState:
+    """Read a hosted election's stored state; an election that has none yet gets the defaults."""
+    path = exchange_folder(directory) / "state.json"
+    return read_document(path, StoredState) if is_file(path) else StoredState.make()
+
+
+def update_state(directory: Location, change: Callable[[StoredState], StoredState]) -> None:
+    """Replace the stored state with `change(state)`, which is called under the lock and may raise."""
+    with state_lock(directory):
+        state = read_state(directory)
+        if (changed := change(state)) != state:
+            write_durably(exchange_folder(directory) / "state.json", changed.to_bytes(), mode=0o600)
+
+
+def set_state(directory: Location, **changes: Any) -> None:
+    """Set some fields of the stored state."""
+    update_state(directory, lambda state: state.replace(**changes))

@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Submitting a hosted election's draft, which freezes it; sealing it; and comparing the folder with its seal.
+
+The caller of each function holds the lock of `advance`.
+
+Spec: RMT-15, RMT-18, RMT-22
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.board.acts_awaiting_signatures import SEAL
+from evote.board.manifest_draft_file import DRAFT_FILE, set_frozen
+from evote.board.unsealed_key_record_reader import is_dealt_anew
+from evote.box.store_consistency import verify_unchanged_since_sealing
+from evote.errors import REFUSALS, StateError
+from evote.languages import translate
+from evote.office.organiser_api import Office
+from evote.office.remote.snapshot import Snapshot
+from evote.office.remote.stored_state import Difference, set_state
+from evote.office.remote.used_keys import UsedKeys
+from evote.office.setup.election_folder_creation import roll_commitments
+from evote.office.setup.pre_sealing_checklist import KEY_CHECKS
+from evote.phrases import Phrase
+from evote.record import paths
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file
+
+_NEW_KEY: Final = Phrase("A new key was made before the opening.")
+
+
+def verify_not_opened(snapshot: Snapshot) -> None:
+    """Raise `StateError` if the vote was opened."""
+    if snapshot.is_opened:
+        raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
+
+
+def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> None:
+    """Check and freeze the draft, and have it sealed; see `Exchange.submit`."""
+    verify_not_opened(snapshot)
+    snapshot.state.replace(reason=reason)  # refuses a reason that cannot be published
+    for item in office.check_list():
+        if item.failure and item.name not in KEY_CHECKS:
+            raise item.failure
+    if not reason and snapshot.state.submission != "withdrawn":
+        reason = snapshot.state.reason if snapshot.is_submitted else ""
+    if not reason and snapshot.record.has(paths.SEAL) and find_difference(snapshot) not in ("", "key"):
+        raise StateError(
+            "The election has changed since it was sealed; say why, to seal it again.", check="ACT-1"
+        )
+    digest = snapshot.draft.digest().hex()
+    set_state(office.folder, submission="pending", draft=digest, reason=reason, failures=())
+    set_frozen(office.folder, frozen=True)
+
+
+def withdraw_submission(office: Office[Location], snapshot: Snapshot) -> None:
+    """Let the organiser edit the draft again, and withdraw its proposed seal; see `Exchange.unfreeze`."""
+    verify_not_opened(snapshot)
+    set_state(office.folder, submission="withdrawn", failures=())
+    set_frozen(office.folder, frozen=False)
+    acts = snapshot.acts
+    # A seal that has its quorum cannot be withdrawn (ACT-11); the next proposal replaces it.
+    if acts.has(SEAL) and not acts.is_in_force(SEAL):
+        signatures = acts.signatures_received(SEAL, acts.election_of(SEAL).keys)
+        if signatures.need:
+            office.withdraw(SEAL)
+
+
+def seal_submitted(office: Office[Location], snapshot: Snapshot, used_keys: UsedKeys) -> None:
+    """Propose the seal of the submitted draft, or put it into force if a quorum has signed it."""
+    state, draft = snapshot.state, snapshot.draft
+    if draft.digest().hex() != state.draft:
+        raise StateError("The draft was changed after it was submitted; submit it again.", check="RMT-15")
+    used_keys.verify_unused(snapshot.keys or snapshot.election.keys)
+    is_new_key = snapshot.record.has(paths.SEAL) and is_dealt_anew(office.folder, snapshot.election.keys)
+    try:
+        office.seal(reason=state.reason or (translate(draft.languages[0], _NEW_KEY) if is_new_key else ""))
+    except StateError as error:
+        if (error.check, error.subject) != ("ACT-8", SEAL):
+            raise
+        set_state(office.folder, submission="proposed")
+    else:
+        snapshot.acts.clear(SEAL)
+        now = int(snapshot.now)
+        set_state(
+            office.folder, submission="sealed", reason="", sealed_at=now, compared_at=now, difference=""
+        )
+
+
+def find_difference(snapshot: Snapshot) -> Difference:
+    """Return what differs from the seal: the installed software, the draft, the key or the roll; "" if nothing."""
+    directory, election = snapshot.directory, snapshot.election
+    try:
+        verify_unchanged_since_sealing(directory, election)
+    except REFUSALS as error:
+        return (
+            "software" if error.subject == "software" else "draft" if error.subject == DRAFT_FILE else "key"
+        )
+    if snapshot.is_opened or not is_file(directory / DRAFT_FILE):  # an open register takes no other roll
+        return ""
+    try:
+        return "" if roll_commitments(directory) == election.manifest.roll else "roll"
+    except REFUSALS:
+        return "roll"
