@@ -95,6 +95,8 @@ def cautions(reading: RecordContents) -> Iterator[Caution]:
 
 def _first_page(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
+    if manifest.policy.is_server_held:  # RMT-21
+        yield Paragraph(Phrase("The operator of this site can read individual votes."), kind="warning")
     yield from (
         Paragraph(warning, kind="warning") for warning in describe_double_mandates(manifest, reading.outcomes)
     )

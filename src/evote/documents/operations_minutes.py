@@ -65,6 +65,12 @@ def operations_chapter(reading: RecordContents) -> Chapter:
 
 
 def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
+    if reading.election.manifest.policy.is_server_held:
+        yield prose(
+            "The voting server alone held the key that opens the ballot box. It signed every act and decrypted the "
+            "totals, with no trustee. Anybody can still verify the count."
+        )
+        return
     groups = reading.election.manifest.policy.groups
     needs = [
         Phrase("{number} of {size} in '{group}'", number=group.threshold, size=group.size, group=group.name)

@@ -14,8 +14,9 @@ from evote.board.acts_awaiting_signatures import SEAL
 from evote.board.manifest_draft_file import DRAFT_FILE, set_frozen
 from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.box.store_consistency import verify_unchanged_since_sealing
-from evote.errors import REFUSALS, StateError
+from evote.errors import REFUSALS, ParameterError, StateError
 from evote.languages import translate
+from evote.manifest import Draft
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import Difference, set_state
@@ -40,11 +41,12 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     """Check and freeze the draft, and have it sealed; see `Exchange.submit`."""
     verify_not_opened(snapshot)
     snapshot.state.replace(reason=reason)  # refuses a reason that cannot be published
+    _verify_key_holder(snapshot.draft)
     for item in office.check_list():
         if item.failure and item.name not in KEY_CHECKS:
             raise item.failure
-    if not reason and snapshot.state.submission != "withdrawn":
-        reason = snapshot.state.reason if snapshot.is_submitted else ""
+    if not reason and snapshot.is_submitted:  # submitted twice
+        reason = snapshot.state.reason
     if not reason and snapshot.record.has(paths.SEAL) and find_difference(snapshot) not in ("", "key"):
         raise StateError(
             "The election has changed since it was sealed; say why, to seal it again.", check="ACT-1"
@@ -52,6 +54,18 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     digest = snapshot.draft.digest().hex()
     set_state(office.folder, submission="pending", draft=digest, reason=reason, failures=())
     set_frozen(office.folder, frozen=True)
+
+
+def _verify_key_holder(draft: Draft) -> None:
+    """Apply the rule `no-technician` to a real works council election, even if its policy does not list the rule.
+
+    As for its official forms (DOC-9), such an election is recognised by its strike-outs.
+    """
+    is_works_council = any(question.strike for question in draft.questions.values())
+    if draft.policy.is_server_held and draft.mode == "REAL" and is_works_council:
+        raise ParameterError(
+            "The server may not hold the key of a works council election; name trustees.", check="RMT-21"
+        )
 
 
 def withdraw_submission(office: Office[Location], snapshot: Snapshot) -> None:
