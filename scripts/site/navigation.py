@@ -42,7 +42,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/spec/selection docs/spec/ballot docs/spec/board docs/spec/witness
             docs/spec/reference docs/spec/box docs/spec/office docs/spec/storage
             docs/spec/weights docs/spec/attendance docs/spec/amendments docs/spec/web
-            docs/spec/exchange docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
+            docs/spec/exchange docs/spec/remote docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
             docs/spec/record docs/spec/acts docs/spec/checks
             docs/spec/answers docs/spec/documents docs/spec/languages
             docs/spec/tables docs/spec/sessions docs/spec/desk docs/spec/site
