@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from evote.office.remote.seat import Seat
     from evote.office.remote.snapshot import Participant, RemoteDuty
     from evote.office.remote.status import Alert, ExchangeStatus
+    from evote.office.remote_client.remote_election import RemoteElection, Synced
+    from evote.office.remote_client.server_state import RemotePerson, RemoteState
     from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
     from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES, in_drawn_order
     from evote.office.setup.election_folder_creation import Table, import_roll
@@ -37,43 +39,11 @@ if TYPE_CHECKING:
 
 
 __all__ = [
-    "LIST_COLUMNS",
-    "MAX_LISTS_BYTES",
-    "MAX_PROFESSION_BYTES",
-    "ROLL_COLUMNS",
-    "AgeColumn",
-    "Agenda",
-    "Alert",
-    "Archived",
-    "CheckItem",
-    "CheckList",
-    "Clock",
-    "Collected",
-    "DrawingTable",
-    "Duty",
-    "Exchange",
-    "ExchangeRefusal",
-    "ExchangeStatus",
-    "Exported",
-    "ImportedLists",
-    "Language",
-    "Outcome",
-    "Participant",
-    "Proposal",
-    "RemoteDuty",
-    "Seat",
-    "Settings",
-    "Table",
-    "Wait",
-    "follows_first_round",
-    "id_from_cell",
-    "import_roll",
-    "in_drawn_order",
-    "publishable_remarks",
-    "read_voter",
-    "reelection_errors",
-    "reelection_warnings",
-    "seal_election",
-    "tidy_remarks",
+    "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Alert",
+    "Archived", "CheckItem", "CheckList", "Clock", "Collected", "DrawingTable", "Duty", "Exchange", "ExchangeRefusal",
+    "ExchangeStatus", "Exported", "ImportedLists", "Language", "Outcome", "Participant", "Proposal", "RemoteDuty",
+    "RemoteElection", "RemotePerson", "RemoteState", "Seat", "Settings", "Synced", "Table", "Wait",
+    "follows_first_round", "id_from_cell", "import_roll", "in_drawn_order", "publishable_remarks", "read_voter",
+    "reelection_errors", "reelection_warnings", "seal_election", "tidy_remarks",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Generic, Literal, Self, cast, overload
@@ -32,6 +32,7 @@ from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.status_and_next_step import has_posted_shares, published_sums
 from evote.phrases import Phrase
+from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing, needs_opening
 from evote.record import SignedAct, paths
 from evote.record.key_share import KeyShare, KeyShareFile
@@ -240,6 +241,7 @@ class Trustee(Generic[LocationT_co]):
         self,
         closing: bytes | str | VerifiedClosing,
         *,
+        fingerprints: Sequence[str] = (),
         common_machine: bool = False,
         workers: int | None = 1,
         progress: Progress = no_progress,
@@ -248,18 +250,21 @@ class Trustee(Generic[LocationT_co]):
 
         A key share decrypts for one set of ballots only; any other raises `StateError` (SHR-5).
 
-        `closing` is the root that the bureau announced, as bytes or hex; the record is then verified and summed here.
-        A closing that this program has verified also works. `common_machine` lets trustees decrypt at the office
-        in mode REAL; the minutes will say so.
+        `closing` is the root or the ballot box's fingerprint that the bureau announced, as bytes or hex; the record is
+        then verified and summed here. A closing that this program has verified also works. `fingerprints` are those
+        that other trustees have sent; if one is not this box's, `StateError` is raised (RMT-11). `common_machine` lets
+        trustees decrypt at the office in mode REAL; the minutes will say so.
         """
         if not isinstance(closing, VerifiedClosing):
             announced = "".join(closing.lower().split()) if isinstance(closing, str) else closing.hex()
             closing = read_verified_closing(self.folder, workers, progress)
-            if closing.root.hex() != announced:
+            if announced not in (closing.root.hex(), closing.fingerprint):
                 raise StateError(
                     "This record's closing root is not the one announced; nothing was decrypted.",
                     check="SHR-5",
                 )
+        for fingerprint in [fingerprints] if isinstance(fingerprints, str) else fingerprints:
+            verify_same_box(closing.fingerprint, fingerprint)
         usage_log = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
         posted = post_decryption_shares(
             self.folder, closing, self._share, usage_log, self.clock(), common=common_machine, out=self.out

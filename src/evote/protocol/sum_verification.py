@@ -16,6 +16,7 @@ from evote.manifest import AnyContest, Manifest, Unit, merge_small_units
 from evote.manifest.ballot_encoding_plan import BallotPlan, Label, QuestionCount
 from evote.proofs.decrypted_sum_verification import OpeningStatement, verify_opening
 from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
+from evote.protocol.ballot_box_fingerprint import box_fingerprint
 from evote.protocol.encrypted_unit_totals import UnitTally
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening
@@ -56,6 +57,11 @@ class VerifiedClosing:
     def root(self) -> bytes:
         """The log's Merkle root at the close of voting, which everybody compares before decrypting."""
         return self.point.root
+
+    @property
+    def fingerprint(self) -> str:
+        """The ballot box's fingerprint, which trustees send each other before decrypting: 64 hex digits (RMT-11)."""
+        return box_fingerprint(self.election.id, self.closing.ballots)
 
 
 def opened_groups(

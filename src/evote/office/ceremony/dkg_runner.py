@@ -22,7 +22,7 @@ from evote.phrases import Phrase
 WaitCallback = Callable[[Phrase], object]
 """Called between polls with a description of what is awaited; pauses briefly, or raises to give up."""
 _OPENING_TIMEOUT: Final = 60.0  # seconds to wait for the other participants' openings over a relay
-_NO_RELAY: Final = Phrase("No answer from the relay yet: check its address, and that it is running")
+NO_RELAY: Final = Phrase("No answer from the relay yet: check its address, and that it is running")
 _NO_USB_DRIVE: Final = Phrase("Waiting for the stick that goes round")
 
 
@@ -39,13 +39,18 @@ class AttemptAborted(Exception):
         self.error, self.opened = error, opened
 
 
+def refused_elsewhere_error(names: str) -> ProtocolError:
+    """Return the error for an attempt at key generation that other participants have aborted."""
+    return ProtocolError("The attempt was refused on the machine of {names}.", names=names, check="DKG-1")
+
+
 def await_invitation(transport: Transport, wait: WaitCallback) -> Invitation:
     """Poll a transport until it delivers an invitation to key generation, and return that, validated."""
     while True:
         with suppress(TransportUnavailable):
             (invitation := Invitation.from_bytes(transport.invitation())).verify()
             return invitation
-        wait(_NO_USB_DRIVE if transport.is_offline else _NO_RELAY)
+        wait(_NO_USB_DRIVE if transport.is_offline else NO_RELAY)
 
 
 class RoundRunner:
@@ -92,13 +97,10 @@ class RoundRunner:
                 if len(received) == len(self._indices):
                     return [received[j] for j in self._indices]
                 if self._read_openings():
-                    names = ", ".join(map(self._invitation.name, self._openings))
-                    raise ProtocolError(
-                        "The attempt was refused on the machine of {names}.", names=names, check="DKG-1"
-                    )
+                    raise refused_elsewhere_error(", ".join(map(self._invitation.name, self._openings)))
                 self._wait(self._waiting_message(round_number, received))
             except TransportUnavailable:
-                self._wait(_NO_USB_DRIVE if self._transport.is_offline else _NO_RELAY)
+                self._wait(_NO_USB_DRIVE if self._transport.is_offline else NO_RELAY)
 
     def _new_senders(self, round_number: int, known: Collection[int]) -> set[int]:
         """Return the indices of the participants who have posted in a key generation round, except those `known`."""

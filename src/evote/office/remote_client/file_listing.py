@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The list of files that an election's server offers, with names that are safe to write below a folder.
+
+Spec: EXC-4, RMT-20
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Collection
+from typing import Final, NamedTuple
+
+from evote.board.record_folder import MAX_FILE_BYTES
+from evote.board.unsealed_key_record_reader import CEREMONY_FILES
+from evote.office.remote_client.http_connection import unusable_answer
+from evote.storage.files import is_leftover
+
+MAX_LISTING_BYTES: Final = 32 << 20
+MAX_FILES: Final = 200_000
+MAX_TOTAL_BYTES: Final = 16 << 30
+_PART: Final = r"/[A-Za-z0-9](?:[A-Za-z0-9._-]{0,198}[A-Za-z0-9_-])?"  # Windows drops a final dot
+_NAME: Final = re.compile(
+    rf"manifest\.json|ceremony/(?:{'|'.join(map(re.escape, CEREMONY_FILES))})"
+    rf"|(?:record|acts|draws)(?:{_PART}){{1,8}}|inbox(?:{_PART}){{2}}"
+)
+_WINDOWS_DEVICE: Final = re.compile(r"/(?:con|prn|aux|nul|com[0-9]|lpt[0-9])(?:[./]|$)", re.IGNORECASE)
+_MAX_NAME_LENGTH: Final = 240
+_TAG: Final = re.compile(r"[!-~]{1,128}")
+
+
+class ListedFile(NamedTuple):
+    """A file on the server: its size in bytes, and a tag that changes with its content."""
+
+    size: int
+    tag: str
+
+
+def is_exported_name(name: str) -> bool:
+    """Tell whether a relative path is one that an export may hold, and that cannot leave the copy's folder."""
+    return (
+        len(name) <= _MAX_NAME_LENGTH
+        and _NAME.fullmatch(name) is not None
+        and not is_leftover(name)
+        and not (os.name == "nt" and _WINDOWS_DEVICE.search(name))
+    )
+
+
+def _can_coexist(names: Collection[str]) -> bool:
+    """Tell whether no name is another's folder, or the same as another on a disk that ignores case."""
+    folded = {name.lower() for name in names}
+    folders = {name[:end] for name in folded for end, character in enumerate(name) if character == "/"}
+    return len(folded) == len(names) and folded.isdisjoint(folders)
+
+
+def parse_listing(data: bytes) -> dict[str, ListedFile]:
+    """Parse the untrusted answer to `GET files`.
+
+    Raises:
+        CouldNotCheck: It is malformed, names a file that no export holds, or exceeds a limit (RMT-20).
+    """
+    try:
+        found = json.loads(data) if len(data) <= MAX_LISTING_BYTES else None
+    except (ValueError, RecursionError):
+        found = None
+    if not isinstance(found, dict) or len(found) > MAX_FILES:
+        raise unusable_answer("files")
+    listing = {}
+    for name, entry in found.items():
+        match entry:
+            case {"size": int(size), "tag": str(tag)} if (
+                0 <= size <= MAX_FILE_BYTES and _TAG.fullmatch(tag) and is_exported_name(name)
+            ):
+                listing[name] = ListedFile(size, tag)
+            case _:
+                raise unusable_answer("files")
+    if sum(file.size for file in listing.values()) > MAX_TOTAL_BYTES or not _can_coexist(listing):
+        raise unusable_answer("files")
+    return listing
