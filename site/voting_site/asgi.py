@@ -26,6 +26,8 @@ import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from voting_site.accounts.sessions import periodic_cleanup  # noqa: E402
 from voting_site.asset_digests import FOLDERS  # noqa: E402
 from voting_site.ballot_publication_tasks import publishing_all_votes  # noqa: E402
+from voting_site.desk.election_scheduler import advancing_elections  # noqa: E402
+from voting_site.desk.trustee_app_router import TrusteeAppRouter  # noqa: E402
 from voting_site.election_mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.office.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
@@ -109,11 +111,12 @@ class NoIndexMiddleware:
 
 @asynccontextmanager
 async def lifespan(_: Starlette) -> AsyncIterator[None]:
-    """Run the background tasks while the site is up: ballot publication, integrity checks and session clean-up."""
+    """Run the background tasks while the site is up: elections' steps, publication, checks and clean-up."""
     async with AsyncExitStack() as stack:
         await stack.enter_async_context(periodic_cleanup())
         await stack.enter_async_context(scheduled_checks())
         await stack.enter_async_context(publishing_all_votes())
+        await stack.enter_async_context(advancing_elections())
         yield
     proof_pool().shutdown()
 
@@ -124,6 +127,7 @@ application = Starlette(
     routes=[
         *election_mounts("vote", web_api_of),
         *election_mounts("published", downloads_of),
+        Mount("/trustee/{name}", TrusteeAppRouter()),
         *(
             Mount(f"/static/{name}", GZipMiddleware(SecureStaticFiles(directory=folder)))
             for name, folder in FOLDERS.items()

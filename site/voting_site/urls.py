@@ -67,7 +67,7 @@ urlpatterns = [
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
     path("office/set-up/<slug:token>/", site_settings_views.set_up, name="first-run"),
     path("office/settings/", site_settings_views.change_settings, name="site-settings"),
-    path("office/desk/", include("voting_site.desk.election_go_live_views")),
+    path("office/desk/", include("voting_site.desk.server_urls")),
     path("bureau/", bureau_dashboard.bureau, name="bureau"),
     path("bureau/attendance/", attendance_lookup.attendance, name="looks"),
     path("help-desk/", help_desk.help_desk, name="help-desk"),

@@ -184,7 +184,7 @@ def laptop(machine: Path) -> Iterator[Laptop]:
 
 @contextmanager
 def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
-    """Run a site that has a desk, and sign an officer in. What is put online appears at the next run."""
+    """Run a site that has a desk, and sign an officer in."""
     (folder / "elections").mkdir(parents=True, exist_ok=True)
     given = {
         "ELECTIONS": "",
@@ -194,7 +194,6 @@ def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
     }
     with (
         configured(site_environment(folder, **given)),
-        patch("voting_site.serve.restart", return_value=True),
         patch("os.sync"),
     ):
         from django.contrib.auth.models import User
@@ -208,4 +207,4 @@ def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
             officer.last_login = timezone.now()
             officer.save()
         desk = Desk(site_application(), f"https://{HOST}", "/office/desk")
-        yield desk.go().fill(username=role, password="chosen at the first sign-in").press("Sign in")
+        yield desk.go().fill(username=role, password="chosen at the first sign-in").press("Sign in").go()

@@ -11,6 +11,7 @@ from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
 from django.views.decorators.http import require_GET, require_POST
 
 from evote import Office
@@ -46,7 +47,6 @@ from voting_site.desk.rendering_and_error_handling import (
 )
 from voting_site.desk.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
-from voting_site.result_publishing import is_published
 
 _MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
 
@@ -109,11 +109,10 @@ def _chosen_template(form: Mapping[str, Any]) -> str:
 def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Create the second round of a counted election, or redirect to it if it exists."""
     first = status.desk_election
-    if first.is_copy or not is_published(first.folder) or not second_round.vacant_seats(first):
-        return redirect(first.url)
     if existing := second_round.second_round_of(first):
         return redirect(existing.url)
-    return redirect(second_round.create(first).page("ballots"))
+    second = second_round.existing_or_new(first)
+    return redirect(second.page("ballots") if second else first.url)
 
 
 @setup_step
@@ -146,6 +145,7 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
     """Handle the page for uploading and correcting the voters' spreadsheet; return whether this setup step is done."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
     table = voter_import.pending_table(desk_election)
+    is_first = voter_import.imported_table(desk_election) is None
     try:
         if request.POST and not request.FILES:
             verify_current(request, desk_election, "electors")
@@ -168,12 +168,30 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
             and voter_import.import_table(desk_election, table, agreed="agreed" in request.POST)
         ):
             table = None
+            return is_first and _announce_roll(request, desk_election)
         return False
     finally:
         context["colleges"] = list(dict.fromkeys(contest.college for contest in draft.contests))
         context |= (
             _pending_table_context(desk_election, table, draft) if table else _roll_context(desk_election)
         )
+
+
+def _announce_roll(request: HttpRequest, desk_election: DeskElection) -> bool:
+    """On a server, report a roll that raises no doubt on the next page, to spare one; return whether it does.
+
+    The review lists the names.
+    """
+    roll = _roll_context(desk_election)
+    if settings.DESK_IS_LOCAL or roll["remarks"] or roll["no_account"]:
+        return False
+    words = ngettext(
+        "%(count)s elector was read from “%(file)s”. You can check the names in the review.",
+        "%(count)s electors were read from “%(file)s”. You can check the names in the review.",
+        roll["voters"],
+    )
+    request.session["site_notice"] = words % {"count": roll["voters"], "file": roll["table"].file}
+    return True
 
 
 def _pending_table_context(
@@ -269,7 +287,7 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             (title, organiser), own = _names(form), draft.title not in (draft.event, status.notes.organiser)
             changed = draft.replace(event=title, title=draft.title if own else organiser or title)
             if ("trial" in form) != status.is_test:
-                if "key" in status.agenda.done:
+                if status.has_key or (not settings.DESK_IS_LOCAL and status.progress.meeting):
                     raise FormError(_("The key has been created, so this can no longer change."), "trial")
                 changed = changed.replace(mode="TEST") if "trial" in form else as_real(changed)
             if (changed, organiser) != (draft, status.notes.organiser):

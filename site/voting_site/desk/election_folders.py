@@ -21,7 +21,7 @@ from evote.board import DRAFT_FILE, ElectionFolder
 from evote.encoding import plain_words
 from evote.errors import WrongFile
 from evote.manifest import Draft, Election
-from evote.office import follows_first_round
+from evote.office import Exchange, follows_first_round
 from evote.phrases import printable
 from evote.record import paths
 from evote.storage import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
@@ -30,6 +30,8 @@ from voting_site.desk.usb_drives import mounted_drives
 
 STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")
 """The setup steps of an election, in order."""
+SERVER, TRUSTEES, LAPTOP = "server", "trustees", "laptop"
+"""Who may hold the key of an election on a server; see `DeskNotes.key_holder`."""
 _MAX_JSON_BYTES: Final = 256 << 20
 
 
@@ -47,6 +49,11 @@ class DeskNotes:
         rehearsal: Whether it is a rehearsal, in which the program acts as the bureau.
         key_holder: On a server, who holds the key: "server", "trustees" (in their browsers) or "laptop" (a ceremony
             on the bureau's laptop). Empty until the organiser has chosen.
+        trustee_emails: Trustee id -> their private address, for those who have one.
+        stores_shares: Whether the server keeps the trustees' encrypted share files (RMT-7).
+        invites_voters: Whether the site emails the voters their IDs once the election is sealed.
+        language: The language of the messages that the site sends by itself.
+        seal_notice: Identifies a submission whose seal the trustees are asked by email to sign.
     """
 
     id: str = ""
@@ -59,6 +66,11 @@ class DeskNotes:
     away: bool = False
     rehearsal: bool = False
     key_holder: str = ""
+    trustee_emails: dict[str, str] = field(default_factory=dict)
+    stores_shares: bool = True
+    invites_voters: bool = False
+    language: str = ""
+    seal_notice: str = ""
 
 
 def read_json(path: Path) -> Any:
@@ -136,6 +148,12 @@ class DeskElection:
         Except in a rehearsal, the bureau must sign each official act, such as the opening and the closing.
         """
         return Office(self.folder, signed=not self.notes.rehearsal, workers=None)
+
+    @property
+    def exchange(self) -> Exchange:
+        """The `Exchange` through which a server works with the election's trustees, and takes its steps."""
+        zone = self.notes.zone or settings.TIME_ZONE
+        return Exchange(self.folder, workers=None, zone=zone, used_keys=desk_file("used-keys"))
 
     def desk_path(self, name: str) -> Path:
         """Return the path of a private file that the admin app (the desk) keeps inside this election's folder."""
@@ -229,6 +247,11 @@ def list_elections() -> list[DeskElection]:
 
 def find_election(name: str) -> DeskElection:
     """Return the election that has this name in the admin app's URLs, or raise Http404."""
+    named = DeskElection(
+        settings.DESK / name
+    )  # trustees' pages ask every second, so avoid listing all folders
+    if name == slug(name, 100) and name and _is_readable_election(named):
+        return named
     for desk_election in list_elections():
         if desk_election.name == name:
             return desk_election

@@ -17,13 +17,14 @@ from evote.box import Phase
 from evote.errors import EvoteError
 from evote.languages import describe_error, display_zone, using_zone, zone_in_words
 from evote.manifest import Election, Timetable
-from evote.office import Agenda
-from voting_site.desk.election_folders import DeskElection, DeskNotes, online
+from evote.office import Agenda, ExchangeStatus
+from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
 from voting_site.desk.form_validation import translated
 from voting_site.desk.hosted_next_step import next_on_server
 from voting_site.desk.laptop.next_step import next_on_laptop
 from voting_site.desk.next_step import NextStep
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
+from voting_site.votes import Vote, vote_of
 
 STAGES: Final = (
     gettext_lazy("Preparation"),
@@ -33,6 +34,16 @@ STAGES: Final = (
     gettext_lazy("Count"),
     gettext_lazy("Minutes"),
 )
+_STAGE_ON_SERVER: Final = {
+    "opening": 2,
+    "scheduled": 2,
+    "voting": 3,
+    "closing": 4,
+    "decryption": 4,
+    "tie": 4,
+    "minutes": 4,
+    "ended": 5,
+}
 
 
 @dataclass(frozen=True)
@@ -60,6 +71,8 @@ class ElectionStatus:
     def load_error(self) -> str:
         """The reason why the election's folder cannot be read, or an empty string."""
         try:
+            if not (settings.DESK_IS_LOCAL or self.desk_election.is_copy):
+                return "" if self.election and self.notes and self.progress else "?"
             return "" if self.election and self.notes and (self.desk_election.is_copy or self.agenda) else "?"
         except (EvoteError, OSError) as error:
             return translated(describe_error(error))
@@ -69,16 +82,38 @@ class ElectionStatus:
         """Whether this is a test election (mode TEST) rather than a real one."""
         return self.election.mode == "TEST"
 
+    @cached_property
+    def progress(self) -> ExchangeStatus:
+        """On a server, where the election stands: its stage, the trustees who are awaited, and any alerts."""
+        return self.desk_election.exchange.status()
+
+    @cached_property
+    def vote(self) -> Vote | None:
+        """The vote under which this server's site serves the election, if it does."""
+        return None if settings.DESK_IS_LOCAL else vote_of(self.desk_election.folder)
+
     @property
-    def is_online(self) -> bool:
-        """Whether this server's voting site serves the election."""
-        return online().get("folder") == self.desk_election.folder.name
+    def has_key(self) -> bool:
+        """Whether a key was made for the election's present trustees."""
+        return "key" in self.agenda.done if settings.DESK_IS_LOCAL else self.progress.has_key
+
+    @property
+    def to_do(self) -> list[str]:
+        """The unfinished setup steps. On a server, a draft from elsewhere must still say who holds its key."""
+        must_choose = not (settings.DESK_IS_LOCAL or self.notes.key_holder or self.desk_election.is_sealed)
+        return [step for step in STEPS if step in self.notes.to_do or (must_choose and step == "bureau")]
 
     @property
     def may_change(self) -> bool:
         """Whether the election's draft may still be edited in this installation of the admin app."""
-        frozen = self.notes.away or self.notes.rehearsal or self.is_online
-        return not (self.desk_election.is_copy or self.desk_election.was_opened or frozen)
+        if (
+            self.desk_election.is_copy
+            or self.desk_election.was_opened
+            or self.notes.away
+            or self.notes.rehearsal
+        ):
+            return False
+        return settings.DESK_IS_LOCAL or not self.progress.frozen
 
     @property
     def may_undo_transfer(self) -> bool:
@@ -96,7 +131,7 @@ class ElectionStatus:
         return (
             self.may_change
             and self.stage < 2
-            and "key" not in self.agenda.done
+            and not (self.has_key or self.desk_election.is_sealed)
             and self.desk_election.folder != settings.DESK
         )
 
@@ -111,6 +146,8 @@ class ElectionStatus:
     @cached_property
     def stage(self) -> int:
         """The index in `STAGES` of the election's current stage, from preparation to the finished count."""
+        if not (settings.DESK_IS_LOCAL or self.desk_election.is_copy):
+            return 0 if self.may_change else _STAGE_ON_SERVER.get(self.progress.stage, 1)
         if self.notes.to_do and not self.desk_election.was_opened:
             return 0
         if self.agenda.phase == Phase.SEALED:
@@ -130,12 +167,14 @@ class ElectionStatus:
         """A short label for the election's current stage."""
         words = (
             _("In preparation"),
-            _("Ready for the bureau"),
+            _("Ready for the bureau") if settings.DESK_IS_LOCAL else _("Submitted"),
             _("Sealed"),
             _("Vote open"),
             _("Voting over"),
             _("Count finished"),
         )
+        if not settings.DESK_IS_LOCAL:
+            return words[self.stage]
         return _("Last votes") if self.stage == 4 and self.is_in_grace else words[self.stage]
 
     @cached_property

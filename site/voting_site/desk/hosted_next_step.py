@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must be done next in an election on the server."""
+"""What must be done next in an election on the server, and by whom."""
 
 from __future__ import annotations
 
+import time
 from typing import TYPE_CHECKING
 
 from django.utils.translation import gettext as _
 
+from voting_site.desk.election_folders import LAPTOP
 from voting_site.desk.next_step import NextStep
-from voting_site.desk.wizard_thread import running_wizard
 from voting_site.result_publishing import is_published
 
 if TYPE_CHECKING:
@@ -16,52 +17,76 @@ if TYPE_CHECKING:
 
 
 def next_on_server(status: ElectionStatus) -> NextStep:
-    """Return what the organiser or the trustees must do next on the server, with the button for it."""
-    if running_wizard(status.desk_election):
-        return NextStep(_("A session is under way."), _("Return to the session"), page="session")
+    """Return what the organiser or the trustees must do next on the server, with the organiser's button if any."""
     if status.desk_election.is_copy:
-        text = _(
-            "These files come from the bureau. Have your share of the key and your activation code ready."
-        )
-        return NextStep(text, _("See what is due from me"), action="trustee")
+        return NextStep(_("This folder is a trustee’s copy. Open it on that trustee’s own computer."))
     if status.notes.away:
         return NextStep(_("The bureau has this election."), _("Receive it back"), page="receive")
-    if status.stage == 0:
-        return NextStep(
-            _("Finish preparing the election."), _("Continue preparing"), page=status.notes.to_do[0]
-        )
-    if status.is_in_grace:
-        text = _(
-            "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
-        )
-        return NextStep(text % status.hours)
-    counted = status.stage == 5 and is_published(status.desk_election.folder)
-    if counted and status.is_online:
-        if status.notes.rehearsal:
-            return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
-        return NextStep(_("Print the minutes, and have the bureau sign them by hand."))
-    return _next_by_stage(status)
-
-
-def _next_by_stage(status: ElectionStatus) -> NextStep:
-    hand_back = _("Hand over to the bureau")
-    if status.stage == 1:
-        return NextStep(
-            _("The bureau creates the key and seals the election, on its own laptop."),
-            hand_back,
-            action="hand-over",
-        )
-    if status.stage == 5 and not is_published(status.desk_election.folder):
-        return NextStep(_("The bureau has yet to prepare the minutes."), hand_back, action="hand-over")
-    if status.stage != 4 and not status.is_online:
+    if status.may_change:
+        return _next_in_preparation(status)
+    if not status.notes.key_holder and not status.vote:
         return NextStep(_("Voters cannot see this election yet."), _("Put it online"), action="put-online")
-    if status.stage == 2:
-        return NextStep(
-            _("The bureau opens the vote on %(opens)s, on its own laptop.") % status.hours,
-            hand_back,
-            action="hand-over",
-        )
-    if status.stage == 3:
-        text = _("Nothing to do until the vote closes on %(closes)s. The count can start at %(count)s.")
-        return NextStep(text % status.hours)
-    return NextStep(_("Voting is over. The bureau counts on its own laptop."), hand_back, action="hand-over")
+    if status.progress.stage == "ended" and is_published(status.desk_election.folder):
+        return NextStep(_("The results and the minutes are published."))
+    return NextStep(_waiting_for(status) % status.hours)
+
+
+def _next_in_preparation(status: ElectionStatus) -> NextStep:
+    if status.to_do and status.to_do != ["review"]:
+        return NextStep(_("Finish preparing the election."), _("Continue preparing"), page=status.to_do[0])
+    if status.desk_election.is_sealed:
+        text = _("The vote will not open until you have submitted the election again.")
+    else:
+        text = _("Check the election, then submit it for sealing.")
+    return NextStep(text, _("Review and submit"), page="review")
+
+
+def _waiting_for(status: ElectionStatus) -> str:
+    """Return a sentence on what a submitted election waits for, with placeholders for its hours."""
+    progress = status.progress
+    stage = progress.stage
+    if stage in ("opening", "scheduled") and progress.hold:
+        return _("The opening is on hold. The vote will not open until you lift the hold.")
+    if stage == "scheduled":
+        return _("Nothing to do. The vote opens by itself on %(opens)s.")
+    if stage == "voting":
+        if time.time() >= status.desk_election.office.election.timetable.closes:
+            return _(
+                "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
+            )
+        if progress.act:
+            return _("The vote closes on %(closes)s. An amendment is waiting to be signed.")
+        return _("Nothing to do. The vote closes by itself on %(closes)s.")
+    if stage == "tie":
+        return _("The count ended in a tie. The bureau must draw lots.")
+    if stage == "ended":
+        return _("The site is verifying the record, and will then publish the results and the minutes.")
+    if progress.server_held:
+        if status.desk_election.was_opened:
+            return _("Voting is over. The server is counting the votes.")
+        return _("The server is making the key and sealing the election. This takes a few minutes.")
+    return _waiting_for_trustees(status)
+
+
+def _waiting_for_trustees(status: ElectionStatus) -> str:
+    match status.progress.stage:
+        case "preparation" | "key" if status.notes.key_holder == LAPTOP:
+            return _("The bureau meets to create the key, on its laptop. Give the laptop its link.")
+        case "preparation" | "key":
+            return _(
+                "The trustees make the key together. Agree on a time with them: each opens their link on a computer, "
+                "while all are on a call. Allow half an hour."
+            )
+        case "drill":
+            return _("The key is made. The trustees are testing their shares.")
+        case "opening":
+            return _(
+                "The election is sealed. The trustees sign its opening, which takes effect on %(opens)s."
+            )
+        case "closing":
+            return _("Voting is over. The trustees meet to check the ballots and sign the closing.")
+        case "decryption":
+            return _("The trustees are decrypting the result.")
+        case "minutes":
+            return _("The trustees read the result, add their remarks and sign the minutes.")
+    return _("The trustees read the election and sign its seal.")

@@ -27,10 +27,15 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "electors": lambda desk_election: (
         voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
     ),
-    "bureau": lambda desk_election: desk_election.election.policy,
+    "bureau": lambda desk_election: (
+        desk_election.election.policy,
+        desk_election.notes.key_holder,
+        desk_election.notes.trustee_emails,
+    ),
     "review": lambda desk_election: (
         desk_election.election.to_bytes(),
         voter_import.imported_table(desk_election),
+        desk_election.notes.trustee_emails,
     ),
 }
 """For each editing page, a function that returns the stored state that the page shows."""

@@ -45,12 +45,14 @@ _MIN_PERCENTAGE: Final = 10
 
 @setup_step
 def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Show the whole election draft for a final review; return whether the organiser confirmed it.
+    """Show the whole election draft on the laptop, before the bureau meets; return whether it was confirmed."""
+    return review(request, status, context)
 
-    This comes before the bureau meets to create the key.
-    """
+
+def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Fill the review's context; for a submitted form, validate the draft, save the answers and return True."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
-    left = [step_name for step_name in status.notes.to_do if step_name != "review"]
+    left = [step_name for step_name in status.to_do if step_name != "review"]
     weights = {} if left else weights_of(desk_election)
     rare = sorted(
         {weight for counts in weights.values() for weight in rare_weights(counts, draft.counting.minimum)}
@@ -63,7 +65,10 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     context |= {
         "left": left,
         "voters": len(Office(desk_election.folder).voters()),
-        "people": [(member.name, role_name(member.role)) for _group, member in draft.policy.members],
+        "people": [
+            (member.name, role_name(member.role), status.notes.trustee_emails.get(member.id, ""))
+            for _group, member in draft.policy.members
+        ],
         "quorum": describe_quorum(draft.policy),
         "small": request.POST.get("small", "" if must_choose else small),
         "minimum": draft.counting.minimum,

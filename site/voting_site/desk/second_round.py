@@ -13,6 +13,7 @@ from evote.errors import EvoteError
 from evote.manifest import SECOND_ROUND_SUFFIX
 from voting_site.desk import voter_import
 from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
+from voting_site.result_publishing import is_published
 
 
 def vacant_seats(desk_election: DeskElection) -> int:
@@ -39,6 +40,13 @@ def second_round_of(first: DeskElection) -> DeskElection | None:
     """Return an election's second round, or None if the admin app has none for it."""
     found = _with_origin(first.election.origin + SECOND_ROUND_SUFFIX)
     return found if found and found.is_second_round else None
+
+
+def existing_or_new(first: DeskElection) -> DeskElection | None:
+    """Return an election's second round, creating it if need be; None unless it was counted and left seats vacant."""
+    if first.is_copy or not is_published(first.folder) or not vacant_seats(first):
+        return None
+    return second_round_of(first) or create(first)
 
 
 def create(first: DeskElection) -> DeskElection:
@@ -69,6 +77,5 @@ def complete_if_needed(desk_election: DeskElection) -> None:
 def _carry_over(first: DeskElection, second: DeskElection) -> None:
     voter_import.carry_over(first, second)
     notes = first.notes
-    second.update_notes(
-        id=secrets.token_hex(16), zone=notes.zone, organiser=notes.organiser, number_name=notes.number_name
-    )
+    kept = ("zone", "organiser", "number_name", "key_holder", "trustee_emails", "stores_shares", "language")
+    second.update_notes(id=secrets.token_hex(16), **{name: getattr(notes, name) for name in kept})

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from functools import wraps
 from typing import Any, Final
 
+from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
@@ -16,7 +17,7 @@ from django.views.decorators.http import require_http_methods
 from evote.notices import collect_notices
 from voting_site.desk.election_folders import STEPS, DeskElection
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
-from voting_site.desk.form_validation import FormError
+from voting_site.desk.form_validation import FormError, translated
 from voting_site.desk.optimistic_locking import StaleFormError, revision
 from voting_site.desk.rendering_and_error_handling import (
     DISPLAYED_ERRORS,
@@ -64,7 +65,12 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
             try:
                 if view(request, status, context):
                     desk_election.mark_step(name, done=True)
-                    unfinished = desk_election.notes.to_do
+                    if noticed.sentences and not settings.DESK_IS_LOCAL and name == "electors":
+                        notices = map(translated, noticed.sentences.values())
+                        request.session["site_notice"] = " ".join(
+                            (request.session.get("site_notice", ""), *notices)
+                        )
+                    unfinished = ElectionStatus(desk_election).to_do
                     return redirect(
                         desk_election.url
                         if name == "review"
@@ -72,7 +78,7 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
                     )
             except DISPLAYED_ERRORS as error:
                 context["form_error"] = as_form_error(error)
-        unfinished = desk_election.notes.to_do
+        unfinished = ElectionStatus(desk_election).to_do
         steps = [(step_name, title, step_name not in unfinished) for step_name, title in TITLES.items()]
         frame = {
             "steps": steps,

@@ -34,11 +34,14 @@ def zones() -> list[tuple[str, str]]:
 
 def to_fields(draft: Draft) -> dict[str, str]:
     """Return an election draft's opening time, closing time and time zone as the values of the timetable form."""
-    found = {"zone": display_zone().key}
-    for name in ("opens", "closes"):
-        moment = datetime.fromtimestamp(getattr(draft.timetable, name), display_zone())
-        found |= {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
-    return found
+    hours = draft.timetable
+    return {"zone": display_zone().key} | fields_of("opens", hours.opens) | fields_of("closes", hours.closes)
+
+
+def fields_of(name: str, seconds: int) -> dict[str, str]:
+    """Return a time as the values of the two fields that `parse_time` reads."""
+    moment = datetime.fromtimestamp(seconds, display_zone())
+    return {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
 
 
 def minutes_after(typed: str, minutes: int) -> str:
@@ -57,7 +60,7 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """
     zone, old = zone_by_name(form.get("zone", "")), draft.timetable
     opens, closes = collect_errors(
-        *(partial(_parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
+        *(partial(parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
     )
     if closes <= opens:
         raise FormError(_("The vote must close after it opens."), "closes_day")
@@ -73,7 +76,7 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     )
 
 
-def _parse_time(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:
+def parse_time(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:
     """Parse a day and time from the form as POSIX seconds; keep `before` if they are unchanged."""
     typed = f"{form.get(f'{name}_day', '')} {form.get(f'{name}_hour', '')[:5]}"
     if typed == f"{datetime.fromtimestamp(before, zone):%Y-%m-%d %H:%M}":

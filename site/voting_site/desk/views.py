@@ -56,7 +56,10 @@ _VOTERS_SHOWN: Final = 200
 
 @require_GET
 def index(request: HttpRequest) -> HttpResponse:
-    """Show the admin app's home page: its elections, each with what must be done next."""
+    """Show the admin app's home page: its elections, each with what must be done next.
+
+    An organiser who has just signed in goes straight to the election in hand, if there is only one.
+    """
     found = list_elections()
     if [desk_election.folder for desk_election in found] == [settings.DESK]:
         return redirect(found[0].url)
@@ -74,6 +77,9 @@ def index(request: HttpRequest) -> HttpResponse:
         for status in listed
         if not status.desk_election.is_copy and status.stage == len(STAGES) - 1 and not status.next.button
     ]
+    current = [status for status in listed if status not in past]
+    if "signed-in" in request.GET and len(only := current or past) == 1:
+        return redirect(only[0].desk_election.url)
     unreadable = [
         status
         for status in map(ElectionStatus, set(found) - {status.desk_election for status in readable})
@@ -83,7 +89,7 @@ def index(request: HttpRequest) -> HttpResponse:
     return render_page(
         request,
         "index",
-        current=[status for status in listed if status not in past],
+        current=current,
         past=past,
         unreadable=unreadable,
     )
@@ -118,24 +124,9 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     desk_election = status.desk_election
     if desk_election.is_copy:
         return render_page(request, "trustee", status=status)
-    files = results_folder(desk_election.folder)
-    context: dict[str, Any] = {
-        "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)}
-        if is_published(desk_election.folder)
-        else {},
-        "rehearsal": desk_election.rehearsal.exists and desk_election.rehearsal,
-        "has_accounts": is_file(desk_election.desk_path(voter_import.IMPORTED_FILE)),
-    }
-    if context["documents"]:
-        record = ElectionFolder(desk_election.folder).record
-        public = record.election()
-        context["results"] = [
-            contest_context(record, public, contest) for contest in public.manifest.contests
-        ]
-        context["audience"] = audience_context(record, public)
-        context["vacant"] = vacant = second_round.vacant_seats(desk_election)
-        context["second_round"] = vacant and second_round.second_round_of(desk_election)
-        context["minutes_file"] = f"minutes-{language()}.pdf"
+    context = results_context(desk_election)
+    context["rehearsal"] = desk_election.rehearsal.exists and desk_election.rehearsal
+    context["has_accounts"] = is_file(desk_election.desk_path(voter_import.IMPORTED_FILE))
     if status.stage in (1, 2) and not status.notes.away:
         context["no_account"] = voter_import.sign_in_warning(desk_election)
     if status.notes.away:
@@ -144,7 +135,7 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             "at_once": "download" in request.GET,
         }
     elif desk_election.was_opened:
-        context["turnout"] = _turnout(desk_election)
+        context["turnout"] = turnout(desk_election)
     if settings.DESK_IS_LOCAL:
         context["left_together"] = ", ".join(Office(desk_election.folder).unclaimed_shares())
     if site := local_test_site.site_of(desk_election):
@@ -158,7 +149,24 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     return render_page(request, "election", status=status, **context)
 
 
-def _turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
+def results_context(desk_election: DeskElection) -> dict[str, Any]:
+    """Return what an overview shows of the published results, minutes and second round; nothing before then."""
+    if not is_published(desk_election.folder):
+        return {}
+    files, record = results_folder(desk_election.folder), ElectionFolder(desk_election.folder).record
+    public, vacant = record.election(), second_round.vacant_seats(desk_election)
+    return {
+        "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)},
+        "results": [contest_context(record, public, contest) for contest in public.manifest.contests],
+        "audience": audience_context(record, public),
+        "vacant": vacant,
+        "second_round": vacant and second_round.second_round_of(desk_election),
+        "minutes_file": f"minutes-{language()}.pdf",
+    }
+
+
+def turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
+    """Return each contest's title, how many have voted in it, and how many may."""
     with BallotBox.open(desk_election.folder) as box:
         voted, manifest = box.turnout(), box.public.manifest
     titles = titles_of(manifest)

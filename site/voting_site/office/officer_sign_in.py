@@ -15,6 +15,7 @@ from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 from django_otp.plugins.otp_totp.models import TOTPDevice
@@ -119,7 +120,7 @@ def office(request: HttpRequest) -> HttpResponse:
     officer = cast("User", request.user)
     if officer.has_usable_password() or not officer.is_staff:
         if officer.has_perm(ORGANISER):
-            return redirect("desk:index")
+            return redirect(reverse("desk:index") + "?signed-in")
         return _choose_vote(request, officer)
     form = SetPasswordForm(officer, request.POST or None)
     if not form.is_valid():

@@ -39,6 +39,7 @@ from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
 from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.setup.candidate_list_editing import (
     apply_drawing,
     attach_text,
@@ -318,6 +319,16 @@ class Office(Generic[LocationT_co]):
         drawing = self.drawing(contest).draw_by_hand(order, witnesses, remark)
         apply_drawing(self.folder, drawing)
         return drawing
+
+    def correct_drawing(
+        self, contest: str, order: Sequence[str], *, reason: str, language: Language = "en"
+    ) -> Drawing:
+        """Correct the order that `draw_by_hand` recorded, and return the drawing (LOT-6).
+
+        A note in `language` publishes `reason` and the earlier order. For a tie, proposed minutes are withdrawn.
+        """
+        subject = self.drawing(contest).subject
+        return correct_drawing(self.folder, subject, order, reason, actor=self.actor, language=language)
 
     @overload
     def deal_keys(

@@ -109,6 +109,57 @@ async function listen(list) {
 }
 if (one(".messages")) listen(one(".messages")).catch(() => {});
 
+for (const button of navigator.clipboard ? all("[data-copies]") : []) {
+  button.hidden = false;
+  button.addEventListener("click", async () => {
+    await navigator.clipboard.writeText(document.getElementById(button.dataset.copies).textContent);
+    button.textContent = button.dataset.copied;
+  });
+}
+
+/** Keep a hosted election's overview up to date, replacing only the parts that have changed. */
+async function keepUpToDate(notice) {
+  // Each rendering masks the form token anew, which is no change.
+  const content = (part) => part.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w*"/g, "");
+  const isBeingFilled = (part) => part.matches("[data-filled], :has([aria-invalid])");
+  const shown = new Map(all("[data-live]").map((part) => [part.id, content(part)]));
+  let [revision, lastUsed, failures] = [notice.dataset.revision, Date.now(), 0];
+  addEventListener("input", ({ target }) => target.closest("[data-live]")?.setAttribute("data-filled", ""));
+  for (const event of ["pointerdown", "keydown", "visibilitychange"]) addEventListener(event, () => (lastUsed = Date.now()));
+
+  async function update(response) {
+    const now = await response.text();
+    if (now === revision) return;
+    const answer = await fetch(notice.querySelector("a").href, { redirect: "error" });
+    if (!answer.ok) throw new Error(answer.statusText);
+    for (const part of new DOMParser().parseFromString(await answer.text(), "text/html").querySelectorAll("[data-live]")) {
+      const old = document.getElementById(part.id);
+      if (content(part) === shown.get(part.id) || (isBeingFilled(old) && part.querySelector("form"))) continue;
+      shown.set(part.id, content(part));
+      old.replaceWith(part);
+    }
+    revision = now;
+  }
+
+  // Asking keeps the session alive, so a page that is hidden, or was left alone for an hour, stops asking.
+  while (Date.now() - lastUsed < 3_600_000) {
+    await pause(failures ? 5000 : 1500);
+    if (document.hidden) continue;
+    try {
+      const response = await fetch(notice.dataset.revisionFrom, { redirect: "manual" });
+      if (response.type === "opaqueredirect") break; // signed out
+      if (!response.ok) throw new Error(response.statusText);
+      await update(response);
+      failures = 0;
+    } catch {
+      failures += 1;
+    }
+    notice.hidden = failures < 2;
+  }
+  notice.hidden = false;
+}
+if (one("#not-live")) keepUpToDate(one("#not-live"));
+
 // The preview behaves as the ballot does.
 if (one("#choice")) {
   const choice = (await import("/static/site/choice.js")).choiceIn(one("#choice"));

@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Advances every hosted election by the clock. Each worker runs a scheduler; file locks keep them apart."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import time
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager, suppress
+from pathlib import Path
+from threading import Event, Thread
+from typing import Final
+
+from django.conf import settings
+from django.db import connection
+from django.utils.translation import gettext as _
+from django.utils.translation import override
+
+from evote.errors import EvoteError
+from evote.storage import paths_in, remove_file
+from voting_site.desk import voter_invitations
+from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.desk.form_validation import FormError
+from voting_site.desk.hosted_election import ACCOUNTS_FILE, HostedElection
+from voting_site.desk.rendering_and_error_handling import as_form_error
+from voting_site.time_formatting import language
+
+POLL_SECONDS: Final = 2
+RETRY_SECONDS: Final = 30
+_JOBS: Final = ("advance", "mail")
+"""They run apart, so that a slow mail server delays neither the opening nor the closing."""
+log = logging.getLogger("voting_site")
+
+
+def failures_of(desk_election: DeskElection) -> list[str]:
+    """Return why the site's last attempts at an election's steps failed, in the reader's language."""
+    stored = (read_json(desk_election.desk_path(f"{job}-failure.json")) for job in _JOBS)
+    return list(dict.fromkeys(failure[language()] for failure in stored if failure))
+
+
+def last_change(desk_election: DeskElection) -> str:
+    """Return a value that changes with the election's status and with what the site has done for it."""
+    names = ("notes.json", "trustee-mail.json", ACCOUNTS_FILE, voter_invitations.JOURNAL_FILE)
+    progress, stamps = desk_election.exchange.status(), []
+    proposal = desk_election.folder / "acts" / f"{progress.act}.json"  # a new one may have the former's name
+    for file in (*map(desk_election.desk_path, names), proposal):
+        with suppress(FileNotFoundError):
+            found = file.stat()
+            stamps.append((file.name, found.st_mtime_ns, found.st_size))
+    return repr((progress, stamps))
+
+
+class Scheduler:
+    """Runs each election's jobs in threads of their own, so that a slow or failing one delays no other."""
+
+    def __init__(self) -> None:
+        self.stopping = Event()
+        self._threads: dict[tuple[Path, str], Thread] = {}
+        self._failed_at: dict[tuple[Path, str], float] = {}
+        self._finished: set[Path] = set()
+        self._mailed: dict[Path, str] = {}
+
+    def tick(self) -> list[Thread]:
+        """Start the jobs that are neither running nor waiting to be retried, and return their threads."""
+        started = []
+        is_one = DeskElection(settings.DESK).exists
+        for folder in [settings.DESK] if is_one else paths_in(settings.DESK, "[!.]*"):
+            for job in () if folder in self._finished else _JOBS:
+                key = (folder, job)
+                is_running = key in self._threads and self._threads[key].is_alive()
+                if not is_running and abs(time.time() - self._failed_at.get(key, 0)) >= RETRY_SECONDS:
+                    self._threads[key] = Thread(target=self._run, args=key, daemon=True)
+                    self._threads[key].start()
+                    started.append(self._threads[key])
+        return started
+
+    def _run(self, folder: Path, job: str) -> None:
+        desk_election = DeskElection(folder)
+        try:
+            if (
+                not folder.is_dir()
+                or not desk_election.exists
+                or not HostedElection(desk_election).is_managed
+            ):
+                return
+            failure = desk_election.desk_path(f"{job}-failure.json")
+            try:
+                (self._advance if job == "advance" else self._mail)(HostedElection(desk_election))
+            except Exception as error:
+                write_json(failure, _in_both_languages(error))
+                raise
+            if failure.exists():
+                remove_file(failure)
+        except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
+            self._failed_at[folder, job] = time.time()
+            log.error("A step of %s failed: %s", folder.name, type(error).__name__)  # noqa: TRY400 - no traceback
+        finally:
+            connection.close()
+
+    def _advance(self, hosted: HostedElection) -> None:
+        if hosted.advance():
+            self._finished.add(hosted.desk_election.folder)
+
+    def _mail(self, hosted: HostedElection) -> None:
+        """Send what is due, unless nothing has changed since all was sent: a large roll is costly to read."""
+        desk_election = hosted.desk_election
+        change = last_change(desk_election)
+        if self._mailed.get(desk_election.folder) != change and hosted.send_mail(
+            lambda: not self.stopping.is_set() and desk_election.notes.invites_voters
+        ):
+            self._mailed[desk_election.folder] = change
+
+
+def _in_both_languages(error: Exception) -> dict[str, str]:
+    """Describe a failure for the organiser. The text of an unknown exception may hold a voter's data."""
+    found = {}
+    for code, _name in settings.LANGUAGES:
+        with override(code):
+            is_known = isinstance(error, FormError | EvoteError | OSError)
+            unknown = _("The site could not take the next step (%(error)s).") % {
+                "error": type(error).__name__
+            }
+            found[code] = str(as_form_error(error)) if is_known else unknown
+    return found
+
+
+@asynccontextmanager
+async def advancing_elections() -> AsyncIterator[None]:
+    """Advance the desk's elections in the background while this context is open."""
+    scheduler = Scheduler()
+
+    async def watch() -> None:
+        while settings.DESK:
+            try:
+                await asyncio.to_thread(scheduler.tick)
+            except (EvoteError, OSError) as error:
+                log.error("The elections could not be listed: %s", type(error).__name__)  # noqa: TRY400
+            await asyncio.sleep(POLL_SECONDS)
+
+    task = asyncio.create_task(watch())
+    try:
+        yield
+    finally:
+        scheduler.stopping.set()
+        task.cancel()

@@ -1,0 +1,220 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The overview of an election on the server: where it stands, who is awaited, and the organiser's buttons."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from typing import Any, Final
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_GET, require_POST
+
+from evote.documents import role_name
+from evote.office import Exchange
+from evote.storage import is_file
+from evote.tables import write_table
+from voting_site.desk import (
+    encrypted_election_transfer,
+    lots_form,
+    second_round,
+    timetable_form,
+    trustee_mail,
+    views,
+    voter_import,
+    voter_invitations,
+)
+from voting_site.desk.amendment_text import describe_pending_amendment
+from voting_site.desk.election_folders import TRUSTEES
+from voting_site.desk.election_scheduler import failures_of, last_change
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
+from voting_site.desk.election_templates import titles_of
+from voting_site.desk.form_validation import FormError, as_sentence, translated
+from voting_site.desk.hosted_actions import ACTIONS, offered_actions, out_of_date
+from voting_site.desk.hosted_election import HostedElection
+from voting_site.desk.ids_to_titles_in_messages import with_names
+from voting_site.desk.optimistic_locking import digest_of
+from voting_site.desk.rendering_and_error_handling import (
+    DISPLAYED_ERRORS,
+    as_form_error,
+    download,
+    election_view,
+    render_page,
+)
+from voting_site.result_publishing import is_published
+from voting_site.time_formatting import language
+
+_TURNOUT_SECONDS: Final = 20
+"""How often an open page asks for the turnout, which no file's date reveals."""
+
+
+@dataclass(frozen=True)
+class TrusteeRow:
+    """One trustee as the overview shows them; `state` is "awaited", "signed", "decrypted" or empty."""
+
+    id: str
+    name: str
+    role: str
+    address: str
+    state: str
+    contact: trustee_mail.Contact
+    remarks: str
+
+
+@require_GET
+@election_view
+def overview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show where an election stands, with the buttons that apply."""
+    if status.desk_election.is_copy:
+        return render_page(request, "error", 409, form_error=status.next.text)
+    return _render(request, status)
+
+
+@require_GET
+@election_view
+def revision(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Return a short text that changes whenever the overview would; the open page polls it."""
+    return HttpResponse(_revision(status), content_type="text/plain")
+
+
+def _revision(status: ElectionStatus) -> str:
+    desk_election = status.desk_election
+    period = time.time() // _TURNOUT_SECONDS if status.progress.stage == "voting" else 0
+    published = is_published(desk_election.folder)
+    return digest_of((last_change(desk_election), failures_of(desk_election), published, period))
+
+
+def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpResponse:
+    desk_election, notes = status.desk_election, status.notes
+    context: dict[str, Any] = {"revision": _revision(status)}  # first, so that no later change goes unnoticed
+    status = ElectionStatus(desk_election)
+    progress, offered = status.progress, offered_actions(status)
+    context |= views.results_context(desk_election) | {
+        "offered": offered,
+        "typed": request.POST,
+        "server_held": status.election.policy.is_server_held,
+        "alerts": [
+            (as_sentence(with_names(alert.text, status.election)), alert.detail(language()))
+            for alert in progress.alerts
+        ],
+        "failures": failures_of(desk_election),
+        "amendment": describe_pending_amendment(status),
+        "awaited": [person.name for person in progress.participants if person.id in progress.awaited],
+    }
+    if notes.away:
+        context["password"] = encrypted_election_transfer.password_of(desk_election)
+    elif desk_election.was_opened and "results" not in context:
+        context["turnout"] = views.turnout(desk_election)
+    if not status.to_do and not desk_election.was_opened:
+        context["no_account"] = voter_import.sign_in_warning(desk_election)
+    if "link" in offered:
+        station = trustee_mail.contacts(desk_election).get(Exchange.STATION)
+        context |= {
+            "trustees": _trustee_rows(status),
+            "station": notes.key_holder != TRUSTEES and Exchange.STATION,
+            "station_has_link": station and station.link,
+        }
+    if "invite" in offered and is_file(desk_election.desk_path(voter_import.IMPORTED_FILE)):
+        context["invitations"] = voter_invitations.read_invitations(desk_election)
+    if "lots" in offered:
+        context["draws"] = lots_form.ties_to_draw(desk_election)
+    if "correct-lots" in offered:
+        context["recorded_draws"] = lots_form.correctable(desk_election)
+    if progress.stage == "voting":
+        context |= _voting_context(status)
+    return render_page(request, "hosted-election", status=status, **context, **more)
+
+
+def _trustee_rows(status: ElectionStatus) -> list[TrusteeRow]:
+    progress, contacts = status.progress, trustee_mail.contacts(status.desk_election)
+    states = (
+        dict.fromkeys(progress.decrypted if progress.stage == "decryption" else (), "decrypted")
+        | dict.fromkeys(progress.awaited, "awaited")
+        | dict.fromkeys(progress.signers, "signed")
+    )
+    return [
+        TrusteeRow(
+            member.id,
+            member.name,
+            translated(role_name(member.role)),
+            status.notes.trustee_emails.get(member.id, ""),
+            states.get(member.id, ""),
+            contacts.get(member.id, trustee_mail.Contact()),
+            progress.remarks.get(member.id, ""),
+        )
+        for _group, member in status.election.policy.members
+    ]
+
+
+def _voting_context(status: ElectionStatus) -> dict[str, Any]:
+    election = status.desk_election.office.election
+    titles, suspended = titles_of(status.election), election.in_force.suspended
+    contests = [
+        (contest.id, titles[contest.id]) for contest in status.election.contests if contest.has_candidates
+    ]
+    return {
+        "running": [contest for contest in contests if contest[0] not in suspended],
+        "suspended": [contest for contest in contests if contest[0] in suspended],
+        "closing": timetable_form.fields_of("closes", election.timetable.closes),
+    }
+
+
+@require_POST
+@election_view
+def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> HttpResponse:
+    """Handle a button of the overview. On an error, show the overview again with what was typed."""
+    try:
+        if action not in offered_actions(status):
+            raise out_of_date()
+        ACTIONS[action](status, request.POST)
+    except DISPLAYED_ERRORS as error:
+        return _render(request, status, form_error=as_form_error(error), failed_action=action)
+    return redirect(status.desk_election.page("review") if action == "unfreeze" else status.desk_election.url)
+
+
+@require_POST
+@election_view
+def show_link(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Make a new link for a trustee or for the laptop, and show it this once."""
+    names = {member.id: member.name for _group, member in status.election.policy.members}
+    participant = request.POST.get("trustee", "")
+    is_station = participant == Exchange.STATION and status.notes.key_holder != TRUSTEES
+    if "link" not in offered_actions(status) or not (is_station or participant in names):
+        raise FormError(_("This is no longer possible."))
+    link = trustee_mail.show_link(status, participant)
+    return render_page(request, "trustee-link", status=status, link=link, name=names.get(participant))
+
+
+@require_GET
+@election_view
+def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Download the voters' secret sign-in identifiers as CSV, for printing letters to them."""
+    rows = [
+        (voter, account["last_name"], account["first_name"], account["identifier"])
+        for voter, account in voter_import.accounts_of(status.desk_election).items()
+    ]
+    header = (_("Number"), _("Last name"), _("First name"), _("Voter ID"))
+    return download(write_table([header, *rows], separator=";", mark=True), "identifiers.csv", "text/csv")
+
+
+@election_view
+def invite(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Answer at the address of the former invitation page, which is now a part of the overview."""
+    if request.method == "POST" and "invite" in offered_actions(status):
+        ACTIONS["invite"](status, request.POST)
+    return redirect(status.desk_election.url)
+
+
+@require_POST
+@election_view
+def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Create the second round; with `meeting`, open its key meeting while the trustees are together (RMT-22)."""
+    second = second_round.existing_or_new(status.desk_election)
+    if second is None:
+        return redirect(status.desk_election.url)
+    if "meeting" in request.POST and "key-meeting" in offered_actions(ElectionStatus(second)):
+        HostedElection(second).open_key_meeting()
+        return redirect(second.url)
+    return redirect(second.page("ballots") if "ballots" in second.notes.to_do else second.url)

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The routes of the desk on the server, which only signed-in organisers reach."""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.core.files.uploadhandler import MemoryFileUploadHandler, TemporaryFileUploadHandler
+from django.http import Http404, HttpRequest, HttpResponse
+from django.urls import path
+from django.views.decorators.csrf import csrf_exempt, csrf_protect
+from django.views.decorators.http import require_http_methods
+
+from voting_site.desk import hosted_overview, hosted_submission
+from voting_site.desk.rendering_and_error_handling import View
+from voting_site.desk.urls import COMMON_ROUTES
+from voting_site.office.officer_sign_in import officer_required
+
+
+def _for_organisers(view: View) -> View:
+    """Restrict a view to organisers, and allow large uploads only after that permission is checked."""
+
+    @csrf_exempt
+    @require_http_methods(["GET", "POST"])
+    @officer_required("voting_site.prepare_elections")
+    def wrapper(request: HttpRequest, **kwargs: str) -> HttpResponse:
+        if not settings.DESK:
+            raise Http404
+        request.upload_handlers = [MemoryFileUploadHandler(request), TemporaryFileUploadHandler(request)]
+        return csrf_protect(view)(request, **kwargs)  # type: ignore[return-value]
+
+    return wrapper
+
+
+_SERVER_ROUTES = [
+    ("elections/<slug:name>/", hosted_overview.overview, "election"),
+    ("elections/<slug:name>/bureau/", hosted_submission.bureau_page, "bureau"),
+    ("elections/<slug:name>/review/", hosted_submission.review_page, "review"),
+    ("elections/<slug:name>/second-round/", hosted_overview.begin_second_round, "second-round"),
+    ("elections/<slug:name>/revision", hosted_overview.revision, "revision"),
+    ("elections/<slug:name>/do/<slug:action>/", hosted_overview.run_action, "do"),
+    ("elections/<slug:name>/link/", hosted_overview.show_link, "link"),
+    ("elections/<slug:name>/identifiers.csv", hosted_overview.letters, "letters"),
+    ("elections/<slug:name>/invite/", hosted_overview.invite, "invite"),
+]
+_ROUTES = {
+    route: (view, name) for route, view, name in (*COMMON_ROUTES, *_SERVER_ROUTES)
+}  # the server's view wins
+app_name = "desk"
+urlpatterns = [path(route, _for_organisers(view), name=name) for route, (view, name) in _ROUTES.items()]

@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Emails each trustee of a hosted election their personal link, and a notice when something awaits them.
+
+The server keeps only the hash of a link, so a link is either sent or shown at the moment when it is made (RMT-19).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
+from typing import Final
+
+from django.conf import settings
+from django.core.mail import EmailMessage
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from evote.storage import hold_lock
+from voting_site.accounts.messaging import mail_now, with_signature
+from voting_site.desk.amendment_text import describe_pending_amendment
+from voting_site.desk.election_folders import LAPTOP, DeskElection, read_json, write_json
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
+
+SENT, FAILED, SHOWN = "sent", "failed", "shown"
+_FILE: Final = "trustee-mail.json"
+_NOTICES: Final = {
+    "join": gettext_lazy("A new key meeting is open. Join it at the time agreed with the other trustees."),
+    "seal": gettext_lazy("The election is ready. Please read it, and sign its seal and its opening."),
+    "open": gettext_lazy("The election is sealed. Please sign its opening."),
+    "amend": gettext_lazy("The organiser proposes an amendment. Please read it, and sign it if you agree."),
+    "check": gettext_lazy("The vote opens soon. Please check that your activation code opens your share."),
+    "count": gettext_lazy("Voting is over. Please join the other trustees on a call, to count the votes."),
+    "minutes": gettext_lazy("The result is ready. Please read the minutes, and sign them."),
+    "reminder": gettext_lazy("The election is waiting for you."),
+}
+
+
+@dataclass
+class Contact:
+    """What the site last did to reach a trustee.
+
+    Attributes:
+        address: Where their link was to go. A new address gets a new link.
+        link: SENT, FAILED or SHOWN for their present link.
+        topic: Identifies the last occasion on which they were due a notice.
+        notice: SENT or FAILED for the last notice.
+    """
+
+    address: str = ""
+    link: str = ""
+    topic: str = ""
+    notice: str = ""
+
+
+def contacts(desk_election: DeskElection) -> dict[str, Contact]:
+    """Return what was done to reach each trustee, by id."""
+    stored = read_json(desk_election.desk_path(_FILE)) or {}
+    return {trustee: Contact(**values) for trustee, values in stored.items()}
+
+
+@contextmanager
+def _changing(desk_election: DeskElection, trustee: str) -> Iterator[Contact]:
+    """Yield a trustee's record under a lock, so that two workers never both write to them; then save it."""
+    with hold_lock(desk_election.desk_path("trustee-mail.lock")):
+        found = contacts(desk_election)
+        yield found.setdefault(trustee, Contact())
+        write_json(desk_election.desk_path(_FILE), {key: asdict(value) for key, value in found.items()})
+
+
+def page_address(desk_election: DeskElection) -> str:
+    """Return the full address of the election's page for trustees."""
+    return f"{settings.SITE_ADDRESS}/trustee/{desk_election.name}/"
+
+
+def _new_link(desk_election: DeskElection, participant: str) -> str:
+    return f"{page_address(desk_election)}#{desk_election.exchange.issue_token(participant)}"
+
+
+def show_link(status: ElectionStatus, participant: str) -> str:
+    """Return a new link for the organiser to pass on, to a trustee or the laptop; the former one stops working."""
+    with _changing(status.desk_election, participant) as contact:
+        contact.address, contact.link = status.notes.trustee_emails.get(participant, ""), SHOWN
+        return _new_link(status.desk_election, participant)
+
+
+def forget_link(desk_election: DeskElection, participant: str) -> None:
+    """Revoke a link. A trustee who has an address is then due a new one."""
+    with _changing(desk_election, participant) as contact:
+        desk_election.exchange.revoke_token(participant)
+        contact.link = contact.notice = ""
+
+
+def send_due_links(status: ElectionStatus) -> None:
+    """Email a link to each trustee who has an address and was not given one. A failure is recorded, not retried."""
+    known = contacts(status.desk_election)
+    for trustee, address in status.notes.trustee_emails.items():
+        if trustee in known and known[trustee].link:
+            continue
+        with _changing(status.desk_election, trustee) as contact:
+            if not contact.link:  # another worker may have been quicker
+                link = _new_link(status.desk_election, trustee)
+                sent = mail_now(_link_mail(status, trustee, address, link))
+                contact.address, contact.link = address, SENT if sent else FAILED
+
+
+def notify(status: ElectionStatus, trustees: Iterable[str], kind: str, topic: str = "") -> None:
+    """Email trustees a notice of `_NOTICES`; with a `topic`, only those who were not yet due one on that topic."""
+    known, addresses = contacts(status.desk_election), status.notes.trustee_emails
+    for trustee in trustees:
+        if trustee not in addresses or (topic and known.get(trustee, Contact()).topic == topic):
+            continue
+        with _changing(status.desk_election, trustee) as contact:
+            if not topic or contact.topic != topic:
+                sent = mail_now(_notice_mail(status, kind, addresses[trustee]))
+                contact.topic, contact.notice = topic or contact.topic, SENT if sent else FAILED
+
+
+def _link_mail(status: ElectionStatus, trustee: str, address: str, link: str) -> EmailMessage:
+    values = {"event": status.election.event, "name": status.election.policy.find(trustee)[1].name}
+    if status.has_key or status.notes.key_holder == LAPTOP:
+        purpose = _("On that page you sign the bureau’s decisions and count the votes. Use a computer.")
+    else:
+        purpose = _(
+            "The trustees first make the key together, on a call. Agree on a time with the others, and allow half an "
+            "hour. You need a computer, paper and a pen."
+        )
+    lines = [
+        _("%(name)s, you are a trustee of “%(event)s”. This is your personal link:") % values,
+        link,
+        purpose,
+        _("Keep this message until the count, and do not forward it. It replaces any earlier link."),
+    ]
+    subject = _("Your trustee’s link: %(event)s") % values
+    return EmailMessage(subject, with_signature("\n\n".join(lines)), to=[address])
+
+
+def _notice_mail(status: ElectionStatus, kind: str, address: str) -> EmailMessage:
+    values = {"event": status.election.event}
+    lines = [
+        status.election.event,
+        str(_NOTICES[kind]),
+        *filter(None, [describe_pending_amendment(status)]),
+        _("Open the personal link that you were given as a trustee. If you have lost it, ask the organiser."),
+    ]
+    subject = _("Trustees are needed: %(event)s") % values
+    return EmailMessage(subject, with_signature("\n\n".join(lines)), to=[address])

@@ -1,0 +1,401 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An organiser's path on the server, from a new election to its published minutes, for each holder of the key."""
+
+from __future__ import annotations
+
+import csv
+import re
+import shutil
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+from django.core import mail
+
+from desk import works_council
+from evote.keys.dealer import deal_keys
+from support.desk_client import Desk
+from support.desk_data import text_of_pdf
+from support.form_client import Tab, text_of
+from support.hosted_desk import (
+    BUREAU,
+    CLOSES,
+    DAY,
+    HOUR,
+    HOURS,
+    OPENS,
+    START,
+    TRUSTEES,
+    Bureau,
+    Site,
+    api_of,
+    hosting,
+    link_in,
+    mails_to,
+)
+from support.shared import built_once
+
+WARNING = "The operator of this site can read individual votes."
+MEMBERS = "Licence;Nom;Mail\n" + "".join(
+    f"{number};M{number};m{number}@example.org\n" for number in range(1, 8)
+)
+SUBMIT = "Submit the election"
+TWO_LISTS = {
+    "b0-0-seats": 1,
+    "b0-0-0-name": "Avenir",
+    "b0-0-0-people": "Ada Roy",
+    "b0-0-1-name": "Ensemble",
+    "b0-0-1-people": "Bo Duc",
+}
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Iterator[Site]:
+    with hosting(tmp_path / "site") as running:
+        yield running
+
+
+def prepare_meeting(desk: Desk, bureau: dict[str, object] | None = None, **first: object) -> Desk:
+    """Fill in a general meeting, as far as its review."""
+    desk.begin("association", "Club", **first)
+    desk.save(
+        {"b0-0-title": "Comptes ?", "b0-1-title": "Comité", "b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1}
+    )
+    return desk.save(HOURS).read(MEMBERS.encode()).save(bureau or {"key_holder": "server"})
+
+
+def prepare_lists(desk: Desk, bureau: dict[str, object], **first: object) -> Desk:
+    return (
+        desk.begin("lists", "Conseil", **first)
+        .save(TWO_LISTS)
+        .save(HOURS)
+        .read(MEMBERS.encode())
+        .save(bureau)
+    )
+
+
+def deal_key(bureau: Bureau) -> None:
+    """Bring a key as the laptop does, through the link that `bureau.links` has for it."""
+    dealt = deal_keys(bureau.office.draft)
+    for trustee, secret in dealt.secrets.items():
+        bureau._keep_share(dealt.record, trustee, secret)
+    bureau.seat("station").post_key({"keys.json": dealt.record.to_bytes()})
+
+
+def next_step(desk: Desk) -> str:
+    return text_of(desk.page.find(id="next"))
+
+
+def invitations() -> list[mail.EmailMessage]:
+    return [message for message in mail.outbox if message.subject == "Your voter ID"]
+
+
+@pytest.fixture
+def sealed(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator[Site]:
+    """A general meeting with a server-held key, sealed and online; its voters are not invited yet."""
+
+    def build(folder: Path) -> None:
+        with hosting(folder) as site:
+            prepare_meeting(site.desk).fill(invite=False).press(SUBMIT)
+            site.tick()
+
+    shutil.copytree(built_once(tmp_path_factory, "hosted-meeting", build), tmp_path / "site")
+    with hosting(tmp_path / "site") as site:
+        site.desk.follow("Club")
+        yield site
+
+
+def test_general_meeting_with_server_key_takes_ten_screens_to_published_minutes(site: Site) -> None:
+    desk = site.desk
+    with patch.object(desk, "_show", wraps=desk._show) as shown:
+        review = prepare_meeting(desk)
+        assert all(words in review.text for words in (WARNING, "m7@example.org"))
+        assert "The server is making the key" in next_step(review.press(SUBMIT))
+        site.tick()
+        assert sorted(message.to[0] for message in invitations()) == [
+            f"m{n}@example.org" for n in range(1, 8)
+        ]
+        site.move_to(OPENS)
+        site.cast(dict.fromkeys("123", "comptes=yes comite=ada-roy"))
+        site.return_at(CLOSES)
+    assert 1 + shown.call_count == 10  # the site's set-up page comes first
+    assert all(words in desk.text for words in ("are published", WARNING, "Ada Roy"))
+    assert WARNING in text_of_pdf(desk.download("Download the minutes"))
+    assert "record.tar" in desk.follow("The results, as voters see them").response.text
+    assert len(mail.outbox) == 7
+    assert site.scheduler.tick() == []
+
+
+def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
+    site: Site, tmp_path: Path
+) -> None:
+    desk = site.desk.begin("works-council", works_council.TITLE)
+    while not desk.page.find(id="b3"):
+        desk.press("Add another")
+    desk.save(works_council.BALLOTS | works_council.LAST_LIST).save(HOURS).read(
+        works_council.ELECTORS.encode()
+    )
+    assert "3 electors were read" in desk.text
+    assert not desk.page.select("[name=key_holder]:is([value=server], [checked])")
+    desk.save(BUREAU).press(SUBMIT)
+    assert "Link sent to paul@home.example." in desk.text
+    assert "Awaited: Anne, Paul, Claire" in next_step(desk)
+
+    bureau = Bureau(desk, tmp_path)
+    assert bureau.client("paul").get("state").json()["you"]["name"] == "Paul"
+    assert desk.http.get(link_in(mails_to("paul@home.example")[0])).text.startswith("<!")
+    bureau.join()
+    bureau.sign_all("anne", "paul", "claire")
+    assert "The vote opens by itself" in next_step(site.look())
+    assert (len(invitations()), len(mails_to("anne@home.example"))) == (3, 1)
+
+    site.move_to(OPENS - DAY)
+    assert "check that your activation code" in mails_to("claire@home.example")[-1]
+    site.move_to(OPENS)
+    for number, contest in enumerate(desk.office.election.manifest.contests[:2]):
+        site.cast({"1": f"{contest.questions[0].id}=avenir"}, number)
+    assert "sign the closing" in next_step(site.return_at(CLOSES))
+    assert [len(mails_to(f"{trustee}@home.example")) for trustee in TRUSTEES] == [3, 3, 3]
+    assert "Voting is over" in mails_to("anne@home.example")[-1]
+
+    bureau.sign_all("anne", "paul")
+    assert "Has signed" in site.look().text
+    desk.press("Remind them")
+    assert "The election is waiting for you" in mails_to("claire@home.example")[-1]
+    desk.press("End the log and publish")
+    assert "2 seats are vacant" in site.look().text
+    assert desk.office.verify().verified
+
+    first = desk.path
+    desk.press("Make its key now")
+    assert "The key meeting is open." in next_step(desk)
+    assert f"/trustee/{desk.name}/#" in mails_to("claire@home.example")[-1]
+    assert Bureau(desk, tmp_path).client("claire").get("state").json()["stage"] == "key"
+    assert desk.follow("Continue preparing").path.endswith("/ballots/")
+    assert "Go to the second round" in desk.visit(first).text
+
+
+def test_laptop_brings_key_then_trustees_sign_amendments_and_tie_is_recorded(
+    site: Site, tmp_path: Path
+) -> None:
+    desk = prepare_lists(site.desk, BUREAU | {"key_holder": "laptop", "email-2": ""}).press(SUBMIT)
+    assert "Has no link yet." in desk.text
+    bureau = Bureau(desk, tmp_path)
+    bureau.links["station"] = desk.press("Show the laptop’s link").page.find(id="link").text
+    bureau.over_http = True
+    deal_key(bureau)
+    bureau.over_http = False
+    bureau.sign_all()
+    assert "Show a new link for the laptop" in site.return_at(OPENS).text
+
+    desk.fill({"closes_day": "2030-03-26", "extend-reason": "Panne"}).press("Propose the extension")
+    assert "Close the vote on Tuesday 26 March 2030 at 18:00. Reason: Panne" in next_step(site.look())
+    desk.press("Withdraw the proposal").fill({"suspend-reason": "Alerte"}).press("Propose the suspension")
+    site.tick()
+    assert [body.count("Reason: ") for body in mails_to("paul@home.example")] == [0, 1, 1]
+    bureau.sign_all("anne", "claire")
+    assert "Suspended:" in next_step(site.look())
+    desk.fill({"resume-reason": "Réglé"}).press("Propose the resumption")
+    bureau.sign_all("anne", "claire")
+
+    site.cast({"1": "avenir", "2": "ensemble"})
+    assert "2 of 7" in site.look().text
+    site.return_at(CLOSES)
+    bureau.sign_all("anne", "paul")
+    order = {"lot-0-0": "Avenir", "lot-0-1": "Ensemble"}
+    assert "who drew" in site.look().fill(order).press("Record the draw").alert
+    desk.fill(witnesses="Anne, Paul").press("Record the draw")
+    assert "The result is ready" in mails_to("anne@home.example")[-1]
+    site.look().fill({"lot-0-0": "Ensemble", "lot-0-1": "Avenir", "correct-lots-reason": "Inversé"})
+    desk.press("Correct the draw")
+    site.tick()
+    bureau.sign_all()
+    assert "Bo Duc" in text_of(site.look().page.find(id="results"))
+    assert desk.office.drawing(desk.office.draft.contests[0].id).drawn().order == ("ensemble", "avenir")
+
+
+def test_real_election_records_order_of_lists_on_review_and_opens_meeting_early(site: Site) -> None:
+    desk = prepare_lists(site.desk, BUREAU, trial=False).press("Open the key meeting now")
+    assert "The key meeting is open." in next_step(desk)
+    assert "no longer change" in desk.step("name/").save({"trial": True}).alert
+    desk.step("review/").fill({"small": "publish", "lot-0-0": "Ensemble", "lot-0-1": "Ensemble"})
+    assert "each name once" in desk.press(SUBMIT).alert
+    desk.fill({"lot-0-1": "Avenir", "witnesses": "Anne; Paul"}).press(SUBMIT)
+    ((question,),) = (contest.questions for contest in desk.office.draft.contests)
+    assert (question.ids, question.drawing[0].witnesses) == (("ensemble", "avenir"), ("Anne", "Paul"))
+    assert "Submitted" in desk.text
+    assert len(mail.outbox) == 3
+    assert desk.step("hours/").path == desk.step().path
+
+
+def test_bureau_page_refuses_bad_trustees_and_keeps_what_was_typed(site: Site) -> None:
+    desk = site.desk.begin("works-council").step("bureau/")
+    assert "A bureau of two adds a third person" in desk.save(BUREAU | {"name-2": ""}).alert
+    desk.save({"name-2": "Claire", "email-1": "paul", "email-2": "ANNE@home.example"})
+    assert all(words in desk.alert for words in ("private email address of Paul.", "an address of their own"))
+    assert desk.press("Add a person").field("email-0")["value"] == "anne@home.example"
+    ten = {f"{field}-{row}": f"p{row}@example.org" for row in range(10) for field in ("name", "email")}
+    assert "At most nine" in desk.post("bureau/", key_holder="trustees", **ten).alert
+    assert "Choose who holds the key." in desk.post("bureau/", key_holder="server").alert
+
+
+def test_failed_link_is_reported_and_each_new_link_revokes_the_former(site: Site) -> None:
+    desk = prepare_meeting(site.desk, BUREAU)
+    with patch("voting_site.desk.trustee_mail.mail_now", return_value=False):
+        desk.press(SUBMIT).press("Remind them")
+    assert "did not accept the link for anne@home.example" in site.look().text
+    assert "The last notice could not be sent" in desk.text
+    assert ("Link sent" in desk.text, mail.outbox) == (False, [])
+
+    def answers(*links: str) -> list[int]:
+        return [api_of(desk, link).get("state").status_code for link in links]
+
+    desk.press("Send a new link")
+    mailed = link_in(mails_to("anne@home.example")[-1])
+    shown = desk.press("Show a new link").page.find(id="link").text
+    assert answers(mailed, shown) == [401, 200]
+    assert shown.partition("#")[2] not in desk.step().response.text
+    assert not any(shown.partition("#")[2].encode() in file.read_bytes() for file in desk.folder.rglob("*.*"))
+    desk.press("Open a new key meeting")
+    again = link_in(mails_to("anne@home.example")[-1])
+    assert answers(shown, again) == [401, 200]
+
+    desk.press("Return to preparation").step("bureau/").save({"email-0": "anne@new.example"})
+    assert answers(again) == [401]
+    site.tick()
+    assert answers(link_in(mails_to("anne@new.example")[0])) == [200]
+    assert "no longer possible" in desk.post("link/", trustee="station").alert
+    assert desk.http.get("/trustee/unknown/v1/state").status_code == 404
+
+
+def test_hold_delays_opening_and_server_applies_its_own_amendments(sealed: Site) -> None:
+    desk = sealed.desk.press("Put it on hold")
+    assert "The opening is on hold" in next_step(sealed.return_at(OPENS + HOUR))
+    before = desk.http.get(desk.page.find(id="not-live")["data-revision-from"]).text
+    assert before == desk.page.find(id="not-live")["data-revision"]
+    desk.press("Lift the hold")
+    assert "closes by itself" in next_step(sealed.look())
+    assert desk.http.get(desk.page.find(id="not-live")["data-revision-from"]).text != before
+    assert "no longer possible" in desk.post("do/unfreeze/").alert
+
+    assert "after the present closing" in desk.fill({"extend-reason": "Panne"}).press("Extend the vote").alert
+    desk.fill(closes_hour="20:00").press("Extend the vote")
+    assert "20:00" in next_step(sealed.look())
+    assert "Give a reason" in desk.press("Suspend the vote").alert
+    desk.fill({"suspend-reason": "Alerte"}).press("Suspend the vote")
+    sealed.look().fill({"resume-reason": "Réglé"}).press("Resume the vote")
+    sealed.tick()
+    changes = [amendment.change.what for amendment in desk.office.election.amendments]
+    assert changes == ["hours", "suspend", "resume"]
+
+
+def test_upgrade_raises_alert_until_new_software_is_accepted(sealed: Site) -> None:
+    software = import_module("evote.software")
+
+    with patch.object(software, "software_digest", return_value=bytes(32)):
+        desk = sealed.return_at(START + 2 * HOUR)
+        assert "software is not the one that was sealed" in desk.alert
+        desk.fill({"software-reason": "Mise à jour"}).press("Accept the new software")
+        assert not sealed.look().alert
+
+
+@pytest.mark.e2e
+def test_resealing_keeps_address_and_voter_ids_and_invites_again_only_for_new_hours(sealed: Site) -> None:
+    desk = sealed.desk
+    assert ("The site sends none until you ask" in desk.text, invitations()) == (True, [])
+    letters, address = desk.download("Download the voter IDs"), desk.page.find(id="address").text
+    desk.press("Send the voter IDs by email")
+    assert "sent by email: 7 of 7" in sealed.look().text
+
+    desk.press("Return to preparation").step("name/").save({"title": "Club 2030"})
+    assert "Give a reason" in desk.press(SUBMIT).alert
+    desk.fill(reason="Titre").press(SUBMIT)
+    assert "opens by itself" in next_step(sealed.look())
+    assert (desk.download("Download the voter IDs"), desk.page.find(id="address").text) == (letters, address)
+    assert len(invitations()) == 7
+
+    desk.press("Return to preparation").step("hours/").save({"opens_hour": "17:00"})
+    desk.fill(reason="Horaire").press(SUBMIT)
+    sealed.move_to(OPENS)
+    assert (len(invitations()), "17:00" in invitations()[-1].body) == (14, True)
+    identifier = list(csv.reader(letters.decode("utf-8-sig").splitlines(), delimiter=";"))[5][3]
+    assert all(words in mails_to("m5@example.org")[-1] for words in (identifier, address))
+    voter = Tab(desk.application).visit(f"{address}sign-in/")
+    voter.fill({"Voter ID": identifier, "number": "5"}).press("Send me")
+    voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
+    assert "Hello M5" in voter.text
+
+
+def test_invitations_pause_when_mail_is_down_and_resume_without_repeats(sealed: Site) -> None:
+    desk = sealed.desk.press("Send the voter IDs by email").press("Stop sending")
+    assert "sent by email: 0 of 7" in sealed.look().text
+    desk.post("invite/")
+    with patch("voting_site.desk.voter_invitations.mail_now", return_value=False) as sending:
+        assert all(
+            words in sealed.look().text for words in ("0 of 7", "in ten minutes", "M1, M2, M3, M4, M5")
+        )
+    assert sending.call_count == 5
+    assert "2 of 7" in sealed.return_at(START + HOUR).text
+    desk.press("Try those again")
+    assert "7 of 7" in sealed.look().text
+    sealed.scheduler = type(sealed.scheduler)()  # as after a restart, or in another worker
+    sealed.tick()
+    assert sorted(message.to[0] for message in invitations()) == [f"m{n}@example.org" for n in range(1, 8)]
+
+
+@pytest.mark.resilience
+def test_failing_step_is_shown_and_retried_while_other_elections_go_on(
+    site: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    desk = prepare_meeting(site.desk).press(SUBMIT)
+    (broken := desk.folder / "broken" / "private" / "desk").mkdir(parents=True)
+    (broken / "notes.json").write_text("{")
+    (desk.folder / "broken" / "manifest.json").write_text("{")
+    with patch("voting_site.desk.hosted_election.sync_accounts", side_effect=RuntimeError("m1@example.org")):
+        assert "(RuntimeError)" in site.look().alert
+    assert (desk.office.agenda().done >= {"seal"}, invitations()) == (True, [])
+    assert "m1@example.org" not in caplog.text + desk.alert
+    site.move_to(START + 60)
+    assert (desk.step().alert, len(invitations())) == ("", 7)
+    caplog.clear()
+
+
+@pytest.mark.resilience
+def test_submission_that_was_killed_before_the_meeting_is_finished_by_the_scheduler(site: Site) -> None:
+    desk = prepare_meeting(site.desk, BUREAU)
+    with patch("voting_site.desk.hosted_election.HostedElection.open_key_meeting"):
+        desk.press(SUBMIT)
+    assert "Awaited: Anne, Paul, Claire" in next_step(site.look())
+    assert len(mail.outbox) == 3
+
+
+def test_election_left_offline_by_an_earlier_release_waits_for_the_organiser(sealed: Site) -> None:
+    from voting_site.desk.election_folders import DeskElection, desk_file, write_json
+    from voting_site.votes import all_votes, take_offline
+
+    desk = sealed.desk
+    take_offline(all_votes()[0])
+    DeskElection(desk.office.folder).update_notes(key_holder="")
+    write_json(
+        desk_file(f"invited-{desk.office.election.id.hex()[:12]}.json"), {"sent": ["1", "2"], "failed": []}
+    )
+    assert ("Voters cannot see this election yet." in sealed.look().text, all_votes()) == (True, [])
+    assert "sent by email: 2 of 7" in desk.press("Put it online").text
+    assert "no longer possible" in desk.post("do/hand-over/").alert
+
+
+def test_invitation_includes_generated_number_and_page_counts_postal_voters(sealed: Site) -> None:
+    from voting_site.desk import election_folders, voter_import
+
+    desk_election = election_folders.DeskElection(sealed.desk.office.folder)
+    table = voter_import.imported_table(desk_election)
+    first, second, *_ = table.rows.values()
+    rows = {"1": first, "2": second | {"email": "", "phone": "0612345678"}}
+    changed = vars(table) | {"rows": rows, "numbered": True}
+    election_folders.write_json(desk_election.desk_path(voter_import.IMPORTED_FILE), changed)
+    sealed.desk.press("Send the voter IDs by email")
+    assert all(words in sealed.look().text for words in ("1 of 1.", "who need a letter: 1."))
+    (sent,) = mail.outbox
+    assert all(words in sent.body for words in (": 1\n", "https://vote.example.org/e/club/", "Club"))
