@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pictures of the desk, taken while a works council is elected in French and then in English.
+"""Pictures of the desk on a server, taken while a works council is elected in French and then in English.
 
-    python scripts/make/desk_pictures.py           write the guide's ten to docs/pictures/desk/
-    python scripts/make/desk_pictures.py FOLDER    write every page there, uncut, to look at
+    python scripts/make/desk_pictures.py           write the guide's to docs/pictures/desk/
+    python scripts/make/desk_pictures.py FOLDER    also write every page there, uncut, wide and narrow, to look at
 
-Needs the extra `dev` and Chromium. Fingerprints and times differ from run to run.
+Needs the extra `dev` and Chromium.
 """
 
 from __future__ import annotations
@@ -24,40 +24,50 @@ if TYPE_CHECKING:
     from support.desk import Organiser
 
 ROOT = Path(__file__).parents[2]
-GUIDE = "kind ballots electors bureau rehearsal ceremony-secret ceremony-continue online count-choose minutes"
-WIDEST, HIGHEST = 960, 900
+PICTURES = ROOT / "docs" / "pictures" / "desk"
+GUIDE = "kind ballots electors bureau review key-meeting voting minutes"
+WIDEST, HIGHEST = 960, 1100
+NARROW = 390
+_numbers = count(1)
+
+
+def _screenshot(organiser: Organiser) -> Image.Image:
+    organiser.run("scrollTo(0, 0); document.activeElement.blur()")
+    return Image.open(io.BytesIO(organiser.picture())).convert("RGB")
+
+
+def _take(wanted: set[str], folder: Path | None, organiser: Organiser, name: str) -> None:
+    """Save the first picture of each page that the guide shows, and every picture in `folder`."""
+    if name in wanted:
+        wanted.remove(name)
+        image = _screenshot(organiser)
+        image = image.resize((WIDEST, image.height * WIDEST // image.width), Image.Resampling.LANCZOS)
+        image = image.crop((0, 0, WIDEST, min(image.height, HIGHEST)))
+        image.save(PICTURES / f"{name}-{organiser.language}.webp", quality=75)
+    if folder:
+        number, screen = next(_numbers), organiser.page.viewport_size
+        for width in (NARROW, screen["width"]):
+            organiser.page.set_viewport_size(screen | {"width": width})
+            _screenshot(organiser).save(folder / f"{number:03}-{name}-{organiser.language}-{width}.png")
 
 
 def main(target: str = "") -> None:
-    """Hold the election twice."""
+    """In each language, submit a real election, then hold a practice run, whose key is made at once."""
     sys.path.insert(0, str(ROOT / "tests"))
-    from support.desk_election import hold_election
+    from support.hosted_browser import browser_site, hold_works_council
     from support.site_browser import chromium
 
-    pictures, numbers = Path(target or ROOT / "docs" / "pictures" / "desk"), count(1)
-    pictures.mkdir(parents=True, exist_ok=True)
-
-    def take(wanted: set[str], at: Organiser, name: str) -> None:
-        if not target and (
-            name not in wanted or (name == "count-choose" and at.page.locator(".fingerprint").count())
-        ):
-            return
-        wanted.discard(name)
-        at.run("scrollTo(0, 0)")
-        image = Image.open(io.BytesIO(at.picture())).convert("RGB")
-        if target:
-            image.save(pictures / f"{next(numbers):03}-{name}-{at.language}.png")
-            return
-        image = image.resize((WIDEST, image.height * WIDEST // image.width), Image.Resampling.LANCZOS)
-        image.crop((0, 0, WIDEST, min(image.height, HIGHEST))).save(
-            pictures / f"{name}-{at.language}.webp", quality=75
-        )
-
+    if target:
+        Path(target).mkdir(parents=True, exist_ok=True)
     for language in ("fr", "en"):
         os.environ["LANGUAGE"] = language  # of the browser's own buttons
+        seen = partial(_take, set(GUIDE.split()), Path(target) if target else None)
         with tempfile.TemporaryDirectory() as folder, chromium() as browser:
-            seen = partial(take, set(GUIDE.split()))
-            hold_election(browser, Path(folder), "works-council", real=False, language=language, seen=seen)
+            with browser_site(browser, Path(folder, "real"), language, seen) as site:
+                site.prepare(real=True).works_council()
+                site.organiser.look("key-meeting")
+            with browser_site(browser, Path(folder, "practice"), language, seen) as site:
+                hold_works_council(site)
 
 
 if __name__ == "__main__":

@@ -143,7 +143,7 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     assert "Link sent to paul@home.example." in desk.text
     assert "Awaited: Anne, Paul, Claire" in next_step(desk)
 
-    bureau = Bureau(desk, tmp_path)
+    bureau = Bureau(desk.office.folder, tmp_path, desk)
     assert bureau.client("paul").get("state").json()["you"]["name"] == "Paul"
     assert desk.http.get(link_in(mails_to("paul@home.example")[0])).text.startswith("<!")
     bureau.join()
@@ -172,7 +172,7 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     desk.press("Make its key now")
     assert "The key meeting is open." in next_step(desk)
     assert f"/trustee/{desk.name}/#" in mails_to("claire@home.example")[-1]
-    assert Bureau(desk, tmp_path).client("claire").get("state").json()["stage"] == "key"
+    assert Bureau(desk.office.folder, tmp_path, desk).client("claire").get("state").json()["stage"] == "key"
     assert desk.follow("Continue preparing").path.endswith("/ballots/")
     assert "Go to the second round" in desk.visit(first).text
 
@@ -182,7 +182,7 @@ def test_laptop_brings_key_then_trustees_sign_amendments_and_tie_is_recorded(
 ) -> None:
     desk = prepare_lists(site.desk, BUREAU | {"key_holder": "laptop", "email-2": ""}).press(SUBMIT)
     assert "Has no link yet." in desk.text
-    bureau = Bureau(desk, tmp_path)
+    bureau = Bureau(desk.office.folder, tmp_path, desk)
     bureau.links["station"] = desk.press("Show the laptop’s link").page.find(id="link").text
     bureau.over_http = True
     deal_key(bureau)

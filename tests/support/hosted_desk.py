@@ -102,11 +102,11 @@ def api_of(desk: Desk, link: str) -> httpx.Client:
 
 
 class Bureau(HostedElection):
-    """The trustees of the election on the desk's present page. With `over_http`, they use their emailed links."""
+    """The trustees of an election. With `over_http`, they use their emailed links through the site of `desk`."""
 
-    def __init__(self, desk: Desk, root: Path) -> None:
-        self.root, self.folder, self.clock, self._desk = root, desk.office.folder, time.time, desk
-        self.exchange = Exchange(self.folder, used_keys=desk.folder / ".desk" / "used-keys")
+    def __init__(self, folder: Path, root: Path, desk: Desk | None = None) -> None:
+        self.root, self.folder, self.clock, self._desk = root, folder, time.time, desk
+        self.exchange = Exchange(self.folder, used_keys=folder.parent / ".desk" / "used-keys")
         self.office, self.codes, self.over_http = self.exchange.office, {}, False
         self.links: dict[str, str] = {}
 
