@@ -35,6 +35,8 @@ _SECTIONS: Final = {
         "open": ("lifecycle:open_", Phrase("Open the vote.")),
     },
     Phrase("Trustees"): {
+        "trustee": ("remote.commands", Phrase("Do all that is due, with the link that you received.")),
+        "sync": ("remote.commands", Phrase("Exchange files with the election's server.")),
         "share": ("key_share", Phrase("Show, check, recode or destroy a key share.")),
         "export": ("file_exchange", Phrase("Copy the files for trustees to a USB stick.")),
         "collect": ("file_exchange", Phrase("Bring their work back from the stick.")),
@@ -75,6 +77,7 @@ _PORTABLE: Final = {
     *("verify", "check", "inspect", "selftest", "events", "board monitor"),
     *("minutes", "results", "lists print"),
     *("attendance check", "attendance check-list", "archive verify", "archive open-roll"),
+    *("trustee", "sync"),
     *("share", "sign", "tally guided", "tally decrypt", "draw commit", "draw reveal", "draw accept"),
     *(f"ceremony {step}" for step in ("guided", "codes", "check", "join", "expect", "fetch", "open")),
 }

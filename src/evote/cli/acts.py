@@ -11,18 +11,21 @@ import click
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.cli.key_share import unlock_share
+from evote.cli.remote.stage_text import describe_proposal
 from evote.cli.terminal import options
-from evote.cli.terminal.console import say, verify_not_a_record
+from evote.cli.terminal.console import progress_bar, say, verify_not_a_record
 from evote.errors import CouldNotCheck, StateError
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
+from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.trustee_api import Proposal, Trustee
 from evote.phrases import Phrase
 from evote.record.quorum_text import describe_need, role_name
 from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
+from evote.wizard.prompts import show_lines
 from evote.wizard.share_operations import show_pending_act
 
 
@@ -63,17 +66,29 @@ def sign(
     unlocked = None
     for name in names:
         Remarks(directory).verify_no_draft()
-        proposal = show_pending_act(
-            directory, name, workers, Phrase("The following was verified against this copy of the record.")
-        )
+        proposal = _show(directory, name, workers)
         unlocked = unlocked or unlock_share(directory, share_file, code_file, proposal.election.keys, out)
         _sign(unlocked, proposal)
+
+
+def _show(directory: Path, name: str, workers: int | None) -> Proposal:
+    """Verify and show a pending act; on a copy from a server, without the digests that are read aloud in a room."""
+    verified = Phrase("The following was verified against this copy of the record.")
+    if not is_trustees_own_copy(directory):
+        return show_pending_act(directory, name, workers, verified)
+    with progress_bar("Verifying the acts to sign") as progress:
+        proposal = Proposal.read(directory, name, workers=workers, progress=progress)
+    show_lines([verified, *describe_proposal(proposal)])
+    return proposal
 
 
 def _sign(unlocked: Trustee, proposal: Proposal) -> None:
     """Sign a proposed act of the bureau with a trustee's key share, and print whose signatures are still needed."""
     path, trustee, keys = unlocked.sign(proposal), unlocked.person, proposal.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
+    if is_trustees_own_copy(unlocked.folder):
+        say("Next, send it to the server: evote sync {directory}", directory=unlocked.folder)
+        return
     need = describe_need(
         keys, {*ActsFolder(unlocked.folder).signatures_received(proposal.name, keys).act.signers, trustee.id}
     )

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import os
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
@@ -13,9 +14,11 @@ from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_dealt_anew, read_keys
 from evote.cli.key_share import check_share, unlock_share
+from evote.cli.remote.commands import join_by_link
+from evote.cli.remote.trustee_link import LINK_VARIABLE, connecting, is_link, verify_not_a_link
 from evote.cli.terminal import options
 from evote.cli.terminal.console import say, spinner
-from evote.cli.terminal.i18n import Refusal
+from evote.cli.terminal.i18n import Misuse, Refusal
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
@@ -33,6 +36,8 @@ from evote.office.ceremony.quorum_decryption_drill import read_drill_progress
 from evote.office.ceremony.share_files import destroy_share_file, is_half_destroyed, read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.organiser_api import Office
+from evote.office.remote_client.local_copy import is_trustees_own_copy
+from evote.office.remote_client.relay_transport import ServerRelay
 from evote.phrases import Phrase
 from evote.record import KeyShareFile, paths
 from evote.record.quorum_text import names_at
@@ -109,6 +114,9 @@ def _choose_codes(draft: Draft) -> dict[str, str]:
     return chosen
 
 
+optional_folder_argument = click.argument(
+    "directory", metavar="[DIR]", type=options.FOLDER_PATH, required=False
+)
 medium_option = click.option(
     "--medium", type=options.FOLDER_PATH, help="The stick that goes round, instead of a network."
 )
@@ -167,23 +175,37 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 
 
 @ceremony.command()
-@options.folder_argument
-@click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id, or an observer's name.")
-@click.option("--relay", "address", metavar="ADDRESS", help="The address that the relay shows.")
+@optional_folder_argument
+@click.option("--as", "who", metavar="TRUSTEE", help="Your id, or an observer's name; a link says it.")
+@click.option("--relay", "address", metavar="ADDRESS",
+              help="The address that the relay shows; or your link to a server, or - to be asked for it.")  # fmt: skip
 @medium_option
 @click.option("--out", "home", type=options.FOLDER_PATH, help="The folder for your share file.")
 @options.code_file_option
 @click.option("--yes", is_flag=True, help="Ask nothing; compare the attempt's fingerprint afterwards.")
-def join(directory: Path, who: str, address: str | None, medium: Path | None, home: Path | None,
-         code_file: Path | None, *, yes: bool) -> None:  # fmt: skip
+@click.option("--again", is_flag=True, help="As the chair, with a link: replace the attempt by a new one.")
+def join(directory: Path | None, who: str | None, address: str | None, medium: Path | None, home: Path | None,
+         code_file: Path | None, *, yes: bool, again: bool) -> None:  # fmt: skip
     """Make the key together with the other trustees, on your own machine and your copy of the election.
 
     Nothing secret is written before the end. After an interruption, the office begins a new attempt.
 
+    With a link to a server, DIR, --as and --out are optional, and the drill follows at once.
+
     Example: evote ceremony join copy --as moreau --relay 192.168.1.20:8642 --out /media/usb
     """
+    verify_not_a_link(directory, home)
+    if not medium and (is_link(address) if address else LINK_VARIABLE in os.environ):
+        if yes:
+            raise Refusal("With a link, --yes is not possible: a person must compare the number.")
+        join_by_link(address, directory, home, code_file, again=again)
+        return
     if bool(address) == bool(medium):
         raise Refusal("Give either --relay or --medium.")
+    if directory is None or who is None or again:
+        raise Misuse(
+            "Without a link, give DIR and --as, and leave out --again. A link has 43 characters after #."
+        )
     if not yes and not is_interactive():
         raise Refusal("There is no terminal for the questions; add --yes.")
     draft, transport = read_draft(directory), UsbTransport(medium) if medium else RelayClient(address or "")
@@ -265,16 +287,30 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 
 
 @ceremony.command(name="open")
-@options.folder_argument
+@optional_folder_argument
 @medium_option
+@click.option(
+    "--relay", "link", metavar="LINK", help="Read the attempt from a server: your link, or - to be asked."
+)
 @click.option("--copy", "copies", multiple=True, type=options.FOLDER_PATH,
               help="The copy of a participant whose opening is missing. Repeatable.")  # fmt: skip
-def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...]) -> None:
+def open_attempt(
+    directory: Path | None, medium: Path | None, link: str | None, copies: tuple[Path, ...]
+) -> None:
     """Compute a refused attempt again, and name whoever has lied. Exit with 1 if somebody is named.
 
     Example: evote ceremony open election
     """
-    opened = read_opened_attempt(UsbTransport(medium)) if medium else dkg_steps.read_opened(directory)
+    verify_not_a_link(directory)
+    if link:
+        with connecting(link) as (election, _):
+            opened = read_opened_attempt(ServerRelay(election))
+    elif medium:
+        opened = read_opened_attempt(UsbTransport(medium))
+    elif directory:
+        opened = dkg_steps.read_opened(directory)
+    else:
+        raise Misuse("Give DIR, --medium or --relay.")
     for copy in copies:
         opened = opened.merged_with(dkg_steps.read_opened(copy))
     if dkg_steps.show_blame_verdict(opened):
@@ -321,13 +357,16 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
         contributed, posted = unlocked.drill()
     say("The share of {who} is valid.", who=describe_member(unlocked.person))
     dkg_steps.show_dkg_participants(directory, keys)
-    dkg_steps.show_key_fingerprint(keys)
+    if not is_trustees_own_copy(directory):
+        dkg_steps.show_key_fingerprint(keys)
     if contributed:
         say("Contributed to the drill.")
     if posted:
         say("Posted the drill shares.")
     progress = read_drill_progress(directory, keys, out)
-    if progress.without_contribution:
+    if is_trustees_own_copy(directory):
+        say("Next, send it to the server: evote sync {directory}", directory=directory)
+    elif progress.without_contribution:
         say("Still to contribute: {names}.", names=names_at(keys, progress.without_contribution))
     elif progress.without_shares:
         say("Still to post shares: {names}.", names=names_at(keys, progress.without_shares))

@@ -25,6 +25,7 @@ from evote.office.ceremony.share_files import (
     recode_share_file,
     staged_statement_path,
 )
+from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.trustee_api import Trustee
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
@@ -204,4 +205,7 @@ def check_share(unlocked: Trustee) -> None:
         role=role_name(unlocked.person.role),
         time=format_time(int(time.time())),
     )
-    say("The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path)
+    if is_trustees_own_copy(unlocked.folder):
+        say("Next, send it to the server: evote sync {directory}", directory=unlocked.folder)
+    else:
+        say("The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path)

@@ -19,7 +19,8 @@ from evote.cli.terminal.console import (
     spinner,
     verify_not_a_record,
 )
-from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.i18n import Refusal, translated
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
 from evote.errors import StateError
@@ -28,12 +29,15 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.decryption_shares import machine_in_use, posted_trustees
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
+from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.trustee_api import read_verified_closing
 from evote.phrases import Phrase, printable
+from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
 from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
 from evote.record.quorum_text import describe_need, role_name
 from evote.verify import VerifiedClosing
+from evote.wizard.ballot_box_comparison import NONE_RECEIVED, compare_box_fingerprints, show_box_fingerprint
 from evote.wizard.results_summary import show_results
 
 
@@ -105,12 +109,15 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 @options.share_arguments
 @click.option("--common-machine", "common", is_flag=True,
               help="The bureau lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
+@click.option("--fingerprint", "fingerprints", multiple=True, metavar="HEX",
+              help="The ballot box's fingerprint that another trustee sent, or none. Repeatable.")  # fmt: skip
 @options.out_option
 @options.workers_option
 def decrypt(
     directory: Path,
     share_file: Path,
     code_file: Path | None,
+    fingerprints: tuple[str, ...],
     out: Path | None,
     workers: int | None,
     *,
@@ -118,11 +125,12 @@ def decrypt(
 ) -> None:
     """Verify the record, recompute the sums, and post this trustee's decryption shares.
 
-    Run it on the trustee's own machine, with a copy of the record and the share file.
+    Run it on the trustee's own machine, with a copy of the record and the share file. On a copy that evote sync made,
+    it first asks for the fingerprints that the other trustees sent, and stops if one differs.
 
     Example: evote tally decrypt election --share moreau.share
     """
-    read_share_file(share_file)  # catch a mistyped name before the slow verification
+    owner = read_share_file(share_file).header.trustee  # catch a mistyped name before the slow verification
     verify_not_a_record(directory)
     folder = ElectionFolder(directory)
     if folder.record.has(paths.END):
@@ -133,10 +141,23 @@ def decrypt(
         )
     mode = folder.election().manifest.mode
     machine_in_use(directory, mode, common=common)  # fail before the slow verification
+    is_remote = is_trustees_own_copy(directory)
+    received = [parse_fingerprint(text) for text in fingerprints if text.lower() not in NONE_RECEIVED]
     with progress_bar("Verifying the record first") as progress:
         closing = read_verified_closing(directory, workers, progress)
-    _say_closing(closing)
     keys = closing.election.keys
+    if not is_remote:
+        _say_closing(closing)
+    if is_remote and not fingerprints and is_interactive():
+        compare_box_fingerprints(keys, owner, closing.fingerprint)
+    elif is_remote or fingerprints:
+        show_box_fingerprint(closing.fingerprint)
+        if not fingerprints:
+            raise Refusal(
+                "Give each fingerprint that you have received with --fingerprint, or --fingerprint none."
+            )
+    for fingerprint in received:  # before the code is asked for
+        verify_same_box(closing.fingerprint, fingerprint)
     unlocked = unlock_share(directory, share_file, code_file, keys, out)
     with spinner("Decrypting"):
         made = unlocked.decrypt(closing, common_machine=common)
@@ -148,6 +169,9 @@ def decrypt(
         role=role_name(trustee.role),
         sums=Phrase("{number} sum", "{number} sums", made),
     )
+    if is_remote:
+        say("Next, send it to the server: evote sync {directory}", directory=directory)
+        return
     say(
         "It is in {folder}; evote collect brings it over from a trustee's machine.",
         folder=inbox_folder(out or directory, trustee.id),

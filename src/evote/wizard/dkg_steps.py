@@ -48,7 +48,7 @@ class DkgInterrupted(QuitSession):
 
 
 @contextmanager
-def _on_interrupt(message: Phrase) -> Iterator[None]:
+def on_interrupt(message: Phrase) -> Iterator[None]:
     """Turn Ctrl-C or end of input during distributed key generation into `DkgInterrupted` with this message.
 
     It replaces the usual advice on how to resume.
@@ -86,7 +86,7 @@ def show_trust_assumptions(invitation: Invitation) -> None:
 
 
 @contextmanager
-def wait_indicator() -> Iterator[WaitCallback]:
+def wait_indicator(seconds: float = 0.1) -> Iterator[WaitCallback]:
     """Yield a callback for polling loops, which shows a waiting message and pauses briefly."""
     with ExitStack() as shown:
         last = ""
@@ -97,7 +97,7 @@ def wait_indicator() -> Iterator[WaitCallback]:
                 last = str(what)
                 shown.close()
                 shown.enter_context(waiting(what))
-            current_ui().pause(0.1)
+            current_ui().pause(seconds)
 
         yield wait
 
@@ -141,7 +141,7 @@ def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str
 
 def _wait_for_readers(relay: Relay, message: Phrase, *, for_everybody: bool) -> bool:
     """Keep the key generation relay running until the participants have read the last round; False on a timeout."""
-    with _on_interrupt(message), wait_indicator() as wait:
+    with on_interrupt(message), wait_indicator() as wait:
         pause = partial(wait, Phrase("Waiting until the participants have read the last step"))
         return relay.wait_for_readers(pause, for_everybody=for_everybody)
 
@@ -163,7 +163,7 @@ def host_by_usb_drive(directory: Path, invitation: Invitation, actor: str, folde
 def _host(directory: Path, transport: Transport, invitation: Invitation, actor: str) -> None:
     """Follow distributed key generation without taking part, verifying every round, and store the public result."""
     verifier = TranscriptVerifier(invitation)
-    with _on_interrupt(_ATTEMPT_OVER), _blame_on_abort(directory, transport):
+    with on_interrupt(_ATTEMPT_OVER), blame_on_abort(directory, is_offline=transport.is_offline):
         _run_round(transport, verifier)
         _show_attempt_fingerprint(verifier)
         with wait_indicator() as wait:
@@ -240,7 +240,7 @@ def join_dkg(
         ProtocolError: The attempt was aborted; the user has been told who is to blame.
     """
     invitation = participant.invitation
-    with _on_interrupt(_ATTEMPT_OVER), _blame_on_abort(directory, transport):
+    with on_interrupt(_ATTEMPT_OVER), blame_on_abort(directory, is_offline=transport.is_offline):
         _run_round(transport, participant)
         _show_attempt_fingerprint(participant)
         if transport.is_offline:  # only then has every machine shown it
@@ -253,7 +253,7 @@ def join_dkg(
                 runner.run_round()
         keys, secret = participant.output()
         trustee = invitation.participants[participant.index - 1].trustee
-        path = secret and save(seal_key_share(keys, trustee, secret, code, _argon2_cost(invitation.sizes)))
+        path = secret and save(seal_key_share(keys, trustee, secret, code, argon2_cost(invitation.sizes)))
     participant.sign_result()  # only now: a signature tells the others that this share is safely stored
     unknown = (
         Phrase("Keep {path} until the office says whether it has this key.", path=printable(path))
@@ -261,7 +261,7 @@ def join_dkg(
         else Phrase("Ask the office whether it has this key.")
     )
     try:
-        with _on_interrupt(unknown), wait_indicator() as wait:
+        with on_interrupt(unknown), wait_indicator() as wait:
             result = RoundRunner(transport, participant, wait).finish()
     except AttemptAborted as aborted:
         tell(unknown)
@@ -271,13 +271,13 @@ def join_dkg(
     return result
 
 
-def _argon2_cost(sizes: ParameterSet) -> PasswordCost:
+def argon2_cost(sizes: ParameterSet) -> PasswordCost:
     """Return the Argon2id cost for encrypting a key share: the lowest for toy keys, otherwise the standard one."""
     return TOY_COST if sizes.toy else STANDARD_COST
 
 
 @contextmanager
-def _blame_on_abort(directory: Path, transport: Transport) -> Iterator[None]:
+def blame_on_abort(directory: Path, *, is_offline: bool) -> Iterator[None]:
     """If distributed key generation aborts in this block, save the secrets revealed and show who is to blame."""
     try:
         yield
@@ -285,7 +285,7 @@ def _blame_on_abort(directory: Path, transport: Transport) -> Iterator[None]:
         opened = aborted.opened if aborted.error.check != "DKG-9" else None  # all had accepted the key
         if opened and is_file(directory / DRAFT_FILE):
             write_durably(ceremony_folder(directory) / OPENED_FILE, opened.to_bytes())
-        if opened and transport.is_offline and not all(opened.openings):
+        if opened and is_offline and not all(opened.openings):
             tell(
                 "Pass the stick round once more. Then the office can see why: evote ceremony open DIR --medium STICK"
             )
@@ -346,7 +346,7 @@ def prepare_absent_keys(directory: Path, draft: Draft, trustee: str, code: str, 
     Returns:
         The path of the secret `.expected` file.
     """
-    file = generate_absent_keys(draft.policy.find(trustee)[1].id, code, _argon2_cost(draft.sizes))
+    file = generate_absent_keys(draft.policy.find(trustee)[1].id, code, argon2_cost(draft.sizes))
     path = folder / f"{trustee}-{file.public.digest().hex()[:8]}.expected"
     write_durably(path, file.to_bytes(), mode=0o600)
     write_durably(directory / ABSENT_KEYS_FOLDER / f"{trustee}.json", file.public.to_bytes())
@@ -380,7 +380,7 @@ def fetch_share_file(directory: Path, path: Path, code: str) -> Path:
         raise StateError("No circle has sent a share to an absent trustee for this key.", check="DKG-6")
     file = read_document(path, AbsentTrusteeFile)
     secret = fetch_share(keys, circle, read_document(sent, DealMessages), file, code)
-    share = seal_key_share(keys, file.public.trustee, secret, code, _argon2_cost(draft.sizes))
+    share = seal_key_share(keys, file.public.trustee, secret, code, argon2_cost(draft.sizes))
     earlier = (existing for existing, found in read_share_files(path.parent) if found.header == share.header)
     written = next(earlier, None) or write_share(share, path.parent)
     destroy_share_file(path)  # with the public files, it would give the share again

@@ -51,6 +51,16 @@ def write_observations(remarks: Remarks) -> str:
             return "\n".join(lines)
 
 
+def ask_own_remarks() -> str:
+    """Let one trustee type or paste their remarks for the minutes, and return them as they would be published."""
+    typed = [""]
+    tell("Type or paste your remarks; finish with an empty line. They replace any that you sent before.")
+    with keyboard() as keys:
+        if keys is not None:
+            keys.text("> ", lambda text: typed.__setitem__(0, text))
+    return tidy_remarks(typed[0])[0].strip()
+
+
 def _saved_lines(remarks: Remarks) -> list[str]:
     """Return the non-empty lines of the bureau's draft observations, after replacing unpublishable characters."""
     text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.load_draft().splitlines())))

@@ -217,8 +217,7 @@ def ask_new_code(
 
     Spec: KEY-13
     """
-    # Hiding a code again needs a second screen.
-    can_hide = console.is_terminal and not (console.is_dumb_terminal or console.legacy_windows)
+    can_hide = _has_second_screen()
     if can_hide:
         tell("A random code is best: just press Enter to get one, and write it down.")
     else:
@@ -240,6 +239,26 @@ def ask_new_code(
         if ask(Phrase("Type it again:")) == code:
             return code
         tell("The entries do not match; type both again.")
+
+
+def _has_second_screen() -> bool:
+    """Tell whether the terminal has an alternate screen, which is needed to hide a code again."""
+    return console.is_terminal and not (console.is_dumb_terminal or console.legacy_windows)
+
+
+def show_new_code(name: str, code: str) -> None:
+    """Show a random activation code when its trustee is ready, and hide it again if the terminal can."""
+    press_enter(Phrase("Stop sharing your screen, take pen and paper, then press Enter to see your code."))
+    if _has_second_screen():
+        _show_once(name, code)
+        return
+    tell("Code for {name}:", name=name)
+    tell("    {code}", code=code)
+    press_enter(
+        Phrase(
+            "This terminal cannot hide it again: close the window afterwards. Write the code down, then press Enter."
+        )
+    )
 
 
 def _show_once(name: str | Phrase, code: str) -> None:

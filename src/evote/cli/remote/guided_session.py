@@ -1,0 +1,342 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A trustee's guided session with a server: it does what is due, waits for the others, and stops when nothing is.
+
+The server only says what to do next. Every act and ballot is verified in the local copy before the share is used.
+
+Spec: RMT-9 to RMT-11, RMT-20
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from functools import partial
+from pathlib import Path
+from typing import Final, TypeVar, cast
+
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, ActsFolder, act_name
+from evote.board.manifest_draft_file import read_draft
+from evote.board.record_folder import ElectionFolder
+from evote.board.unsealed_key_record_reader import read_keys
+from evote.cli.remote.key_meeting_dialogue import POLL_SECONDS, KeyMeetingDialogue
+from evote.cli.remote.stage_text import describe_awaited, describe_proposal, describe_refused, describe_stage
+from evote.cli.remote.trustee_link import TrusteeFiles
+from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks
+from evote.errors import REFUSALS, CouldNotCheck, StateError
+from evote.manifest import Mode
+from evote.office.ceremony.dealer_key_generation import read_verified_keys
+from evote.office.ceremony.share_files import finish_destruction, is_half_destroyed
+from evote.office.remote_client.remote_election import RemoteElection
+from evote.office.remote_client.server_state import RemoteState
+from evote.office.trustee_api import Proposal, Trustee, read_verified_closing
+from evote.phrases import Phrase, printable
+from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
+from evote.protocol.key_verification import verify_key_record
+from evote.record import Closing
+from evote.record.keys import KeyRecord
+from evote.wizard import dkg_steps
+from evote.wizard.ballot_box_comparison import compare_box_fingerprints
+from evote.wizard.prompts import BACK, choose, confirm, progress_bar, show_lines, tell, waiting
+from evote.wizard.runner import LATER, QuitSession, run_with_retry
+from evote.wizard.share_operations import open_with_code, warn_before_destroying
+from evote.wizard.ui import GoBack, current_ui
+
+Result = TypeVar("Result")
+_WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decryption", "minutes")
+"""The stages that end within a meeting. After any other, the trustee comes back later."""
+_KEEP_TEXT: Final = Phrase(
+    "If the remarks are closed, write yours on the printed minutes, and sign them by hand."
+)
+_VERIFIED: Final = Phrase("The following was verified against this copy of the record.")
+
+
+@dataclass(slots=True)
+class GuidedSession:
+    """One run of `evote trustee`. The share is opened once, when it is first needed, and stays open until the end.
+
+    Attributes:
+        share_file: The trustee's share file, if it is not in its usual place.
+        workers: The processes that verify ballots; None for one per free core.
+    """
+
+    election: RemoteElection
+    state: RemoteState
+    files: TrusteeFiles
+    share_file: Path | None = None
+    workers: int | None = None
+    _trustee: Trustee[Path] | None = None
+    _keys: KeyRecord | None = None
+    _compared: str = ""
+    _done: set[object] = field(default_factory=set)
+
+    def run(self, *, again: bool = False) -> None:
+        """Do every duty as it becomes due, until a stage that takes longer than a meeting."""
+        if self.state.stage != "ended":  # destroying the share is for another day than signing the minutes
+            self._done.add("destroy")
+        if self.state.you.role == "trustee":
+            self._finish_destruction()
+            self._sync()
+        if self.state.meeting == "online":
+            self.join(again=again)
+        while self.state.you.role == "trustee":
+            if self.state.meeting == "online":  # a new key is wanted
+                self.join()
+            elif self._do_next_duty():
+                self._sync()
+            elif self.state.stage in _WAITING_STAGES and not self.state.meeting:
+                self._await_change()
+            else:
+                break
+        show_lines(describe_stage(self.state, self.files.copy))
+
+    def join(self, chosen_code: str = "", *, again: bool = False) -> None:
+        """Take part in the key meeting, and then in the drill."""
+        made = KeyMeetingDialogue(self.election, self.files, chosen_code).run(again=again)
+        self.state = self.election.state()
+        if self.state.you.role != "trustee":
+            return
+        self._sync()
+        if made is None:
+            return
+        self._trustee, self._keys = made.trustee, made.keys
+        while self.state.meeting and self.state.attempt == made.attempt:
+            self._await_change()
+        while self.state.stage == "drill":
+            self._verify_own_key(made.keys)
+            if ("drill", "") in self.state.duties and self._drill():
+                self._sync()
+            else:
+                self._await_change()
+        if not self.state.meeting:
+            self._verify_own_key(made.keys)
+
+    def _verify_own_key(self, keys: KeyRecord) -> None:
+        if read_keys(self.files.copy) != keys:
+            raise _foreign_key_error()
+
+    # The server
+
+    def _sync(self) -> None:
+        with progress_bar("Exchanging files with the server") as progress:
+            synced = self.election.sync(self.files.copy, progress)
+        self.state = synced.state
+        show_lines(describe_refused(synced))
+
+    def _await_change(self) -> None:
+        """Poll until the server's state changes, then update the copy. A network that fails for a while is no fault."""
+        before = self.state
+        with dkg_steps.wait_indicator(POLL_SECONDS) as wait:
+            what = describe_awaited(before)
+            while True:
+                try:
+                    if self.election.state().revision != before.revision:
+                        break
+                    what = describe_awaited(before)
+                except CouldNotCheck as error:
+                    what = error.phrase
+                wait(what)
+        self._sync()
+        for alert in set(self.state.alerts) - set(before.alerts):
+            tell("The server warns: {alert}", alert=alert)
+
+    def _verified(self, read: Callable[..., Result]) -> Result | None:
+        """Verify something in the copy; return None if that fails because the server has moved on meanwhile (ANS-1)."""
+        try:
+            with progress_bar("Verifying the record") as progress:
+                return read(progress=progress)
+        except REFUSALS:
+            current_ui().pause(POLL_SECONDS)
+            if self.election.state().revision == self.state.revision:
+                raise
+        return None
+
+    # The share
+
+    def _share_path(self, keys: KeyRecord) -> Path:
+        path = self.share_file or self.files.find_share(self.election, self.state, keys)
+        if path is None:
+            raise _foreign_key_error()
+        return path
+
+    def _opened(self, keys: KeyRecord) -> Trustee[Path]:
+        """Return the trustee with their opened share of a verified key, asking for the code the first time."""
+        if self._trustee is None or self._keys != keys:
+            try:
+                opened = open_with_code(
+                    self.files.copy, self._share_path(keys), keys, keys.trustee(self._you)[1]
+                )
+            except GoBack:
+                raise QuitSession from None
+            self._trustee, self._keys = cast("Trustee[Path]", opened), keys
+        return self._trustee
+
+    @property
+    def _you(self) -> str:
+        return self.state.you.id
+
+    def _finish_destruction(self) -> None:
+        """Complete the destruction of a share that an earlier session began, so that its statement is sent."""
+        keys = self.files.keys() if self.state.stage == "ended" else None
+        names = (f"{self._you}.share", f"{self._you}-{keys.digest().hex()[:8]}.share") if keys else ()
+        for path in [self.share_file] if self.share_file else [self.files.shares / name for name in names]:
+            if keys and is_half_destroyed(path):
+                finish_destruction(path, self.files.copy)
+
+    # Duties. Each returns whether it has done something after which the server must be asked again.
+
+    def _do_next_duty(self) -> bool:
+        steps = {
+            "drill": self._drill,
+            "decrypt": self._decrypt,
+            "check": self._check,
+            "end": self._end_log,
+            "destroy": self._destroy,
+        }
+        return any(
+            self._sign(act) if step == "sign" else step in steps and step not in self._done and steps[step]()
+            for step, act in self.state.duties
+        )
+
+    def _begin(self, title: Phrase, description: Phrase, mode: Mode | None = None) -> None:
+        current_ui().begin_step(title, description, mode or self.state.mode, ())
+
+    def _drill(self) -> bool:
+        keys = read_keys(self.files.copy)
+        if self._keys != keys:
+            read_verified_keys(self.files.copy, read_draft(self.files.copy))
+            self._share_path(keys)
+            self._begin(
+                Phrase("Testing the key"), Phrase("Your share decrypts test values, which hold no vote.")
+            )
+        trustee = self._opened(keys)
+        if (
+            attempt := ("drill", self.state.revision)
+        ) in self._done:  # the server has refused it, and said why
+            return False
+        self._done.add(attempt)
+        with waiting("Computing the drill shares"):
+            return any(trustee.drill())
+
+    def _sign(self, name: str) -> bool:
+        acts = ActsFolder(self.files.copy)
+        if not acts.has(name) or acts.read_any(name).signed_bytes() in self._done:
+            return False
+        proposal = self._verified(partial(Proposal.read, self.files.copy, name, workers=self.workers))
+        if proposal is None:
+            return True
+        election = proposal.election
+        self._share_path(election.keys)  # before the trustee reads anything
+        self._begin(Phrase("Signing {act}", act=act_name(name)), _VERIFIED, election.manifest.mode)
+        show_lines(describe_proposal(proposal))
+        if isinstance(proposal.act, Closing):
+            self._compare_boxes(election.keys, box_fingerprint(election.id, proposal.act.ballots))
+        if name == OPEN:
+            tell("Compare the election id with the other trustees in writing, and announce it to the voters.")
+        if name == MINUTES:
+            if not self._accepts_minutes():
+                return True
+        elif not confirm("Sign the closing, and then decrypt?" if name == CLOSE else "Do you sign it?"):
+            raise QuitSession
+        self._opened(election.keys).sign(proposal)
+        self._done.add(proposal.act.signed_bytes())
+        return self._send(Phrase("Your signature has been sent."))
+
+    def _send(self, confirmation: Phrase) -> bool:
+        """Upload what was just posted, and confirm it only if the server has accepted all of it."""
+        synced = self.election.sync(self.files.copy)
+        self.state = synced.state
+        show_lines(describe_refused(synced) if synced.refused else [confirmation])
+        return True
+
+    def _accepts_minutes(self) -> bool:
+        """Ask whether to sign the minutes as they are; otherwise send the trustee's remarks, which changes them."""
+        entries = [Phrase("Sign the minutes"), Phrase("Write or replace my remarks"), LATER]
+        if self.state.remarks_closed:
+            del entries[1]
+        chosen = entries[choose("What now?", entries)]
+        if chosen is LATER:
+            raise QuitSession
+        if chosen is entries[0]:
+            return True
+        text = ask_own_remarks()
+        if confirm("Send these remarks? They are published under your name, and everybody signs again."):
+            run_with_retry(partial(self.election.send_remarks, text), help_text=_KEEP_TEXT, other=BACK)
+        return False
+
+    def _compare_boxes(self, keys: KeyRecord, fingerprint: str) -> None:
+        if self._compared:
+            verify_same_box(self._compared, fingerprint)
+        else:
+            compare_box_fingerprints(keys, self._you, fingerprint)
+            self._compared = fingerprint
+
+    def _decrypt(self) -> bool:
+        closing = self._verified(partial(read_verified_closing, self.files.copy, self.workers))
+        if closing is None:
+            return True
+        election, is_agreed = closing.election, bool(self._compared)
+        if not is_agreed:  # the others' signatures were enough for the closing
+            self._share_path(election.keys)
+            description = Phrase("Every ballot was verified on this machine, and added up here.")
+            self._begin(Phrase("Decrypting"), description, election.manifest.mode)
+        self._compare_boxes(election.keys, closing.fingerprint)
+        if not is_agreed and not confirm("Decrypt your part of the count?"):
+            raise QuitSession
+        trustee = self._opened(election.keys)
+        with waiting("Decrypting"):
+            trustee.decrypt(closing)
+        self._done.add("decrypt")
+        return self._send(Phrase("Your decryption has been sent."))
+
+    def _check(self) -> bool:
+        election = ElectionFolder(self.files.copy).election()
+        verify_key_record(election.keys, election.manifest)
+        self._share_path(election.keys)
+        description = Phrase(
+            "The vote opens soon. If your code is lost, there is still time to make a new key."
+        )
+        self._begin(Phrase("Checking your share"), description)
+        self._opened(election.keys).check()
+        self._done.add("check")
+        return self._send(Phrase("Your share opens, and the server has been told."))
+
+    def _end_log(self) -> bool:
+        self._done.add("end")
+        missing = ", ".join(
+            name for person, name in self.state.trustees.items() if person not in self.state.signers
+        )
+        tell("A quorum has signed the minutes. Not yet signed: {names}.", names=missing or Phrase("none"))
+        if not confirm("End the log now? Nobody can then add remarks or sign."):
+            tell("The log ends when everybody has signed. To end it earlier, run this command again.")
+            return True
+        self.election.end_log()
+        return True
+
+    def _destroy(self) -> bool:
+        self._done.add("destroy")
+        election = ElectionFolder(self.files.copy).election()
+        path = self.share_file or self.files.find_share(self.election, self.state, election.keys)
+        if path is None:
+            return False
+        self._begin(
+            Phrase("Destroying your share"), Phrase("The count is over, so your share is no longer needed.")
+        )
+        warn_before_destroying(election.manifest)
+        if not confirm("Destroy your share for good?"):
+            return False
+        trustee = self._opened(election.keys)
+        with progress_bar("Verifying the record first") as progress:
+            trustee.destroy(workers=self.workers, progress=progress)
+        tell(
+            "{path} is destroyed. Destroy its other copies, and the paper with the code.",
+            path=printable(path),
+        )
+        return self._send(Phrase("Your statement has been sent."))
+
+
+def _foreign_key_error() -> StateError:
+    return StateError(
+        "Neither this machine nor the server has your share of this election's key. If you keep the file elsewhere, "
+        "name it with --share. If you did not take part in making this key, sign nothing and tell the other trustees.",
+        check="RMT-19",
+    )

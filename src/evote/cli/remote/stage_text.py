@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sentences on the stage of an election that lives on a server, on whom it waits for, and on what they sign."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import zip_longest
+from pathlib import Path
+from typing import Final
+
+from evote.board.record_folder import ElectionFolder
+from evote.languages import hour_in_words
+from evote.office.remote_client.remote_election import Synced
+from evote.office.remote_client.server_state import RemoteState
+from evote.office.trustee_api import Proposal
+from evote.phrases import Phrase
+
+_STAGES: Final = {
+    "preparation": Phrase("The organiser has not opened the key meeting yet."),
+    "key": Phrase("The key meeting is open."),
+    "drill": Phrase("The key is being tested."),
+    "ready": Phrase("The key is made. The organiser will ask you to sign the seal."),
+    "seal": Phrase("The seal awaits signatures."),
+    "opening": Phrase("The opening awaits signatures."),
+    "closing": Phrase("The closing awaits signatures."),
+    "decryption": Phrase("The count awaits the trustees' decryption."),
+    "tie": Phrase("There is a tie. The organiser must have lots drawn."),
+    "minutes": Phrase("The minutes await remarks and signatures."),
+    "ended": Phrase("The minutes are signed, and the log has ended."),
+}
+
+
+def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
+    """Yield what the server says about the election; times come from the sealed election in an up-to-date copy."""
+    if state.stage in _STAGES:
+        yield _STAGES[state.stage]
+    elif ElectionFolder(copy).is_sealed:
+        hours = ElectionFolder(copy).election().timetable
+        if state.stage == "scheduled":
+            yield Phrase("The vote opens {time}.", time=hour_in_words(hours.opens))
+        yield Phrase(
+            "The vote closes {time}. The trustees then meet for the count.", time=hour_in_words(hours.closes)
+        )
+    if state.hold:
+        yield Phrase("The organiser is holding back the opening.")
+    for alert in state.alerts:
+        yield Phrase("The server warns: {alert}", alert=alert)
+
+
+def describe_awaited(state: RemoteState) -> Phrase:
+    """Name the other people for whom the election waits."""
+    names = ", ".join(
+        state.trustees.get(person, person) for person in state.awaited if person != state.you.id
+    )
+    return Phrase("Waiting for {names}", names=names) if names else Phrase("Waiting for the server")
+
+
+def describe_refused(synced: Synced) -> Iterator[Phrase]:
+    """Yield a sentence for each file that the server has not accepted."""
+    for name, error in synced.refused:
+        yield Phrase("Not sent: {name}. {error}", name=name, error=error)
+
+
+def describe_proposal(proposal: Proposal) -> Iterator[Phrase | bytes]:
+    """Yield an act's description without the digests of key and act, or the lines that ask to compare them aloud.
+
+    Over a server nobody needs to: the share file fixes the key, and signatures of different acts make no quorum.
+    """
+    digests = (proposal.act.signed_bytes(), proposal.election.keys.digest())
+    for line, following in zip_longest(proposal.lines, proposal.lines[1:]):
+        if line not in digests and following not in digests:
+            yield line
