@@ -81,7 +81,7 @@ def decrypt_sums(
     election = sums.election
     verify_own_share(election.keys, share)
     if election.manifest.mode == "REAL":
-        _verify_closed(election.timetable.closes, now)
+        verify_closed(election.timetable.closes, now)
     usage.bind(election.keys.digest(), election.id, sums.point.root)
     totals = list(filter(needs_opening, sums.sums.values()))
     contexts = [sum_context(election, total) for total in totals]
@@ -103,7 +103,7 @@ def decrypt_sums(
     return tuple(signed)
 
 
-def _verify_closed(closes: int, now: float | None) -> None:
+def verify_closed(closes: int, now: float | None) -> None:
     """Refuse to decrypt unless the current time is given and is not before the close of voting (SHR-5)."""
     if now is None:
         raise ParameterError("To decrypt a real election, pass the current time as now.", check="SHR-5")

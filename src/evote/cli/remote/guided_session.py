@@ -22,6 +22,7 @@ from evote.cli.remote.key_meeting_dialogue import POLL_SECONDS, KeyMeetingDialog
 from evote.cli.remote.stage_text import describe_awaited, describe_proposal, describe_refused, describe_stage
 from evote.cli.remote.trustee_link import TrusteeFiles
 from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks
+from evote.clock import system_clock
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest import Mode
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
@@ -34,6 +35,7 @@ from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_b
 from evote.protocol.key_verification import verify_key_record
 from evote.record import Closing
 from evote.record.keys import KeyRecord
+from evote.tally.decrypt import verify_closed
 from evote.wizard import dkg_steps
 from evote.wizard.ballot_box_comparison import compare_box_fingerprints
 from evote.wizard.prompts import BACK, choose, confirm, progress_bar, show_lines, tell, waiting
@@ -225,6 +227,8 @@ class GuidedSession:
         if proposal is None:
             return True
         election = proposal.election
+        if name == CLOSE and election.manifest.mode == "REAL":
+            verify_closed(election.timetable.closes, system_clock())
         self._share_path(election.keys)  # before the trustee reads anything
         self._begin(Phrase("Signing {act}", act=act_name(name)), _VERIFIED, election.manifest.mode)
         show_lines(describe_proposal(proposal))
@@ -318,9 +322,7 @@ class GuidedSession:
         path = self.share_file or self.files.find_share(self.election, self.state, election.keys)
         if path is None:
             return False
-        self._begin(
-            Phrase("Destroying your share"), Phrase("The count is over, so your share is no longer needed.")
-        )
+        self._begin(Phrase("Destroying your share"), Phrase("The count is over."))
         warn_before_destroying(election.manifest)
         if not confirm("Destroy your share for good?"):
             return False

@@ -159,8 +159,8 @@ class KeyMeetingDialogue:
         code, written = self.chosen_code or random_code(), list[Path]()
         file = seal_key_share(keys, trustee, secret, code, dkg_steps.argon2_cost(invitation.sizes))
         description = Phrase(
-            "Your share of the key is encrypted under an activation code. Keep the code on paper until the minutes are "
-            "signed: nobody can recover it."
+            "Your share of the key is encrypted under an activation code. Keep the code on paper, in a safe "
+            "place: nobody can recover it."
         )
         current_ui().begin_step(Phrase("Keeping your share"), description, invitation.mode, ())
         retry = partial(run_with_retry, help_text=NO_RELAY, later=Phrase("Quit now and cancel this deal"))
