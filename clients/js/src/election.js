@@ -59,9 +59,10 @@ export class Election {
    * @param {Uint8Array} files.keys
    * @param {Uint8Array[]} [files.amendments] In order.
    * @param {Uint8Array} [expected] The election id that the bureau announced.
+   * @param {boolean} [proposed] For trustees: the seal is not signed yet.
    * @throws {import("./errors.js").Refused}
    */
-  static async read({ seal: sealed, manifest: written, keys: dealt, amendments = [] }, expected) {
+  static async read({ seal: sealed, manifest: written, keys: dealt, amendments = [] }, expected, proposed = false) {
     const id = await sha256(sealed);
     require(!expected || equal(id, expected), "ACT-1", "This is not the election that was announced.");
     const seal = readDocument(sealed, SEAL);
@@ -93,7 +94,7 @@ export class Election {
       verifyQuestions(questions);
     }
     for (const parts of [contests, counting.units, trustees]) requireNames(parts.map((one) => one.id));
-    await verifyBureau(keys, seal);
+    if (!proposed) await verifyBureau(keys, seal);
     const key = await PublicKey.read(keys.parameters, keys.modulus);
     const election = new Election(id, manifest, keys, key, noteKeys);
     await election.amend(amendments);
@@ -115,7 +116,7 @@ export class Election {
       const own = act.election === base64url(this.id) && act.number === place + 1;
       require(own, "ACT-7", "An amendment is missing or belongs to a different election.");
       await verifyBureau(this.keys, act);
-      await apply(now, act, this.manifest, this.noteKeys);
+      await applyAmendment(now, act, this.manifest, this.noteKeys);
       now.amendments.push(`evote/amend/v1 ${base64url(await sha256(file))}\n`);
     }
     const continued = this.inForce.amendments.every((one, place) => one === now.amendments[place]);
@@ -158,7 +159,7 @@ const requireNames = (names) => require(new Set(names).size === names.length, "M
  * @param {import("./kinds.js").Keys} keys
  * @param {{ signatures: import("./kinds.js").ActSignature[] }} act
  */
-async function verifyBureau(keys, act) {
+export async function verifyBureau(keys, act) {
   const wrong = "The bureau has not signed this.";
   const signers = act.signatures.map((one) => one.trustee);
   require(signers.every((name, i) => i === 0 || signers[i - 1] < name), "ACT-8", wrong);
@@ -196,12 +197,14 @@ function asSealed({ timetable, publication, software }, noteKeys) {
 }
 
 /**
+ * Check an amendment's change, and make it.
+ *
  * @param {InForce} now Modified in place.
  * @param {import("./kinds.js").Amendment} act
  * @param {import("./kinds.js").Manifest} manifest
  * @param {import("./notes.js").NoteKey[]} noteKeys
  */
-async function apply(now, { change, time }, manifest, noteKeys) {
+export async function applyAmendment(now, { change, time }, manifest, noteKeys) {
   if (change.what === "reference-key") {
     const key = await readNoteKey(change.key);
     const others = [...noteKeys, ...now.referenceKeys.map((one) => one.key)];

@@ -4,14 +4,17 @@
 // A function resolves if everything is right. Otherwise it rejects with `Wrong`, `Unchecked` or `NotDue`, or with the
 // reason of `context.signal`.
 
+export { recordDecryption, recordSigning } from "./memory.js";
 export { NotDue, Unchecked, Wrong } from "./outcomes.js";
+export { previewBox, verifyAdoption, verifyClosing, verifyElection, verifyProposal } from "./procedures.js";
+export { verifyRollList } from "./roll.js";
 
 /**
  * The server's files, under the names of EXC-4. Untrusted. Any rejection means "could not be checked".
  *
  * @typedef {object} Source
  * @property {() => Promise<Record<string, { size: number, tag: string }>>} list
- * @property {(name: string, limit: number) => Promise<Uint8Array>} read Need not read more than `limit` bytes.
+ * @property {(name: string, limit: number) => Promise<Uint8Array | undefined>} read Need not read more than `limit` bytes.
  */
 
 /**
@@ -39,11 +42,14 @@ export { NotDue, Unchecked, Wrong } from "./outcomes.js";
  * @property {() => number} [now] This device's clock, in POSIX seconds.
  * @property {(progress: Progress) => void} [onProgress]
  * @property {AbortSignal} [signal]
+ * @property {() => Promise<unknown>} [pause] Waits before files are read again; by default for a second and a half.
  */
 
 /**
  * @typedef {object} ElectionFacts
  * @property {string} id The election id in hexadecimal; "" for a proposed seal, which has none yet.
+ * @property {import("../../src/kinds.js").Seal} seal
+ * @property {string} sealDigest What trustees sign for the seal, in hexadecimal.
  * @property {import("../../src/kinds.js").Manifest} manifest
  * @property {import("../../src/kinds.js").Keys} keys
  * @property {Uint8Array} keysDigest
@@ -63,12 +69,14 @@ export { NotDue, Unchecked, Wrong } from "./outcomes.js";
  * @typedef {object} ContestResult
  * @property {string} contest
  * @property {boolean} withheld If so, nothing was opened and `questions` is empty.
+ * @property {number} weight Of the ballots that were counted.
  * @property {{ question: string, blank: number, votes: number[], struck: number[][] }[]} questions `votes` for each
  *   option in the manifest's order; `struck` for each option and name, or `[]`.
  */
 
 /**
  * A proposed act that may be signed. `digest` is the 32 bytes to sign, and `name` goes into `sign-<name>.json`.
+ * `rollDigest` is the digest of the roll (ATT-2), in hexadecimal.
  *
  * @typedef {{ name: string, digest: Uint8Array, election: ElectionFacts } & (
  *   { kind: "seal", act: import("../../src/kinds.js").Seal, rollDigest: string }
@@ -97,70 +105,3 @@ export { NotDue, Unchecked, Wrong } from "./outcomes.js";
  *
  * @typedef {{ election: ElectionFacts, electionId: Uint8Array, size: number, root: Uint8Array, box: Box, sums: Sum[] }} Closed
  */
-
-/**
- * Verify a proposed act against the record that it will enter.
- *
- * @param {string} name `seal`, `open`, `amend-<n>`, `close` or `minutes`.
- * @param {Context} context
- * @returns {Promise<Proposal>}
- */
-export async function verifyProposal(name, context) {
-  throw new Error(`Not written yet: ${name} ${context}`);
-}
-
-/**
- * Record that a proposal is about to be signed. Call it under the Web Lock, and sign only if it resolves.
- *
- * @param {Proposal} proposal
- * @param {Memory} memory
- * @returns {Promise<void>}
- */
-export async function recordSigning(proposal, memory) {
-  throw new Error(`Not written yet: ${proposal} ${memory}`);
-}
-
-/**
- * Verify everything that RMT-10 requires before decrypting. Ballots that `verifyProposal` verified are not read again.
- *
- * @param {Context} context
- * @returns {Promise<Closed>}
- */
-export async function verifyClosing(context) {
-  throw new Error(`Not written yet: ${context}`);
-}
-
-/**
- * Record the one box that this key decrypts (SHR-5). Call it under the Web Lock, and decrypt only if it resolves.
- *
- * @param {Closed} closed
- * @param {Memory} memory
- * @returns {Promise<void>}
- */
-export async function recordDecryption(closed, memory) {
-  throw new Error(`Not written yet: ${closed} ${memory}`);
-}
-
-/**
- * Read the closing, proposed or signed, without any ballot, so that trustees can exchange fingerprints during the
- * verification. The caller must compare this fingerprint with the verified `box.fingerprint` afterwards.
- *
- * @param {Context} context
- * @returns {Promise<{ fingerprint: string, ballots: number, bytes: number, seconds: number }>} `bytes` and `seconds`
- *   estimate what is left to download and to compute on this device (RMT-12).
- */
-export async function previewBox(context) {
-  throw new Error(`Not written yet: ${context}`);
-}
-
-/**
- * Check the bureau's list against the sealed roll (ATT-8) and, if given, against the bureau's own roll file (ATT-10).
- *
- * @param {import("../../src/kinds.js").Manifest} manifest Of a verified proposal.
- * @param {Uint8Array} list CSV, as in ATT-7.
- * @param {Uint8Array} [roll] CSV.
- * @returns {Promise<{ voter: string, name: string, contest: string, section: string, weight: number }[]>} The lines.
- */
-export async function verifyRollList(manifest, list, roll) {
-  throw new Error(`Not written yet: ${manifest} ${list} ${roll}`);
-}

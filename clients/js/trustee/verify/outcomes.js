@@ -9,10 +9,10 @@ import { Refused } from "../../src/errors.js";
  *
  * - `invalid`: a file breaks the rule `check`.
  * - `other-key`: `keys.json` is not the one that the trustee's share file names.
- * - `other-election`: the trustee signed the opening of another election with this key, and of none since.
+ * - `other-election`: this browser knows another election under this key, which this one does not replace.
  * - `other-history`: the log contradicts the one that this browser verified before.
  * - `second-box`: this browser has already decrypted another box with this key.
- * - `second-opening`: this browser has already signed an opening of this proposed seal, under another election id.
+ * - `second-opening`: this browser has already seen this seal, or signed its opening, under another election id.
  * - `key-reused`: a seal is proposed for a key that has already served in an election that was opened.
  * - `list-differs`: the bureau's list is malformed (ATT-7), not the sealed roll (ATT-8), or not the bureau's own (ATT-10).
  */
@@ -33,13 +33,14 @@ export class Wrong extends Refused {
 }
 
 /**
- * @typedef {"unreadable" | "changed" | "log-behind" | "memory" | "device"} UncheckedCode
+ * @typedef {"unreadable" | "changed" | "log-behind" | "memory" | "device" | "roll-format"} UncheckedCode
  *
  * - `unreadable`: the server did not give a file.
- * - `changed`: the files kept changing while they were read.
+ * - `changed`: the files kept changing while they were read, or the server has not finished publishing them.
  * - `log-behind`: the log is shorter than the one seen before, and is not shown to contradict it (BRD-15).
  * - `memory`: the browser's storage cannot be read or written.
  * - `device`: a worker failed, or the device ran out of memory.
+ * - `roll-format`: the bureau's own roll is not a CSV file with the columns of BOX-1; `subject` is the row, if one is at fault.
  */
 
 /** No verdict: a machine or the network failed. The same call can be made again. */
@@ -60,9 +61,9 @@ export class Unchecked extends Error {
 /**
  * @typedef {"no-proposal" | "in-force" | "not-closed" | "too-early" | "dated-ahead" | "too-late" | "awaits-witnesses"} NotDueCode
  *
- * - `no-proposal`: no such act is proposed (any more).
+ * - `no-proposal`: no such act is proposed (any more), or nothing is sealed yet.
  * - `in-force`: the record already holds the act, or has moved past it.
- * - `not-closed`: the record holds no signed closing.
+ * - `not-closed`: the record holds no signed closing (or, for `verifyAdoption`, no adopted minutes).
  * - `too-early`: by this device's clock, the closing time in force (`time`) has not come.
  * - `dated-ahead`: the act's `time` is more than five minutes ahead of this device's clock (ACT-12).
  * - `too-late`: by this device's clock, the vote closed at `time`, so it cannot be extended (AMD-1).
@@ -96,4 +97,21 @@ export class NotDue extends Error {
  */
 export function ensure(holds, check, subject, code = "invalid") {
   if (!holds) throw new Wrong(check, code, subject);
+}
+
+/**
+ * Run a check of the voter's client or of `keys/`, and turn its refusal into `Wrong`.
+ *
+ * @template T
+ * @param {string} subject What is being checked, unless the refusal says so itself.
+ * @param {() => T | Promise<T>} check
+ * @returns {Promise<T>}
+ */
+export async function checking(subject, check) {
+  try {
+    return await check();
+  } catch (error) {
+    if (!(error instanceof Refused) || error instanceof Wrong) throw error;
+    throw new Wrong(error.check, "invalid", /** @type {{ subject?: string }} */ (error).subject || subject);
+  }
 }

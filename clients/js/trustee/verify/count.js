@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+// The published count: sums, decryption shares and openings (SUM-3, SHR, OPN, RES; steps 10 to 12 of verifying.md).
+
+import { base64url, equal, hex, readBase64url, readNumber, writeNumber } from "../../src/bytes.js";
+import { canonicalBytes, readDocument } from "../../src/documents.js";
+import { questionsOf } from "../../src/questions.js";
+import { DECRYPTION_SHARE, readKeyRecord, verifyDecryptionShare } from "../keys/index.js";
+import { digestOf, mapBounded } from "./files.js";
+import { RESULT, isDistinct, isSame, total } from "./kinds.js";
+import { verifyOnce } from "./memory.js";
+import { checking, ensure } from "./outcomes.js";
+import { belongsTo } from "./setup.js";
+import { sumNames } from "./sums.js";
+
+/** @typedef {import("./index.js").Context} Context */
+/** @typedef {import("./index.js").ContestResult} ContestResult */
+/** @typedef {import("./index.js").Sum} Sum */
+/** @typedef {import("./manifest.js").Counting} Counting */
+/** @typedef {import("./record.js").VerifiedRecord} VerifiedRecord */
+/** @typedef {{ size: number, root: Uint8Array }} Checkpoint */
+
+/**
+ * Verify the count of a closed record against sums that were computed here.
+ *
+ * @param {VerifiedRecord} record
+ * @param {Checkpoint} closed
+ * @param {Sum[]} sums All of them.
+ * @param {Context} context
+ * @returns {Promise<{ results: ContestResult[], machines: Map<string, string> }>} `machines` says, for each trustee who
+ *   decrypted, on what kind of machine (SHR-7).
+ */
+export async function verifyCount(record, closed, sums, context) {
+  const { files, log, countings } = record;
+  const namesIn = (/** @type {string} */ folder) => sums.map((sum) => `record/${folder}/${sum.name}.json`).sort();
+  ensure(isSame(files.below("record/sums/"), namesIn("sums")), "SUM-3", "record/sums");
+  ensure(isSame(files.below("record/results/"), namesIn("results")), "RES-1", "record/results");
+  const opened = new Set(sums.filter((sum) => sum.ballots > 0).map((sum) => sum.name));
+  for (const name of files.below("record/shares/")) ensure(opened.has(name.split("/")[2]), "SHR-1", name);
+
+  let done = 0;
+  const verified = await mapBounded(sums, context.pool.size, async (sum) => {
+    const counting = /** @type {Counting} */ (countings.find(({ contest }) => contest.id === sum.contest));
+    const found = {
+      sum: await verifyPublishedSum(record, closed, sum),
+      shares: await verifyShares(record, closed, sum, context),
+      result: await verifyResult(record, counting, sum, context),
+    };
+    context.onProgress?.({ step: "count", done: ++done, total: sums.length });
+    return found;
+  });
+  const shares = verified.flatMap((found) => found.shares);
+  const digests = { sum: verified.map((found) => found.sum), share: shares, result: verified.map((found) => found.result) };
+  for (const [kind, published] of Object.entries(digests)) {
+    const [logged, present] = [log.ofKind(kind), published].map((items) => items.map(({ digest }) => digest).sort());
+    ensure(isSame(logged, present), "REC-3", `record/${kind}s`);
+  }
+  /** @type {Map<string, string>} */
+  const machines = new Map();
+  for (const { trustee, machine } of shares) if (machines.get(trustee) !== "common") machines.set(trustee, machine);
+  const counters = new Map(sums.map((sum, i) => [sum.name, verified[i].result.counters]));
+  return { results: countings.map((counting) => resultOf(counting, sums, counters)), machines };
+}
+
+/** Spec: SUM-3. @param {VerifiedRecord} record @param {Checkpoint} closed @param {Sum} sum */
+async function verifyPublishedSum({ files, election }, closed, { name: unit, ciphertext, ...fields }) {
+  const name = `record/sums/${unit}.json`;
+  const expected = canonicalBytes({
+    type: "evote/sum", election: base64url(election.id), closing_size: closed.size, closing_root: base64url(closed.root),
+    unit, ...fields, ciphertext: base64url(writeNumber(ciphertext, election.key.ciphertextBytes)),
+  }); // prettier-ignore
+  ensure(equal(await files.bytes(name, 1 << 20), expected), "SUM-3", name);
+  return { digest: await digestOf(expected) };
+}
+
+/**
+ * Spec: SHR-1 to SHR-4, DEC, RES-3
+ *
+ * @param {VerifiedRecord} record
+ * @param {Checkpoint} closed
+ * @param {Sum} sum
+ * @param {Context} context
+ */
+async function verifyShares({ files, election, keysBytes }, { size, root }, sum, { memory, pool, signal }) {
+  const [keys, folder] = [readKeyRecord(keysBytes), `record/shares/${sum.name}/`];
+  const shares = [];
+  for (const name of files.below(folder)) {
+    const bytes = await files.bytes(name, DECRYPTION_SHARE.limit);
+    const { trustee, machine } = await checking(name, () => readDocument(bytes, DECRYPTION_SHARE));
+    ensure(name === `${folder}${trustee}.json`, "SHR-1", name);
+    const digest = await digestOf(bytes);
+    // The closing's root fixes the ballots, and so the sum. Each new remark proposes the minutes again.
+    await verifyOnce(memory, "share", [hex(election.id), hex(root), sum.name, digest], () =>
+      checking(name, () => verifyDecryptionShare(keys, bytes, { electionId: election.id, size, root }, sum, { pool, signal })),
+    );
+    shares.push({ trustee, machine, digest });
+  }
+  const positions = shares.map(({ trustee }) => `${keys.trustee(trustee)?.group} ${keys.trustee(trustee)?.member}`);
+  ensure(isDistinct(positions), "SHR-4", folder);
+  ensure(sum.ballots === 0 || keys.isQuorum(shares.map(({ trustee }) => trustee)), "RES-3", folder);
+  return shares;
+}
+
+/**
+ * Check the opening of a sum, and return its counters.
+ *
+ * Spec: RES-1, RES-2, OPN-1 to OPN-4
+ *
+ * @param {VerifiedRecord} record
+ * @param {Counting} counting
+ * @param {Sum} sum
+ * @param {Context} context
+ */
+export async function verifyResult(record, { plan }, sum, { pool, signal }) {
+  const [{ key }, name] = [record.election, `record/results/${sum.name}.json`];
+  const { document: result, digest } = await record.files.read(name, RESULT);
+  const isOfSum = result.version === sum.version && result.contest === sum.contest && result.unit === sum.name;
+  ensure(isOfSum && belongsTo(record, result), "RES-1", name);
+  const numbers = [result.value, result.nonce].map(readBase64url);
+  ensure(numbers.every((bytes) => bytes.length === key.bits / 8), "PAR-3", name);
+  const [value, nonce] = numbers.map(readNumber);
+  ensure(nonce < key.n && key.isUnit(nonce), "OPN-1", name);
+  const { labels } = plan.sums[sumNames(plan, sum.units[0]).indexOf(sum.name)];
+  ensure(value >> BigInt(plan.digitBits * labels.length) === 0n, "OPN-3", name);
+  const digits = labels.map((_, i) => Number(BigInt.asUintN(plan.digitBits, value >> BigInt(plan.digitBits * i))));
+  ensure(sum.version === 2 || total(digits) === sum.weight, "OPN-4", name);
+  const mask = await pool.run("multiplyPowers", [[[nonce, key.n]], key.n], { signal });
+  ensure((key.messagePower(value) * mask) % key.square === sum.ciphertext, "OPN-2", name);
+  ensure(isSame(digits, result.counts), "RES-2", name);
+  return { digest, counters: labels.map((label, i) => ({ label, count: digits[i] })) };
+}
+
+/** @typedef {{ label: import("../../src/questions.js").Label, count: number }} Counter */
+
+/**
+ * Check each group's counts, and add them up.
+ *
+ * Spec: OPN-4, RES-4
+ *
+ * @param {Counting} counting
+ * @param {Sum[]} sums
+ * @param {Map<string, Counter[]>} counters By the name of the sum.
+ * @returns {ContestResult}
+ */
+function resultOf({ contest, plan }, sums, counters) {
+  const questions = questionsOf(contest);
+  const groups = sums.filter((sum) => sum.contest === contest.id && sum.name === sum.units[0]);
+  const countersOf = (/** @type {Sum} */ group) => sumNames(plan, group.name).flatMap((name) => counters.get(name) ?? []);
+  for (const group of groups)
+    for (const [q, { blank, votes, struck }] of countsOf(questions, countersOf(group)).entries()) {
+      const { least, most } = questions[q];
+      const marks = votes.reduce((sum, count) => sum + BigInt(count), BigInt(most) * BigInt(blank));
+      ensure(BigInt(least) * BigInt(group.weight) <= marks && marks <= BigInt(most) * BigInt(group.weight), "OPN-4", group.name);
+      ensure(struck.every((names, option) => names.every((count) => count <= votes[option])), "OPN-4", group.name);
+    }
+  const withheld = groups.length === 0;
+  const weight = total(groups.map((group) => group.weight));
+  return { contest: contest.id, withheld, weight, questions: withheld ? [] : countsOf(questions, groups.flatMap(countersOf)) };
+}
+
+/**
+ * Return the counts of each question. Counters that count nothing are left out (QST-11).
+ *
+ * @param {import("../../src/kinds.js").Question[]} questions
+ * @param {Counter[]} counters
+ * @returns {ContestResult["questions"]}
+ */
+export function countsOf(questions, counters) {
+  const counts = questions.map(({ id, options, strike }) => ({
+    question: id,
+    blank: 0,
+    votes: options.map(() => 0),
+    struck: strike ? options.map((option) => option.candidates.map(() => 0)) : [],
+  }));
+  for (const { label, count } of counters.filter((counter) => counter.label.length > 0)) {
+    const [q, option, name] = label;
+    if (label.length === 3) counts[q].struck[option - 1][name] += count;
+    else if (option === 0) counts[q].blank += count;
+    else counts[q].votes[option - 1] += count;
+  }
+  return counts;
+}

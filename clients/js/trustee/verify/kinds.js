@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+// The published objects that a trustee reads and a voter's device does not (ACT, EVT, record.md).
+
+import { equal } from "../../src/bytes.js";
+import {
+  Kind, bytes, canonicalBytes, count, digest, either, empty, flag, identifier, integer, list, object, oneOf, positive, time,
+  words,
+} from "../../src/documents.js"; // prettier-ignore
+
+/** @typedef {import("../../src/documents.js").Shape} Shape */
+/** @typedef {import("../../src/kinds.js").ActSignature} ActSignature */
+
+/** Return whether two JSON values are equal. @param {unknown} one @param {unknown} other */
+export const isSame = (one, other) => equal(canonicalBytes(one), canonicalBytes(other));
+
+/** @param {unknown[]} values Primitive. */
+export const isDistinct = (values) => new Set(values).size === values.length;
+
+/** @param {number[]} numbers */
+export const total = (numbers) => numbers.reduce((sum, number) => sum + number, 0);
+
+/** @param {number} step @returns {Shape} */
+const timeInStepsOf = (step) => (value) => time(value) && Number(value) % step === 0;
+
+const SIGNATURES = list(object({ trustee: identifier, signature: bytes(64) }), 0, 200);
+/** One that is too short is refused when it is verified. @type {Shape} */
+const SIGNATURE = (value) => typeof value === "string" && value.length <= 86 && bytes()(value);
+const BY_REGISTER = { election: digest, time, early: flag, signatures: SIGNATURES, register_signature: SIGNATURE };
+
+/** @typedef {{ election: string, time: number, early: boolean, signatures: ActSignature[], register_signature: string }} Opening */
+
+/** @type {Kind<Opening>} */
+export const OPENING = new Kind("evote/open", { ...BY_REGISTER, ballots: integer(0, 0), marks: integer(0, 0) });
+
+/**
+ * A unit's roll, or its attendance marks.
+ *
+ * @typedef {{ unit: string, voters: number, weight: number, weights?: { weight: number, voters: number }[], root: string }} Commitment
+ */
+
+/**
+ * @typedef {Opening & {
+ *   version: number,
+ *   ballots: { size: number, root: string },
+ *   marks: Commitment[],
+ *   turnout: { contest: string, cells: { start: number, end: number, voters: number }[] }[],
+ * }} Closing
+ */
+
+const MARKS = { unit: identifier, voters: count, weight: count, root: digest };
+const WEIGHTS = list(object({ weight: positive, voters: positive }), 0, 100_000);
+const CELL = object({ start: timeInStepsOf(3600), end: timeInStepsOf(3600), voters: count });
+const CLOSED = {
+  ...BY_REGISTER, ballots: object({ size: count, root: digest }),
+  turnout: list(object({ contest: identifier, cells: list(CELL, 1, 400) }), 0, 1000),
+}; // prettier-ignore
+
+/** @type {Kind<Closing>} */
+export const CLOSING = new Kind("evote/close", { ...CLOSED, marks: list(object(MARKS), 0, 1000) }, 32 << 20, {
+  2: { ...CLOSED, marks: list(object({ ...MARKS, weights: WEIGHTS }), 0, 1000) },
+});
+
+/** @type {Kind<{ number: number, previous: string, time: number, operation: string, detail: string }>} */
+export const EVENT = new Kind("evote/event", {
+  number: integer(1, 100_000), previous: digest, time: timeInStepsOf(60), actor: words,
+  reason: either(words, empty), detail: either(words, empty),
+  operation: oneOf(
+    "roll-imported", "key-dealt", "drill-passed", "sealed", "opened", "closed", "published", "amended", "tally-started",
+    "tally-finished", "share-destroyed", "act-withdrawn", "settled", "attendance-exported", "integrity-checked", "alert",
+  ),
+}, 16 << 10); // prettier-ignore
+
+const OPENED = { election: digest, contest: identifier, value: bytes(), nonce: bytes() };
+/** @type {Shape} */
+const SUM_NAME = (value) => typeof value === "string" && list(identifier, 1, 2)(value.split("."));
+
+/** @type {Kind<{ version: number, election: string, contest: string, unit: string, value: string, nonce: string, counts: number[] }>} */
+export const RESULT = new Kind("evote/result", { ...OPENED, unit: identifier, counts: list(count, 2, 256) }, 1 << 20, {
+  2: { ...OPENED, unit: SUM_NAME, counts: list(count, 1, 2046) },
+});
+
+const IDS = list(identifier, 0, 255);
+const FRACTION = { numerator: count, denominator: count };
+const DECIDED = {
+  blank: count, votes_cast: count, vacant: count, lots: IDS, drawing: list(digest, 0, 1),
+  unions: list(object({ union: words, ...FRACTION }), 0, 5100),
+  lists: list(object({
+    list: identifier, votes: count, by_quotient: count, won: count, seats: count, elected: list(words, 0, 1000),
+  }), 0, 255),
+  steps: list(object({
+    seat: count, claims: list(object({ list: identifier, ...FRACTION }), 1, 255), winner: identifier, decided_by: words, tied: IDS,
+  }), 0, 1000),
+}; // prettier-ignore
+const QUESTION = object({
+  ...DECIDED, question: identifier, votes: list(count, 0, 255), struck: list(list(count, 1, 1000), 0, 255), quorum: flag,
+  winners: IDS, tied: IDS, median: list(identifier, 0, 1),
+}); // prettier-ignore
+const OUTCOME = { election: digest, contest: identifier, withheld: flag };
+
+/** @typedef {{ blank: number, votes_cast: number, lists: { list: string, votes: number }[] }} StatedVotes */
+
+/**
+ * The counts that a seats record states: in version 1 its own, in version 2 those of its `questions`.
+ *
+ * @typedef {StatedVotes & {
+ *   version: number, election: string, contest: string, withheld: boolean,
+ *   questions?: (StatedVotes & { question: string, votes: number[], struck: number[][] })[],
+ * }} Seats
+ */
+
+/** @type {Kind<Seats>} */
+export const SEATS = new Kind("evote/seats", { ...OUTCOME, ...DECIDED, seats: count, method: words }, 16 << 20, {
+  2: { ...OUTCOME, questions: list(QUESTION, 1, 50) },
+});
+
+/** Text with line feeds. @type {Shape} */
+const REMARKS = (value) =>
+  typeof value === "string" &&
+  [...value].length <= 100_000 &&
+  (value.replaceAll("\n", "").match(/[^]{1,1000}/gu) ?? []).every(words);
+
+/** @typedef {{ election: string, time: number, minutes: { contest: string, digest: string }[], remarks: string, signatures: ActSignature[] }} MinutesAct */
+
+/** @type {Kind<MinutesAct>} */
+export const MINUTES_ACT = new Kind("evote/minutes-act", {
+  election: digest, time, minutes: list(object({ contest: identifier, digest }), 1, 1000), remarks: REMARKS, signatures: SIGNATURES,
+}); // prettier-ignore

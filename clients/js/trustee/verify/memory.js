@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+// What this browser remembers: work that need not be repeated (REC-7), and what it must never contradict (BRD-15, SHR-5,
+// RMT-9, RMT-15, RMT-22).
+
+import { hex, utf8 } from "../../src/bytes.js";
+import { framedDigest } from "../../src/hashes.js";
+import { isSame } from "./kinds.js";
+import { Unchecked, ensure } from "./outcomes.js";
+
+/** @typedef {import("./index.js").Memory} Memory */
+
+/** Raise this whenever a check becomes stricter or a saved value changes its form: all saved work is then done again. */
+const WORK_VERSION = 1;
+
+/** @param {Memory} memory @param {string} key */
+export async function recall(memory, key) {
+  try {
+    return await memory.get(`verify/${key}`);
+  } catch (error) {
+    throw new Unchecked("memory", "", error);
+  }
+}
+
+/** @param {Memory} memory @param {string} key @param {unknown} value */
+export async function remember(memory, key, value) {
+  try {
+    await memory.set(`verify/${key}`, value);
+  } catch (error) {
+    throw new Unchecked("memory", "", error);
+  }
+}
+
+/**
+ * Return the key under which a piece of work is saved. It is a hash of everything that the work depends on, never a file's
+ * name or tag, so nothing that the server changes later can make a saved result stand for other data.
+ *
+ * @param {string} name Of the work.
+ * @param {string[]} inputs
+ */
+export const workKey = async (name, inputs) =>
+  `${name}/${WORK_VERSION}/${hex(await framedDigest("evote/v1/saved-work", inputs.map(utf8)))}`;
+
+/**
+ * Run a check unless it has already passed on the same inputs.
+ *
+ * @param {Memory} memory
+ * @param {string} name
+ * @param {string[]} inputs As in `workKey`.
+ * @param {() => Promise<unknown>} check
+ */
+export async function verifyOnce(memory, name, inputs, check) {
+  const key = await workKey(name, inputs);
+  if ((await recall(memory, key)) === true) return;
+  await check();
+  await remember(memory, key, true);
+}
+
+/**
+ * Check that the log extends the one seen before, and remember it. Return whether one was seen before.
+ *
+ * Spec: BRD-15
+ *
+ * @param {Memory} memory
+ * @param {string} election Its id.
+ * @param {import("./log.js").Log} log
+ */
+export async function followLog(memory, election, log) {
+  const size = log.entries.length;
+  const root = hex(await log.rootAt(size));
+  const seen = await recall(memory, `log/${election}`);
+  if (seen && seen.size > size) throw new Unchecked("log-behind", "record/checkpoint");
+  ensure(!seen || seen.root === hex(await log.rootAt(seen.size)), "BRD-15", "record/checkpoint", "other-history");
+  if (seen?.size !== size) await remember(memory, `log/${election}`, { size, root });
+  return Boolean(seen);
+}
+
+/**
+ * Check that a sealed election is the newest that this browser knows under its key, and remember it.
+ *
+ * A replaced election keeps its valid signatures, so only memory can refuse it. It is void once a seal that replaces it was
+ * seen in force; merely signing that seal voids nothing, since the proposal may be withdrawn.
+ *
+ * Spec: RMT-9, RMT-15, RMT-22
+ *
+ * @param {Memory} memory
+ * @param {{ keys: string, id: string, seal: string, supersedes: string[], opened: boolean }} election In hexadecimal; `seal` is
+ *   the digest that the trustees signed.
+ */
+export async function followElection(memory, { keys, id, seal, supersedes, opened }) {
+  ensure(!(await recall(memory, `void/${id}`)), "RMT-15", "record/seal.json", "other-election");
+  const known = await recall(memory, `election/${keys}`);
+  const former = known && known.id !== id ? [known.id] : [];
+  if (former.length) {
+    ensure(known.seal !== seal, "RMT-9", "record/seal.json", "second-opening");
+    ensure(!known.opened, "RMT-22", "record/seal.json", "other-election");
+    const replaces = supersedes.length > 0 || (await recall(memory, `signed-seal/${keys}`)) === seal;
+    ensure(replaces, "RMT-15", "record/seal.json", "other-election");
+  }
+  const now = { id, seal, opened: opened || Boolean(known?.opened) };
+  if (known && isSame(known, now)) return;
+  for (const replaced of [...former, ...supersedes]) await remember(memory, `void/${replaced}`, true);
+  await remember(memory, `election/${keys}`, now);
+}
+
+/** Spec: RMT-22. @param {Memory} memory @param {string} keys Digest of `keys.json`, in hexadecimal. */
+export async function verifyKeyUnused(memory, keys) {
+  ensure(!(await recall(memory, `election/${keys}`))?.opened, "RMT-22", "acts/proposed/keys.json", "key-reused");
+}
+
+/**
+ * Record that a proposal is about to be signed. Call it under the Web Lock, and sign only if it resolves.
+ *
+ * Spec: RMT-9, RMT-22
+ *
+ * @param {import("./index.js").Proposal} proposal
+ * @param {Memory} memory
+ */
+export async function recordSigning({ kind, digest, election }, memory) {
+  const keys = hex(election.keysDigest);
+  if (kind === "seal") {
+    await verifyKeyUnused(memory, keys);
+    await remember(memory, `signed-seal/${keys}`, hex(digest));
+  } else if (kind === "open") {
+    const signed = await recall(memory, `opening/${election.sealDigest}`);
+    ensure(!signed || signed === election.id, "RMT-9", "acts/open.json", "second-opening");
+    await remember(memory, `opening/${election.sealDigest}`, election.id);
+  }
+}
+
+/**
+ * Check that this key has decrypted no other box.
+ *
+ * @param {Pick<import("./index.js").Closed, "election" | "root">} closed
+ * @param {Memory} memory
+ */
+export async function verifyOnlyBox({ election, root }, memory) {
+  const served = await recall(memory, `served/${hex(election.keysDigest)}`);
+  ensure(!served || (served.election === election.id && served.root === hex(root)), "SHR-5", "record/close.json", "second-box");
+}
+
+/**
+ * Record the one box that this key decrypts. Call it under the Web Lock, and decrypt only if it resolves.
+ *
+ * Spec: SHR-5
+ *
+ * @param {import("./index.js").Closed} closed
+ * @param {Memory} memory
+ */
+export async function recordDecryption({ election, root }, memory) {
+  await verifyOnlyBox({ election, root }, memory);
+  await remember(memory, `served/${hex(election.keysDigest)}`, { election: election.id, root: hex(root) });
+}

@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which checks come before each thing that a trustee does (ACT-8, ACT-11, ACT-12, RMT-9, RMT-10).
+
+import { hex } from "../../src/bytes.js";
+import { canonicalBytes } from "../../src/documents.js";
+import { verifyBureau } from "../../src/election.js";
+import { framedDigest } from "../../src/hashes.js";
+import { AMENDMENT, SEAL } from "../../src/kinds.js";
+import { readNoteKey } from "../../src/notes.js";
+import { boxFingerprint, marksOf, signedDigest, verifyClosingAct, verifyMarks, verifyOpening, withdrawalOf } from "./acts.js";
+import { estimateBallots, verifyBallots } from "./ballots.js";
+import { verifyCount } from "./count.js";
+import { withRereading } from "./files.js";
+import { CLOSING, MINUTES_ACT, OPENING, isSame, total } from "./kinds.js";
+import { readLog } from "./log.js";
+import { verifyKeyUnused, verifyOnlyBox } from "./memory.js";
+import { verifyMinutes } from "./minutes.js";
+import { NotDue, checking, ensure } from "./outcomes.js";
+import { deadlineOf, readRecord, verifyAmendment } from "./record.js";
+import { keysDigestOf, readSetup, verifyKey } from "./setup.js";
+import { computeSums, groupsOfContest } from "./sums.js";
+
+/** @typedef {import("./index.js").Context} Context */
+/** @typedef {import("./index.js").Proposal} Proposal */
+/** @typedef {import("./files.js").ServerFiles} ServerFiles */
+/** @typedef {import("./minutes.js").ClosedRecord} ClosedRecord */
+/** @typedef {import("./record.js").VerifiedRecord} VerifiedRecord */
+
+const MAX_CLOCK_SKEW = 300;
+
+/** @param {Context} context */
+const clockOf = ({ now }) => (now ? now() : Date.now() / 1000);
+
+/**
+ * Verify a proposed act against the record that it will enter.
+ *
+ * @param {string} name `seal`, `open`, `amend-<n>`, `close` or `minutes`.
+ * @param {Context} context
+ * @returns {Promise<Proposal>}
+ */
+export function verifyProposal(name, context) {
+  const number = Number(/^amend-([1-9][0-9]{0,2})$/.exec(name)?.[1] ?? 0);
+  return withRereading(context, async (files) => {
+    if (name !== "seal" && files.has(number ? `record/amendments/${number}.json` : `record/${name}.json`))
+      throw new NotDue("ACT-8", "in-force");
+    const verify = number ? proposedAmendment : PROPOSALS.get(name);
+    if (!verify || !files.has(`acts/${name}.json`)) throw new NotDue("ACT-8", "no-proposal");
+    return verify(files, context, name);
+  });
+}
+
+/** @type {Map<string, (files: ServerFiles, context: Context, name: string) => Promise<Proposal>>} */
+const PROPOSALS = new Map([["seal", proposedSeal], ["open", proposedOpening], ["close", proposedClosing], ["minutes", proposedMinutes]]); // prettier-ignore
+
+/** @param {ServerFiles} files @param {Context} context @returns {Promise<Proposal>} */
+async function proposedSeal(files, context) {
+  const setup = await readSetup(files, context, true);
+  const { seal: act, election: { manifest, keys, inForce } } = setup; // prettier-ignore
+  const [digest, keysDigest] = [await signedDigest(act), keysDigestOf(setup)];
+  await verifyReplacement(files, act);
+  await verifyKeyUnused(context.memory, hex(keysDigest));
+  // Stored seals that fix neither the weights nor who made the key still verify, but no new one is signed.
+  ensure(manifest.version > 1 && (keys.ceremony === "dealer" || act.circle), "ACT-1", "acts/seal.json");
+  await verifyKey(files, context, setup);
+  const rollDigest = hex(await framedDigest("evote/v1/roll", manifest.roll.map(canonicalBytes)));
+  const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, remembered: false };
+  return { kind: "seal", name: "seal", digest, act, election, rollDigest };
+}
+
+/**
+ * Check that a proposed seal replaces exactly the record's seal, or none, and that the vote has not been opened. The former
+ * election may have another key, so nothing else of it is verified.
+ *
+ * @param {ServerFiles} files
+ * @param {import("../../src/kinds.js").Seal} act
+ */
+async function verifyReplacement(files, act) {
+  const former = files.has("record/seal.json") ? await files.read("record/seal.json", SEAL) : undefined;
+  if (former && isSame({ ...former.document, signatures: [] }, { ...act, signatures: [] })) throw new NotDue("ACT-8", "in-force");
+  ensure(isSame(act.supersedes, former ? [former.digest] : []), "ACT-1", "acts/seal.json");
+  if (!former) return;
+  const log = await readLog(files, await checking("record/seal.json", () => readNoteKey(former.document.log_key)), []);
+  if (log.has("open")) throw new NotDue("ACT-1", "in-force");
+}
+
+/** @param {ServerFiles} files @param {Context} context @returns {Promise<Proposal>} */
+async function proposedOpening(files, context) {
+  const record = await verifyRecord(files, context);
+  const proposal = await readProposal(record, "open", OPENING);
+  await verifyOpening(record, proposal.act, "acts/open.json");
+  verifyNotAhead(proposal.act, record.manifest.timetable.opens, context);
+  return { kind: "open", ...proposal };
+}
+
+/** @param {ServerFiles} files @param {Context} context @param {string} name @returns {Promise<Proposal>} */
+async function proposedAmendment(files, context, name) {
+  const record = await verifyRecord(files, context);
+  const proposal = await readProposal(record, name, AMENDMENT);
+  const [{ act }, { inForce }] = [proposal, record.election];
+  ensure(name === `amend-${act.number}`, "ACT-7", `acts/${name}.json`);
+  await verifyAmendment(record, structuredClone(inForce), act, `acts/${name}.json`);
+  if (record.log.has(deadlineOf(act))) throw new NotDue("AMD-4", "in-force");
+  verifyNotAhead(act, 0, context);
+  if (act.change.what === "hours" && clockOf(context) >= inForce.closes) throw new NotDue("AMD-1", "too-late", inForce.closes);
+  return { kind: "amend", ...proposal };
+}
+
+/** @param {ServerFiles} files @param {Context} context @returns {Promise<Proposal>} */
+async function proposedClosing(files, context) {
+  const record = await verifyRecord(files, context);
+  const { opened, ...proposal } = await readProposedClosing(record);
+  const { box } = await verifyBox(record, proposal.act, context);
+  verifyClosingTime(record, proposal.act, context);
+  verifyNotAhead(proposal.act, opened, context);
+  return { kind: "close", ...proposal, box };
+}
+
+/** @param {VerifiedRecord} record Without a closing. */
+async function readProposedClosing(record) {
+  const proposal = await readProposal(record, "close", CLOSING);
+  ensure(record.opening, "ACT-3", "acts/close.json");
+  await verifyClosingAct(record, record.log, record.opening, proposal.act, "acts/close.json");
+  return { ...proposal, opened: record.opening.time };
+}
+
+/** @param {ServerFiles} files @param {Context} context @returns {Promise<Proposal>} */
+async function proposedMinutes(files, context) {
+  const record = await verifyClosedRecord(files, context);
+  if (record.log.has("end")) throw new NotDue("ACT-8", "in-force");
+  const proposal = await readProposal(record, "minutes", MINUTES_ACT);
+  const counted = await verifyOutcome(record, proposal.act, "acts/minutes.json", context);
+  verifyNotAhead(proposal.act, record.closing.time, context);
+  return { kind: "minutes", ...proposal, ...counted };
+}
+
+/**
+ * Verify the sealed election as it stands, without its ballots.
+ *
+ * @param {Context} context
+ * @returns {Promise<import("./index.js").ElectionFacts>}
+ */
+export const verifyElection = (context) => withRereading(context, async (files) => (await verifyRecord(files, context)).facts);
+
+/**
+ * Read the closing, proposed or signed, without any ballot, so that trustees can exchange fingerprints during the
+ * verification. The caller must compare this fingerprint with the verified `box.fingerprint` afterwards.
+ *
+ * @param {Context} context
+ * @returns {Promise<{ fingerprint: string, ballots: number, bytes: number, seconds: number }>} `bytes` and `seconds`
+ *   estimate what is left to download and to compute for the ballots on this device (RMT-12).
+ */
+export function previewBox(context) {
+  return withRereading(context, async (files) => {
+    const record = await readRecord(files, context);
+    if (!record.closing && !files.has("acts/close.json")) throw new NotDue("END-1", "not-closed");
+    const closing = record.closing ?? (await readProposedClosing(record)).act;
+    const fingerprint = await boxFingerprint(record.election.id, closing.ballots);
+    return { fingerprint, ballots: record.log.ofKind("ballot").length, ...(await estimateBallots(record, context)) };
+  });
+}
+
+/**
+ * Verify everything that RMT-10 requires before decrypting. Ballots that `verifyProposal` verified are not read again.
+ *
+ * @param {Context} context
+ * @returns {Promise<import("./index.js").Closed>}
+ */
+export function verifyClosing(context) {
+  return withRereading(context, async (files) => {
+    const record = await verifyClosedRecord(files, context);
+    const { facts: election, closed: { size, root } } = record; // prettier-ignore
+    await verifyOnlyBox({ election, root }, context.memory);
+    const { box, totals } = await verifyBox(record, record.closing, context);
+    verifyClosingTime(record, record.closing, context);
+    verifyCosigned(record);
+    const sums = (await computeSums(record, totals, context)).filter((sum) => sum.ballots > 0);
+    return { election, electionId: record.election.id, size, root, box, sums };
+  });
+}
+
+/**
+ * Verify that a quorum has adopted the minutes of a correct count, before a trustee destroys their share (KEY-12).
+ *
+ * @param {Context} context
+ */
+export function verifyAdoption(context) {
+  const name = "record/minutes.json";
+  return withRereading(context, async (files) => {
+    const record = await verifyClosedRecord(files, context);
+    if (!files.has(name) && !record.log.has("end")) throw new NotDue("MIN-2", "not-closed");
+    const { document: act } = await files.read(name, MINUTES_ACT);
+    await checking(name, () => verifyBureau(record.election.keys, act));
+    ensure(!record.withdrawn.has(await withdrawalOf("minutes", act)), "ACT-11", name);
+    return { election: record.facts, act, ...(await verifyOutcome(record, act, name, context)) };
+  });
+}
+
+/** @param {ServerFiles} files @param {Context} context */
+async function verifyRecord(files, context) {
+  const record = await readRecord(files, context);
+  await verifyKey(files, context, record);
+  return record;
+}
+
+/** @param {ServerFiles} files @param {Context} context @returns {Promise<ClosedRecord>} */
+async function verifyClosedRecord(files, context) {
+  const record = await verifyRecord(files, context);
+  const { opening, closing, closed } = record;
+  if (!opening || !closing || !closed) throw new NotDue("END-1", "not-closed");
+  return { ...record, opening, closing, closed };
+}
+
+/**
+ * Read a proposal that has not been withdrawn. Its signatures so far do not matter: they are no part of what is signed.
+ *
+ * @template {object} T
+ * @param {VerifiedRecord} record
+ * @param {string} name
+ * @param {import("../../src/documents.js").Kind<T>} kind
+ */
+async function readProposal({ files, withdrawn, facts }, name, kind) {
+  const { document: act } = await files.read(`acts/${name}.json`, kind);
+  if (withdrawn.has(await withdrawalOf(name, act))) throw new NotDue("ACT-11", "no-proposal");
+  return { name, act, digest: await signedDigest(act), election: facts };
+}
+
+/**
+ * Verify every ballot, and compare them with the closing's marks.
+ *
+ * @param {VerifiedRecord} record
+ * @param {import("./kinds.js").Closing} closing It passed `verifyClosingAct`.
+ * @param {Context} context
+ */
+async function verifyBox(record, closing, context) {
+  const totals = await verifyBallots(record, context);
+  verifyMarks(closing, totals);
+  const contests = record.countings.map((counting) => ({
+    contest: counting.contest.id,
+    registered: counting.voters,
+    ballots: total(marksOf(closing, counting).map((marks) => marks.voters)),
+    weight: total(marksOf(closing, counting).map((marks) => marks.weight)),
+    withheld: groupsOfContest(record.manifest, counting, totals).length === 0,
+  }));
+  return { totals, box: { fingerprint: await boxFingerprint(record.election.id, closing.ballots), contests } };
+}
+
+/**
+ * Verify the ballots, the count and the minutes that an act adopts.
+ *
+ * @param {ClosedRecord} record
+ * @param {import("./kinds.js").MinutesAct} act
+ * @param {string} name Of its file.
+ * @param {Context} context
+ */
+async function verifyOutcome(record, act, name, context) {
+  await verifyOnlyBox({ election: record.facts, root: record.closed.root }, context.memory);
+  const { box, totals } = await verifyBox(record, record.closing, context);
+  verifyCosigned(record);
+  const count = await verifyCount(record, record.closed, await computeSums(record, totals, context), context);
+  await verifyMinutes(record, count, act, name);
+  return { box, results: count.results };
+}
+
+/** Spec: ACT-6. @param {ClosedRecord} record */
+function verifyCosigned({ closed, manifest }) {
+  if (closed.cosignatures < manifest.witness_quorum) throw new NotDue("ACT-6", "awaits-witnesses");
+}
+
+/**
+ * Refuse to end the vote before its time. Only a test may be closed early, and its closing then says so (ACT-3).
+ *
+ * Spec: RMT-10, SHR-5
+ *
+ * @param {VerifiedRecord} record
+ * @param {import("./kinds.js").Closing} closing It passed `verifyClosingAct`.
+ * @param {Context} context
+ */
+function verifyClosingTime({ election: { inForce } }, closing, context) {
+  if (!closing.early && clockOf(context) < inForce.closes) throw new NotDue("RMT-10", "too-early", inForce.closes);
+}
+
+/** Spec: ACT-12. @param {{ time: number }} act @param {number} known A time of the record that it may state. @param {Context} context */
+function verifyNotAhead({ time }, known, context) {
+  if (time > Math.max(known, clockOf(context)) + MAX_CLOCK_SKEW) throw new NotDue("ACT-12", "dated-ahead", time);
+}
