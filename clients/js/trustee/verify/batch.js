@@ -5,7 +5,7 @@ import { base64url } from "../../src/bytes.js";
 import { sha256 } from "../../src/hashes.js";
 import { PublicKey } from "../../src/key.js";
 import { verifySelection } from "../../src/selection.js";
-import { gcd, toBytes, toNumber } from "../keys/numbers.js";
+import { isUnit, toBytes, toNumber } from "../keys/numbers.js";
 import { BallotParser } from "./ballot-parser.js";
 import { digestOf } from "./files.js";
 import { splitBundle } from "./log.js";
@@ -101,7 +101,7 @@ export function batchHolds(key, ballots) {
   }
   const rightSide = (powerProduct(right, n) * key.messagePower(ofG)) % square;
   // No batch exponent is 0, so every commitment divides the right side. A ciphertext need not, hence their own product.
-  if (gcd((rightSide * allCiphertexts) % n, n) !== 1n) return false;
+  if (!isUnit((rightSide * allCiphertexts) % n, n)) return false;
   const leftSide = powerProduct([[key.base, ofH], ...left], n);
   return leftSide ** 2n % square === rightSide ** 2n % square;
 }

@@ -103,26 +103,29 @@ export async function readLog(files, logKey, witnesses, onProgress) {
     tiles.push(`record/${tilePath(number, widthOf(number), "entries")}`);
     files.size(tiles[number], "BRD-11");
   }
-  /** @param {number} level @param {number} number @param {Uint8Array[]} hashes */
+  /** Compare a hash tile; return its root if it is full. @param {number} level @param {number} number @param {Uint8Array[]} hashes */
   const verifyTile = async (level, number, hashes) => {
     const name = `record/${tilePath(number, hashes.length, level)}`;
     ensure(equal(await files.bytes(name, 32 * hashes.length, "BRD-10"), concat(...hashes)), "BRD-10", name);
     tiles.push(name);
     return hashes.length === TILE_WIDTH ? [await rootOf(hashes)] : [];
   };
-  let done = 0;
   const bundles = await mapBounded([...tiles], AT_ONCE, async (name, number) => {
     const bytes = await files.bytes(name, TILE_WIDTH * (2 + MAX_ENTRY_BYTES), "BRD-11");
-    const entries = splitBundle(bytes, 2, widthOf(number), "BRD-11", name).map((line) => readEntry(line, name));
-    const roots = await verifyTile(0, number, await Promise.all(entries.map(leafOf)));
-    onProgress?.((done += entries.length), size);
-    return { entries, roots };
+    return splitBundle(bytes, 2, widthOf(number), "BRD-11", name).map((line) => readEntry(line, name));
   });
-  const tileRoots = bundles.flatMap((bundle) => bundle.roots);
-  for (let level = 1, hashes = tileRoots; hashes.length; level++)
+  const entries = bundles.flat();
+  verifyOrder(entries);
+  let done = 0;
+  const roots = await mapBounded(bundles, AT_ONCE, async (bundle, number) => {
+    const tileRoot = await verifyTile(0, number, await Promise.all(bundle.map(leafOf)));
+    done += bundle.length;
+    onProgress?.(done, size);
+    return tileRoot;
+  });
+  for (let level = 1, hashes = roots.flat(); hashes.length; level++)
     hashes = (await mapBounded(inTiles(hashes), AT_ONCE, (tile, number) => verifyTile(level, number, tile))).flat();
-  const log = new Log(bundles.flatMap((bundle) => bundle.entries), tileRoots, tiles);
-  verifyOrder(log.entries);
+  const log = new Log(entries, roots.flat(), tiles);
   ensure(equal(await log.rootAt(size), root), "BRD-13", "record/checkpoint");
   return log;
 }

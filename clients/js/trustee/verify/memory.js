@@ -3,7 +3,7 @@
 // RMT-9, RMT-15, RMT-22).
 
 import { hex, utf8 } from "../../src/bytes.js";
-import { framedDigest } from "../../src/hashes.js";
+import { sha256 } from "../../src/hashes.js";
 import { isSame } from "./kinds.js";
 import { Unchecked, ensure } from "./outcomes.js";
 
@@ -38,7 +38,7 @@ export async function remember(memory, key, value) {
  * @param {string[]} inputs
  */
 export const workKey = async (name, inputs) =>
-  `${name}/${WORK_VERSION}/${hex(await framedDigest("evote/v1/saved-work", inputs.map(utf8)))}`;
+  `${name}/${WORK_VERSION}/${hex(await sha256(utf8(JSON.stringify(inputs))))}`;
 
 /**
  * Run a check unless it has already passed on the same inputs.
