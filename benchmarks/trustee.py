@@ -91,7 +91,9 @@ def add_ballots(path: Path) -> str:
     """Verify the log and its ballots, but not the key, in this process; return their sum in hexadecimal."""
     record = RecordFolder(path)
     election = record.election()
-    auditor, faults = audit_ballots(election, [item.ballot for item in record.log(election).items() if item.ballot])
+    auditor, faults = audit_ballots(
+        election, [item.ballot for item in record.log(election).items() if item.ballot]
+    )
     if faults:
         raise SystemExit(f"The ballots do not verify; remove {path.parent}.")
     return f"{auditor.tallies[_UNIT].products[0]:x}"
@@ -106,7 +108,9 @@ class _Files(SimpleHTTPRequestHandler):
 
     def do_GET(self) -> None:
         if self.path == "/files":
-            sizes = {name: (self._record / name).stat().st_size for name in RecordFolder(self._record).files()}
+            sizes = {
+                name: (self._record / name).stat().st_size for name in RecordFolder(self._record).files()
+            }
             listing = {f"record/{name}": {"size": size, "tag": ""} for name, size in sizes.items()}
             self.send_response(200)
             self.end_headers()

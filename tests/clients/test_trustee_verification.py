@@ -222,7 +222,7 @@ def test_each_act_of_a_hosted_election_is_verified_and_no_ballot_twice(tmp_path:
     seal, opening, closing, closed, minutes = (one["result"] for one in found)
     assert [act["digest"] for act in (seal, opening, closing, minutes)] == digests
     assert opening["election"]["id"] == closed["electionId"] == hosted.office.election.id.hex()
-    assert [len(one["bundles"]) for one in found] == [0, 1, 1, 0, 0]
+    assert [len(one["bundles"]) for one in found] == [0, 0, 1, 0, 0]
     assert preview["result"]["fingerprint"] == closing["box"]["fingerprint"] == closed["box"]["fingerprint"]
     (expected,) = verify_closing(tmp_path / "decryption" / "record").sums.values()
     assert [int(one["ciphertext"], 16) for one in closed["sums"]] == [int.from_bytes(expected.ciphertext)]

@@ -1,4 +1,24 @@
 /**
+ * Check that a lawful quorum of the bureau signed an act. In a test election it may also be unsigned.
+ *
+ * Spec: ACT-8, RES-3
+ *
+ * @param {import("./kinds.js").Keys} keys
+ * @param {{ signatures: import("./kinds.js").ActSignature[] }} act
+ */
+export function verifyBureau(keys: import("./kinds.js").Keys, act: {
+    signatures: import("./kinds.js").ActSignature[];
+}): Promise<void>;
+/**
+ * Check an amendment's change, and make it.
+ *
+ * @param {InForce} now Modified in place.
+ * @param {import("./kinds.js").Amendment} act
+ * @param {import("./kinds.js").Manifest} manifest
+ * @param {import("./notes.js").NoteKey[]} noteKeys
+ */
+export function applyAmendment(now: InForce, { change, time }: import("./kinds.js").Amendment, manifest: import("./kinds.js").Manifest, noteKeys: import("./notes.js").NoteKey[]): Promise<void>;
+/**
  * The settings in force after all amendments.
  *
  * @typedef {object} InForce
@@ -23,6 +43,7 @@ export class Election {
      * @param {Uint8Array} files.keys
      * @param {Uint8Array[]} [files.amendments] In order.
      * @param {Uint8Array} [expected] The election id that the bureau announced.
+     * @param {boolean} [proposed] For trustees: the seal is not signed yet.
      * @throws {import("./errors.js").Refused}
      */
     static read({ seal: sealed, manifest: written, keys: dealt, amendments }: {
@@ -30,7 +51,7 @@ export class Election {
         manifest: Uint8Array;
         keys: Uint8Array;
         amendments?: Uint8Array<ArrayBufferLike>[] | undefined;
-    }, expected?: Uint8Array): Promise<Election>;
+    }, expected?: Uint8Array, proposed?: boolean): Promise<Election>;
     /**
      * @param {Uint8Array} id
      * @param {import("./kinds.js").Manifest} manifest
