@@ -114,8 +114,7 @@ def test_outdated_election_copy_is_deleted_unless_edited_or_holding_key_share(at
     (with_share.folder / "private" / "a.share").touch()
     found = encrypted_election_transfer.superseded([latest, left, with_share, worked_on, *others])
     assert found == [left, with_share, worked_on]
-    for one in found:
-        encrypted_election_transfer.remove_superseded(one)
+    encrypted_election_transfer.remove_superseded_folders()
     assert at.elections == ["latest", "other", "share", "worked", "x", "y"]
 
 

@@ -119,11 +119,10 @@ class ElectionStatus:
     def may_undo_transfer(self) -> bool:
         """Whether handing the election over to another machine may be undone, so that work continues on this one.
 
-        Never once real votes may exist elsewhere, as they would go uncounted.
+        On a laptop, never once real votes may exist elsewhere, as they would go uncounted. A server has all of them.
         """
-        return (
-            settings.DESK_IS_LOCAL and self.notes.away and (self.is_test or not self.desk_election.was_opened)
-        )
+        votes_elsewhere = settings.DESK_IS_LOCAL and not self.is_test and self.desk_election.was_opened
+        return self.notes.away and not votes_elsewhere
 
     @property
     def may_be_deleted(self) -> bool:
@@ -209,9 +208,12 @@ class ElectionStatus:
             return found | {"count": count, "zone": translated(zone_in_words(display_zone()))}
 
     @property
-    def is_due(self) -> bool:
-        """Whether voting may be opened now: the opening time has come, or this is a test election."""
-        return self.is_test or time.time() >= self.election.timetable.opens
+    def may_be_sealed_here(self) -> bool:
+        """Whether the laptop may hold the whole ceremony: for a trial, or if an earlier release sealed it here.
+
+        A new real election is sealed on the server, so that the laptop never has the service's keys.
+        """
+        return self.is_test or self.desk_election.is_sealed
 
     @cached_property
     def next(self) -> NextStep:

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file that transfers an election between two desks, encrypted because it holds the roll and the service's keys.
+"""The file that takes an election from the laptop to the server, encrypted because it holds the roll.
 
-Only one desk works on an election at a time. The sender stops working on it, and accepts only a later transfer back.
+A server makes no such file. Earlier releases carried an election back and forth, so both desks still receive one that
+they have had, if it continues their own copy. A draft travels without service keys; the server makes its own.
 
 The file is `MAGIC`, then frames of a four-byte length and that many bytes. The first frame is a JSON header with the
 file's key, encrypted under the password. Each further frame is encrypted under that key and bound to the header and
@@ -19,7 +20,7 @@ import secrets
 import sqlite3
 import tempfile
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from itertools import count
 from pathlib import Path
 from typing import IO, Any, Final
@@ -38,18 +39,25 @@ from evote.crypto import (
     encrypt_with_key,
     encrypt_with_password,
 )
-from evote.errors import REFUSALS, StateError
-from evote.storage import file_names, is_file, make_folder, move, open_plain, paths_in, remove_tree, try_lock
-from voting_site.desk.election_folders import DeskElection, claim_unique_name, desk_file, list_elections, slug
-from voting_site.desk.form_validation import FormError
+from evote.errors import REFUSALS, EvoteError, StateError
+from evote.languages import describe_error
+from evote.storage import file_names, is_file, make_folder, move, open_plain, remove_tree, try_lock
+from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
+from voting_site.desk.form_validation import FormError, translated
+from voting_site.votes import vote_of
 
 MAGIC: Final = b"evote-site/parcel/1\n"
 _CHUNK_BYTES: Final = 1 << 20
 _MAX_FRAME_BYTES: Final = _CHUNK_BYTES + 4096
 _NAME: Final = re.compile(r"(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}/){0,12}[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}")
 _EXCLUDED: Final = re.compile(
-    rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-folders|private/{STORES_FILE}"
+    rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-folders"
+    rf"|private/({STORES_FILE}|handed-over)"
 )
+_EXCLUDED_FROM_DRAFT: Final = re.compile(
+    r"private/([^/]*\.key|(proposed|copies)/.*)|acts/.*|inbox/.*/sign-.*"
+)
+"""The service's keys, and any seal that was proposed with them."""
 _BINARY_FIELDS: Final = ("salt", "nonce", "ciphertext")
 
 
@@ -74,6 +82,19 @@ def mark_transferred(desk_election: DeskElection) -> None:
         raise FormError(_("This election is kept in PostgreSQL, so it cannot travel as a file."))
     notes = desk_election.notes
     desk_election.update_notes(id=notes.id or secrets.token_hex(16), journey=notes.journey + 1, away=True)
+    desk_election.office.hand_over()
+
+
+def undo_transfer(desk_election: DeskElection) -> None:
+    """Let work go on in an election that was marked as handed over."""
+    desk_election.office.take_back()
+    journey = desk_election.notes.journey - 1
+    desk_election.update_notes(away=False, journey=journey, **_key_holder_on_server())
+
+
+def _key_holder_on_server() -> dict[str, str]:
+    """Return the note that makes a server wait for the bureau's laptop; none on the laptop itself."""
+    return {} if settings.DESK_IS_LOCAL else {"key_holder": "laptop"}
 
 
 def pack(desk_election: DeskElection) -> Iterator[bytes]:
@@ -101,8 +122,10 @@ def _associated_data(header: bytes, number: int) -> bytes:
 
 
 def _chunks(folder: Path) -> Iterator[bytes]:
+    is_draft = not ElectionFolder(folder).is_sealed
     for name in file_names(folder):
-        if _NAME.fullmatch(name) and not _EXCLUDED.fullmatch(name):
+        excluded = _EXCLUDED.fullmatch(name) or (is_draft and _EXCLUDED_FROM_DRAFT.fullmatch(name))
+        if _NAME.fullmatch(name) and not excluded:
             with _open_snapshot(folder / name) as file:
                 yield f"{name}\0".encode() + file.read(_CHUNK_BYTES)
                 while chunk := file.read(_CHUNK_BYTES):
@@ -128,7 +151,7 @@ def _open_snapshot(path: Path) -> Iterator[IO[bytes]]:
 def receive(file: IO[bytes], password: str) -> DeskElection:
     """Decrypt and unpack an election transferred from another machine into a new folder, atomically; return it.
 
-    An election that was on this machine before needs no password.
+    An election that was on this machine before needs no password, unless an earlier release has sealed it again.
     """
     make_folder(desk_file(""), mode=0o700)
     with try_lock(desk_file("arriving.lock")) as locked:
@@ -139,17 +162,48 @@ def receive(file: IO[bytes], password: str) -> DeskElection:
             desk_election for desk_election in list_elections() if desk_election.notes.id == metadata["id"]
         ]
         _verify_later(known, metadata["journey"])
-        key = _decrypt_key(wrapped_key, password_of(known[0]) if known else password)
+        latest = max(known, key=lambda copy: copy.notes.journey, default=None)
+        key = _decrypt_key(wrapped_key, password_of(latest) if latest and not password.strip() else password)
         arriving = DeskElection(desk_file("arriving"))
         if arriving.folder.exists():
             remove_tree(arriving.folder)
-        _unpack(file, key, header, arriving.folder)
-        arriving.update_notes(id=metadata["id"], journey=metadata["journey"], away=False)
-        name = f"{slug(arriving.election.event) or 'election'}-{metadata['journey']}"
-        folder = settings.DESK / claim_unique_name(name, {path.name for path in paths_in(settings.DESK)})
-        os.sync()
-        move(arriving.folder, folder)
+        try:
+            _unpack(file, key, header, arriving.folder)
+            arriving.update_notes(id=metadata["id"], journey=metadata["journey"], away=False)
+            _take_over(arriving, latest)
+            folder = free_folder(arriving.election.event)
+            os.sync()
+            move(arriving.folder, folder)
+        finally:
+            if arriving.folder.exists():  # refused; it holds secrets
+                remove_tree(arriving.folder)
     return DeskElection(folder)
+
+
+def _take_over(arriving: DeskElection, latest: DeskElection | None) -> None:
+    """Check an unpacked election against this desk's copies, and make it ready for work here.
+
+    The numbers in the file's header prove nothing: whoever has the password can write any.
+    """
+    if latest is None and arriving.is_sealed and _has_sealed_election(arriving.office.election.id):
+        raise _already_here()
+    try:
+        arriving.office.take_over(latest.folder if latest and latest.notes.away else None)
+    except REFUSALS as error:
+        words = _("This file was refused, and nothing was changed. %(reason)s")
+        raise FormError(words % {"reason": translated(describe_error(error))}, "parcel") from None
+    arriving.update_notes(**_key_holder_on_server())
+    if not (settings.DESK_IS_LOCAL or arriving.is_sealed):
+        arriving.mark_step("review", done=False)  # where the organiser submits it to the bureau
+
+
+def _has_sealed_election(election_id: bytes) -> bool:
+    """Tell whether this desk has the office's folder of the sealed election with this id."""
+    for desk_election in list_elections():
+        with suppress(*REFUSALS):  # not sealed, or damaged
+            if not desk_election.is_copy and desk_election.office.election.id == election_id:
+                return True
+    return False
 
 
 def _read_frame(file: IO[bytes]) -> bytes:
@@ -194,10 +248,14 @@ def _verify_later(known: list[DeskElection], journey: int) -> None:
     if latest and not (
         (latest.away or settings.DESK_IS_LOCAL) and journey > latest.journey + (not latest.away)
     ):
-        raise FormError(
-            _("This desk already has this election, as it is in the file or later. Nothing was changed."),
-            "parcel",
-        )
+        raise _already_here()
+
+
+def _already_here() -> FormError:
+    return FormError(
+        _("This desk already has this election, as it is in the file or later. Nothing was changed."),
+        "parcel",
+    )
 
 
 def _decrypt_key(wrapped_key: PasswordBox, password: str) -> bytes:
@@ -242,10 +300,33 @@ def superseded(found: list[DeskElection]) -> list[DeskElection]:
     ]
 
 
-def remove_superseded(desk_election: DeskElection) -> None:
-    """Remove an outdated copy of an election, unless work has continued in it or it holds trustees' key share files."""
-    if desk_election.notes.away and not any(is_file(path) for path in desk_election.folder.rglob("*.share")):
-        discard(desk_election.folder)
+def is_superseded(desk_election: DeskElection) -> bool:
+    """Tell whether a newer copy of this election has arrived from another machine."""
+    return desk_election in superseded(_with_readable_notes())
+
+
+def _with_readable_notes() -> list[DeskElection]:
+    found = []
+    for desk_election in list_elections():
+        with suppress(EvoteError, OSError):  # the list of elections names an unreadable one
+            found += [desk_election] if desk_election.notes.id else []
+    return found
+
+
+def remove_superseded_folders() -> None:
+    """Remove each handed-over folder whose whole log and ballots are in a newer copy; it may hold an old slot key.
+
+    One is kept while the site serves it, or if it holds trustees' key share files.
+    """
+    found = _with_readable_notes()
+    for old in superseded(found):
+        with suppress(EvoteError, OSError):  # the newer copy lacks something, or another request was quicker
+            served = not settings.DESK_IS_LOCAL and vote_of(old.folder)
+            if served or not old.notes.away or any(map(is_file, old.folder.rglob("*.share"))):
+                continue
+            copies = (copy for copy in found if copy.notes.id == old.notes.id)
+            max(copies, key=lambda copy: copy.notes.journey).office.verify_continues(old.folder)
+            discard(old.folder)
 
 
 def discard(folder: Path) -> None:

@@ -10,13 +10,14 @@ from voting_site.desk import (
     draft_views,
     pre_sealing_review_page,
     rendering_and_error_handling,
+    transfer_views,
     views,
 )
 
 COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("", views.index, "index"),
     ("new/", draft_views.new, "new"),
-    ("receive/", views.receive, "arrival"),
+    ("receive/", transfer_views.receive, "arrival"),
     ("files/<str:name>", rendering_and_error_handling.static_asset, "own-file"),
     ("elections/<slug:name>/", views.election, "election"),
     ("elections/<slug:name>/name/", draft_views.rename, "rename"),
@@ -31,6 +32,7 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/second-round/", draft_views.begin_second_round, "second-round"),
     ("elections/<slug:name>/delete/", views.delete, "delete"),
     ("elections/<slug:name>/files/<str:file>", views.file, "file"),
-    ("elections/<slug:name>/send/", views.send, "send"),
-    ("elections/<slug:name>/receive/", views.receive, "receive"),
+    ("elections/<slug:name>/send/", transfer_views.send, "send"),
+    ("elections/<slug:name>/receive/", transfer_views.receive, "receive"),
+    ("elections/<slug:name>/take-back/", transfer_views.take_back, "take-back"),
 ]

@@ -1,35 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The desk's views for listing elections, and for each one's overview, downloads, transfer and deletion."""
+"""The desk's views for listing elections, and for each one's overview, downloads and deletion."""
 
 from __future__ import annotations
 
 import mimetypes
-import time
-from contextlib import suppress
-from typing import Any, Final, cast
+from typing import Any, Final
 
 from django.conf import settings
-from django.http import FileResponse, Http404, HttpRequest, HttpResponse, StreamingHttpResponse
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET, require_http_methods
 
 from evote import Office
 from evote.board import DRAFT_FILE, ElectionFolder
 from evote.box import BallotBox
-from evote.errors import EvoteError
 from evote.storage import is_file, open_plain
-from voting_site.configuration import ONLINE_FILE
 from voting_site.desk import encrypted_election_transfer, local_test_site, second_round, voter_import
-from voting_site.desk.election_folders import DeskElection, list_elections, online, slug
+from voting_site.desk.election_folders import DeskElection, list_elections
 from voting_site.desk.election_stage_and_next_step import STAGES, ElectionStatus
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.form_validation import FormError
 from voting_site.desk.rehearsal import MANUAL_VOTERS
 from voting_site.desk.rendering_and_error_handling import (
-    DISPLAYED_ERRORS,
-    as_form_error,
     election_view,
     render_page,
 )
@@ -50,7 +42,6 @@ _DOCUMENTS: Final = {
     "cerfa.csv": gettext_lazy("Figures for the State’s works council form"),
     "record.tar": gettext_lazy("The public record, for anybody to verify"),
 }
-SECONDS_TO_RESTART: Final = 300
 _VOTERS_SHOWN: Final = 200
 
 
@@ -85,7 +76,7 @@ def index(request: HttpRequest) -> HttpResponse:
         for status in map(ElectionStatus, set(found) - {status.desk_election for status in readable})
         if status.load_error
     ]
-    remove_superseded_folders()
+    encrypted_election_transfer.remove_superseded_folders()
     return render_page(
         request,
         "index",
@@ -93,28 +84,6 @@ def index(request: HttpRequest) -> HttpResponse:
         past=past,
         unreadable=unreadable,
     )
-
-
-def remove_superseded_folders() -> None:
-    """Remove the folders of elections that a newer copy, transferred from another machine, has replaced.
-
-    On a server, a folder is kept until no worker process can still be using it.
-    """
-    for desk_election in encrypted_election_transfer.superseded(
-        [share_file for share_file in list_elections() if not ElectionStatus(share_file).load_error]
-    ):
-        if not settings.DESK_IS_LOCAL:
-            served = desk_election.folder in settings.ELECTIONS or desk_election.folder.name == online().get(
-                "folder"
-            )
-            if (
-                served
-                or time.time() - (settings.DESK / ONLINE_FILE if online() else settings.DESK).stat().st_mtime
-                < SECONDS_TO_RESTART
-            ):
-                continue
-        with suppress(EvoteError, OSError):  # another request was quicker
-            encrypted_election_transfer.remove_superseded(desk_election)
 
 
 @require_GET
@@ -198,41 +167,6 @@ def file(request: HttpRequest, status: ElectionStatus, file: str) -> FileRespons
     return response
 
 
-@require_GET
-@election_view
-def send(request: HttpRequest, status: ElectionStatus) -> StreamingHttpResponse:
-    """Download the encrypted file that carries an election to another machine, once it is marked as handed over."""
-    if status.desk_election.is_copy or not status.notes.away:
-        raise Http404
-    name = f"{slug(status.election.event) or 'election'}-{status.notes.journey}.evote"
-    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
-    return StreamingHttpResponse(
-        encrypted_election_transfer.pack(status.desk_election),
-        content_type="application/octet-stream",
-        headers=headers,
-    )
-
-
-@require_http_methods(["GET", "POST"])
-def receive(request: HttpRequest, name: str = "") -> HttpResponse:
-    """Show the upload page for an election file transferred from another machine, and unpack the uploaded file."""
-    if request.method == "GET":
-        return render_page(request, "receive", known=bool(name))
-    try:
-        if "parcel" not in request.FILES:
-            raise FormError(_("First choose a file."), "parcel")
-        desk_election = encrypted_election_transfer.receive(
-            cast("Any", request.FILES["parcel"]), request.POST.get("password", "")
-        )
-    except DISPLAYED_ERRORS as error:
-        form_error = as_form_error(error)
-        return render_page(
-            request, "receive", form_error=form_error, known=bool(name) and form_error.field_id != "password"
-        )
-    remove_superseded_folders()
-    return redirect(desk_election.url)
-
-
 @require_http_methods(["GET", "POST"])
 @election_view
 def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
@@ -247,17 +181,3 @@ def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         encrypted_election_transfer.discard(desk_election.rehearsal.folder)
     encrypted_election_transfer.discard(desk_election.folder)
     return redirect("desk:index")
-
-
-@require_http_methods(["GET", "POST"])
-@election_view
-def take_back(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """On the laptop, undo the hand-over of an election whose transfer file never reached the other machine.
-
-    If the other machine does send the election back later, its file is still accepted.
-    """
-    if status.may_undo_transfer and request.method == "GET":
-        return render_page(request, "take-back", status=status)
-    if status.may_undo_transfer:
-        status.desk_election.update_notes(away=False, journey=status.notes.journey - 1)
-    return redirect(status.desk_election.url)

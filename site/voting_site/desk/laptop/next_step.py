@@ -25,7 +25,11 @@ def next_on_laptop(status: ElectionStatus) -> NextStep:
         )
         return NextStep(text, _("See what is due from me"), action="trustee")
     if status.notes.away:
-        return NextStep(_("The voting site has this election."), _("Receive it back"), page="receive")
+        text = _(
+            "The voting site has this election, and keeps it. It gives the organiser a link, with which the bureau "
+            "works from this laptop."
+        )
+        return NextStep(text)
     if status.stage == 0:
         return NextStep(
             _("Finish preparing the election."), _("Continue preparing"), page=status.notes.to_do[0]
@@ -46,6 +50,12 @@ def next_on_laptop(status: ElectionStatus) -> NextStep:
 def _next_by_stage(status: ElectionStatus) -> NextStep:
     hand_over = _("Hand over to the voting site")
     match status.stage:
+        case 1 if not status.may_be_sealed_here:
+            text = _(
+                "A real election lives on the voting site. Hand this draft over once; the bureau then joins it from "
+                "this laptop, to create the key and seal it."
+            )
+            return NextStep(text, hand_over, action="hand-over")
         case 1:
             text = _(
                 "Bring the bureau together to create the key and seal the election. Allow an hour, with a USB "
@@ -55,18 +65,14 @@ def _next_by_stage(status: ElectionStatus) -> NextStep:
             return NextStep(
                 text, _("Resume the session") if begun else _("Start the session"), action="ceremony"
             )
-        case 2 if status.is_due:
+        case 2 if status.is_test:
             return NextStep(_("The bureau can now open the vote."), _("Open the vote"), action="ceremony")
-        case 2 if status.notes.journey < 2:
+        case 2:
             text = _(
-                "Before the day, hand the election over to the voting site, and send the voters their identifiers "
-                "from there. Bring it back in time for the bureau to open the vote on %(opens)s."
+                "Hand the election over to the voting site. The bureau then signs the opening from this laptop, and "
+                "the vote opens by itself on %(opens)s."
             )
             return NextStep(text % status.hours, hand_over, action="hand-over")
-        case 2:
-            return NextStep(
-                _("Nothing to do yet. The bureau meets again to open the vote on %(opens)s.") % status.hours
-            )
         case 3 if status.notes.rehearsal:
             text = _("The rehearsal is open, and made-up voters have voted. Vote yourself, then count.")
             return NextStep(text, _("Close and count"), action="count-rehearsal")

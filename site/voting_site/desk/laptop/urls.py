@@ -16,7 +16,6 @@ _LAPTOP_ROUTES = [
     ("elections/<slug:name>/session/", wizard_views.session, "session"),
     ("elections/<slug:name>/session/progress", wizard_views.progress, "progress"),
     ("elections/<slug:name>/session/share", wizard_views.share, "share"),
-    ("elections/<slug:name>/take-back/", views.take_back, "take-back"),
     ("elections/<slug:name>/messages", views.messages, "messages"),
 ]
 urlpatterns = [
