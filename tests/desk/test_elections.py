@@ -10,6 +10,7 @@ from io import BytesIO
 import pytest
 from django.test import override_settings
 
+from evote import Office
 from evote.box.stores import STORES_FILE
 from evote.errors import WrongFile
 from evote.manifest.templates import small_list_election
@@ -111,6 +112,8 @@ def test_outdated_election_copy_is_deleted_unless_edited_or_holding_key_share(at
     left, with_share = (noted(at, name, id="a", journey=3, away=True) for name in ("left", "share"))
     worked_on = noted(at, "worked", id="a", journey=2)
     others = [noted(at, "other", id="b", journey=1, away=True), noted(at, "x"), noted(at, "y", journey=1)]
+    for one in (latest, left, with_share, worked_on, *others):
+        Office.create(one.folder, DRAFT)
     (with_share.folder / "private" / "a.share").touch()
     found = encrypted_election_transfer.superseded([latest, left, with_share, worked_on, *others])
     assert found == [left, with_share, worked_on]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The next step and the allowed actions at each stage of an election, on the laptop and the server."""
+"""The next step and the allowed actions at each stage of an election on the laptop."""
 
 from __future__ import annotations
 
@@ -15,13 +15,14 @@ from evote.manifest.templates import small_list_election
 from support.desk_client import NOW
 from voting_site.desk import election_stage_and_next_step, wizard_views
 from voting_site.desk.election_folders import DeskNotes
+from voting_site.desk.laptop import next_step
 
 DRAFT = small_list_election(NOW)
 
 
 @pytest.fixture
 def judged(english: None, monkeypatch: pytest.MonkeyPatch):
-    """Return a function that describes an election by words, such as «server open real», without a folder."""
+    """Return a function that describes an election by words, such as «open real», without a folder."""
 
     def judge(description: str, now: int = NOW - 1) -> SimpleNamespace:
         words = set(description.split())
@@ -30,7 +31,6 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
         notes = DeskNotes(
             to_do=[one for one in ("ballots", "hours") if one in words],
             zone="UTC",
-            journey=2 * ("back" in words),
             away="away" in words,
             rehearsal="rehearsal" in words,
         )
@@ -39,6 +39,8 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
             notes=notes,
             election=election,
             is_copy="copy" in words,
+            is_station="station" in words,
+            is_sealed=phase != Phase.DRAFT,
             was_opened=phase not in (Phase.DRAFT, Phase.SEALED),
             has_votes_in_progress="voting" in words,
             rehearsal=SimpleNamespace(exists="tried" in words),
@@ -46,15 +48,10 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
                 election=election, agenda=lambda: SimpleNamespace(phase=phase, done=words)
             ),
         )
-        monkeypatch.setattr(election_stage_and_next_step, "running_wizard", lambda _: "running" in words)
-        monkeypatch.setattr(election_stage_and_next_step, "is_published", lambda _: "published" in words)
-        monkeypatch.setattr(
-            election_stage_and_next_step,
-            "online",
-            lambda: {"folder": "one" if "online" in words else "other"},
-        )
+        monkeypatch.setattr(next_step, "running_wizard", lambda _: "running" in words)
+        monkeypatch.setattr(next_step, "is_published", lambda _: "published" in words)
         with (
-            override_settings(DESK=Path("desk"), DESK_IS_LOCAL="server" not in words),
+            override_settings(DESK=Path("desk"), DESK_IS_LOCAL=True),
             time_machine.travel(now, tick=False),
         ):
             one = election_stage_and_next_step.ElectionStatus(dossier)
@@ -100,11 +97,13 @@ def test_desk_progress_indicator_matches_election_stage(
         ("ballots hours", "ballots", ""),
         ("hours", "hours", "rehearse"),
         ("draft", "ceremony", "ceremony rehearse hand-over"),
-        ("away", "receive", ""),
+        ("draft real", "hand-over", "rehearse hand-over"),
+        ("sealed real", "ceremony", "ceremony rehearse hand-over"),
+        ("away", "", ""),
+        ("copy station", "station", "station"),
         ("copy", "trustee", "trustee"),
         ("sealed seal", "ceremony", "ceremony rehearse serve hand-over"),
         ("sealed seal real", "hand-over", "ceremony rehearse hand-over"),
-        ("sealed seal real back", "", "ceremony rehearse hand-over"),
         ("open", "tally", "tally serve hand-over"),
         ("open real", "hand-over", "hand-over"),
         ("open rehearsal", "count-rehearsal", "count-rehearsal serve"),
@@ -122,45 +121,20 @@ def test_laptop_desk_offers_next_step_and_allows_only_due_actions(
 
 
 @pytest.mark.parametrize(
-    ("election", "step", "words"),
-    [
-        ("draft", "hand-over", "creates the key"),
-        ("away", "receive", "The bureau has this election"),
-        ("sealed seal", "put-online", "cannot see"),
-        ("sealed seal online", "hand-over", "opens the vote on"),
-        ("open", "put-online", "cannot see"),
-        ("open online", "", "until the vote closes"),
-        ("grace", "hand-over", "Voting is over"),
-        ("grace online", "hand-over", "Voting is over"),
-        ("tallied", "hand-over", "yet to prepare the minutes"),
-        ("tallied published", "put-online", "cannot see"),
-        ("tallied published online", "", "Print the minutes"),
-    ],
-)
-def test_server_desk_offers_next_step_for_each_stage(judged, election: str, step: str, words: str) -> None:
-    found = judged(f"server real {election}")
-    assert found.next == step
-    assert words in found.text
-
-
-@pytest.mark.parametrize(
     ("election", "rights"),
     [
         ("hours", "may_change may_be_deleted"),
         ("draft", "may_change may_be_deleted needs_rehearsal"),
         ("tried", "may_change may_be_deleted"),
         ("whole", "may_change needs_rehearsal"),
-        ("server", "may_change may_be_deleted"),
         ("key", "may_change"),
         ("sealed seal", "may_change"),
-        ("server sealed seal online", ""),
         ("copy", ""),
         ("rehearsal", ""),
         ("open", ""),
         ("away real", "may_undo_transfer"),
         ("away open", "may_undo_transfer"),
         ("away open real", ""),
-        ("away server", ""),
     ],
 )
 def test_desk_allows_editing_deleting_and_undoing_transfer_only_at_permitted_stages(
@@ -169,18 +143,13 @@ def test_desk_allows_editing_deleting_and_undoing_transfer_only_at_permitted_sta
     assert judged(election).rights == set(rights.split())
 
 
-def test_open_vote_button_appears_only_from_opening_time(judged) -> None:
-    assert [judged("sealed seal real back", now).button for now in (NOW - 1, NOW)] == ["", "Open the vote"]
-
-
-@pytest.mark.parametrize("desk", ["laptop", "server online"])
-def test_desk_delays_tally_during_grace_period_until_everyone_has_voted(judged, desk: str) -> None:
+def test_desk_delays_tally_during_grace_period_until_everyone_has_voted(judged) -> None:
     hours = DRAFT.timetable
-    waiting = judged(f"{desk} real grace voting", hours.closes + 1)
+    waiting = judged("real grace voting", hours.closes + 1)
     assert (waiting.button, waiting.state) == ("", "Last votes")
     assert "The count can start at 17:20." in waiting.text
-    assert judged(f"{desk} real grace voting", hours.grace_ends).button
-    assert judged(f"{desk} real grace", hours.closes + 1).button
+    assert judged("real grace voting", hours.grace_ends).button
+    assert judged("real grace", hours.closes + 1).button
 
 
 def test_desk_shows_running_wizard_as_next_step(judged) -> None:

@@ -18,6 +18,13 @@ from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, t
 from support.desk_disk_checks import achieved, verify_nothing_in_clear
 from support.real_mode_drafts import renamed
 from support.waiting import DEADLINE
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
+
+
+@pytest.fixture
+def sealed_here_before(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only real elections draw their lists' order, and the laptop reseals one that an earlier release sealed there."""
+    monkeypatch.setattr(ElectionStatus, "may_be_sealed_here", True)
 
 
 def start_ceremony(at: Laptop, **changed: str) -> Office:
@@ -155,6 +162,7 @@ def test_weak_or_mistyped_activation_code_is_asked_again_and_never_shown(at: Lap
         assert [one.status_code for one in at.response.history] == [303]
 
 
+@pytest.mark.usefixtures("sealed_here_before")
 def test_wizard_draws_list_order_by_commit_and_reveal(at: Laptop) -> None:
     office = start_ceremony(at, mode="REAL")
     at.press("Yes").press("Each participant types").reply(".button", text="Ada, Bo")
@@ -286,6 +294,7 @@ def test_desk_serves_result_documents_but_returns_404_for_other_files_and_key_sh
         assert at.step("session/share").response.status_code == 404
 
 
+@pytest.mark.usefixtures("sealed_here_before")
 def test_one_drawing_orders_lists_of_both_works_council_contests(at: Laptop) -> None:
     office = at.open("council", renamed(QUESTION_TEMPLATES["works-council"](NOW)).replace(mode="REAL"))
     office.import_roll([{"voter_id": "1", "name": "Ada", "contests": "titulaires;suppleants"}])

@@ -24,6 +24,7 @@ class Room:
     downloads: Path
     counting: bool = False
     mistyped: bool = False
+    remarked: bool = False
     typed: list[str] = field(default_factory=list)
     heard: list[str] = field(default_factory=list)
 
@@ -78,7 +79,13 @@ class Room:
             "Lots were drawn by hand, from a hat: enter what was drawn",
             "Trustees work at this machine: a common machine, which the minutes will record",
             "Each trustee keeps their share under seal (recommended)",
+            "Ours is sent, and no other has come",
         )
+        remarks = first("Add or correct observations; anyone who has signed must sign again")
+        if remarks is not None and not self.remarked:
+            chosen = remarks
+        elif not people and chosen is None:
+            chosen = first("Nobody else will sign or add observations: end the log")
         if asked.startswith(self.says("Drawn in place {place}:")):
             chosen = 0
         elif enough is not None and len(people) <= 2:
@@ -90,6 +97,7 @@ class Room:
         self.at.reply(".button", text="Anne Lefèvre, Paul Garnier")
 
     def _observations(self, *_: object) -> None:
+        self.remarked = True
         self.at.reply(".button", text=OBSERVATION)
 
     def _secret(self, who: str, _: str, form) -> None:

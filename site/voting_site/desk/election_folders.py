@@ -25,13 +25,14 @@ from evote.office import Exchange, follows_first_round
 from evote.phrases import printable
 from evote.record import paths
 from evote.storage import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
-from voting_site.configuration import ONLINE_FILE
 from voting_site.desk.usb_drives import mounted_drives
 
 STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")
 """The setup steps of an election, in order."""
 SERVER, TRUSTEES, LAPTOP = "server", "trustees", "laptop"
 """Who may hold the key of an election on a server; see `DeskNotes.key_holder`."""
+STATION_FOLDER: Final = "station"
+"""Holds the desk's own files in a copy that was joined by a link, which has no private folder."""
 _MAX_JSON_BYTES: Final = 256 << 20
 
 
@@ -115,6 +116,11 @@ class DeskElection:
         return not ElectionFolder(self.folder).is_office
 
     @property
+    def is_station(self) -> bool:
+        """Whether the folder is a copy of an election on a voting site, which this desk has joined by a link."""
+        return is_folder(self.folder / STATION_FOLDER) and self.is_copy
+
+    @property
     def is_sealed(self) -> bool:
         """Whether the election has been sealed: its definition, voter roll and keys are frozen for voting."""
         return ElectionFolder(self.folder).is_sealed
@@ -137,6 +143,10 @@ class DeskElection:
     @property
     def election(self) -> Election:
         """The election's definition: its editable draft, or its frozen manifest once voting has begun."""
+        if self.is_station and not is_file(
+            self.folder / DRAFT_FILE
+        ):  # it is being synchronised, or that was cut short
+            return Office(self.folder / STATION_FOLDER).draft
         if self.was_opened or not is_file(self.folder / DRAFT_FILE):
             return ElectionFolder(self.folder).election().manifest
         return Office(self.folder).draft
@@ -157,7 +167,10 @@ class DeskElection:
 
     def desk_path(self, name: str) -> Path:
         """Return the path of a private file that the admin app (the desk) keeps inside this election's folder."""
-        return ElectionFolder(self.folder).private / "desk" / name
+        own = (
+            self.folder / STATION_FOLDER if self.is_station else ElectionFolder(self.folder).private / "desk"
+        )
+        return own / name
 
     @property
     def notes(self) -> DeskNotes:
@@ -195,7 +208,7 @@ class DeskElection:
     @property
     def exists(self) -> bool:
         """Whether the folder holds an election."""
-        return is_file(self.folder / DRAFT_FILE) or self.is_sealed
+        return is_file(self.folder / DRAFT_FILE) or self.is_sealed or self.is_station
 
 
 def slug(text: str, most: int = 40) -> str:
@@ -218,11 +231,6 @@ def desk_file(name: str) -> Path:
     """Return the path of a working file of the admin app (the desk) that belongs to no particular election."""
     folder: Path = settings.DESK / ".desk"
     return folder / name
-
-
-def online() -> dict[str, str]:
-    """Return the `folder`, `number_name` and `zone` of the election that is online on this server; {} if none is."""
-    return read_json(settings.DESK / ONLINE_FILE) or {}
 
 
 def _elections_in(folder: Path) -> Iterator[DeskElection]:

@@ -19,7 +19,6 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("new/", draft_views.new, "new"),
     ("receive/", transfer_views.receive, "arrival"),
     ("files/<str:name>", rendering_and_error_handling.static_asset, "own-file"),
-    ("elections/<slug:name>/", views.election, "election"),
     ("elections/<slug:name>/name/", draft_views.rename, "rename"),
     ("elections/<slug:name>/ballots/", ballot_editor_page.ballots_page, "ballots"),
     ("elections/<slug:name>/hours/", draft_views.hours_page, "hours"),

@@ -12,24 +12,19 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET, require_http_methods
 
-from evote import Office
 from evote.board import DRAFT_FILE, ElectionFolder
 from evote.box import BallotBox
 from evote.storage import is_file, open_plain
-from voting_site.desk import encrypted_election_transfer, local_test_site, second_round, voter_import
+from voting_site.desk import encrypted_election_transfer, local_test_site, second_round
 from voting_site.desk.election_folders import DeskElection, list_elections
 from voting_site.desk.election_stage_and_next_step import STAGES, ElectionStatus
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.rehearsal import MANUAL_VOTERS
-from voting_site.desk.rendering_and_error_handling import (
-    election_view,
-    render_page,
-)
+from voting_site.desk.rendering_and_error_handling import election_view, render_page
 from voting_site.desk.wizard_thread import running_wizard
 from voting_site.pages.result_view_models import audience_context, contest_context
 from voting_site.result_publishing import is_published, results_folder
 from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
-from voting_site.time_formatting import in_language, language
+from voting_site.time_formatting import language
 
 _DOCUMENTS: Final = {
     "minutes-fr.pdf": gettext_lazy("Minutes in French (PDF)"),
@@ -42,7 +37,6 @@ _DOCUMENTS: Final = {
     "cerfa.csv": gettext_lazy("Figures for the State’s works council form"),
     "record.tar": gettext_lazy("The public record, for anybody to verify"),
 }
-_VOTERS_SHOWN: Final = 200
 
 
 @require_GET
@@ -59,7 +53,9 @@ def index(request: HttpRequest) -> HttpResponse:
     listed = [
         status for status in readable if status.desk_election not in superseded and not status.notes.rehearsal
     ]
-    own = {status.election.origin for status in listed if not status.desk_election.is_copy}
+    own = {
+        status.election.origin for status in listed if not (status.desk_election.is_copy or status.notes.away)
+    }
     listed = [
         status for status in listed if not (status.desk_election.is_copy and status.election.origin in own)
     ]
@@ -84,38 +80,6 @@ def index(request: HttpRequest) -> HttpResponse:
         past=past,
         unreadable=unreadable,
     )
-
-
-@require_GET
-@election_view
-def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Show an election's overview: its stage, next step, turnout and results."""
-    desk_election = status.desk_election
-    if desk_election.is_copy:
-        return render_page(request, "trustee", status=status)
-    context = results_context(desk_election)
-    context["rehearsal"] = desk_election.rehearsal.exists and desk_election.rehearsal
-    context["has_accounts"] = is_file(desk_election.desk_path(voter_import.IMPORTED_FILE))
-    if status.stage in (1, 2) and not status.notes.away:
-        context["no_account"] = voter_import.sign_in_warning(desk_election)
-    if status.notes.away:
-        context |= {
-            "password": encrypted_election_transfer.password_of(desk_election),
-            "at_once": "download" in request.GET,
-        }
-    elif desk_election.was_opened:
-        context["turnout"] = turnout(desk_election)
-    if settings.DESK_IS_LOCAL:
-        context["left_together"] = ", ".join(Office(desk_election.folder).unclaimed_shares())
-    if site := local_test_site.site_of(desk_election):
-        voters = list(voter_import.accounts_of(desk_election).values())
-        context |= {
-            "site": site,
-            "voters": voters[: MANUAL_VOTERS if status.notes.rehearsal else _VOTERS_SHOWN],
-        }
-        context["number_name"] = in_language(voter_import.number_name(desk_election) or "RPPS")
-    context["second"] = "site" in context or status.needs_rehearsal
-    return render_page(request, "election", status=status, **context)
 
 
 def results_context(desk_election: DeskElection) -> dict[str, Any]:
@@ -144,13 +108,6 @@ def turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
         for contest in manifest.contests
         if contest.has_candidates
     ]
-
-
-@require_GET
-@election_view
-def messages(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Render the emails and SMS that the local test voting site would have sent; the overview page polls this."""
-    return render_page(request, "parts/messages", site=local_test_site.site_of(status.desk_election))
 
 
 @require_GET

@@ -58,7 +58,7 @@ class WebWizardUI(WizardUI):
 
     def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
         wizard = self._wizard
-        wizard.who = ""
+        wizard.who, self._failed = "", False
         if any(failure.shape in _SHAPES_TO_ACKNOWLEDGE for failure in wizard.lines):
             wizard.ask("continue")
         wizard.title, wizard.does, wizard.steps, wizard.earlier = title, description, list(steps), []

@@ -17,11 +17,12 @@ from evote.errors import VerificationError
 from evote.phrases import printable
 from evote.record import KeyShareFile
 from evote.storage import read_bounded
-from evote.wizard import run_ceremony, run_tally, run_trustee_session
+from evote.wizard import run_ceremony, run_remote_session, run_tally, run_trustee_session
 from voting_site.desk import encrypted_election_transfer, local_test_site, voter_import
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.form_validation import translated
+from voting_site.desk.laptop import station_link
 from voting_site.desk.rehearsal import count_rehearsal, rehearse
 from voting_site.desk.rendering_and_error_handling import download, election_view, render_page
 from voting_site.desk.usb_drives import mounted_drives
@@ -52,6 +53,17 @@ def _minutes(wizard: WizardThread) -> None:
             )
 
 
+def _station(wizard: WizardThread) -> None:
+    if (remote := station_link.remote_election(wizard.desk_election)) is None:
+        wizard.say(
+            "failure",
+            _("This computer no longer has the link. Ask the organiser for a new one, and paste it."),
+        )
+        return
+    with remote:
+        run_remote_session(remote, wizard.desk_election.folder, WebWizardUI(wizard))
+
+
 def _rehearse(wizard: WizardThread) -> None:
     local_test_site.stop(wizard.desk_election.rehearsal)
     rehearsal = rehearse(wizard)
@@ -74,6 +86,7 @@ _SESSIONS: Final[dict[str, tuple[object, Callable[[WizardThread], None]]]] = {
     "tally": (_("Count"), _tally),
     "minutes": (_("Minutes"), _minutes),
     "trustee": ("", lambda wizard: run_trustee_session(wizard.desk_election.folder, WebWizardUI(wizard))),
+    "station": (_("Voting site"), _station),
     "rehearse": (_("Rehearsal"), _rehearse),
     "count-rehearsal": (_("Rehearsal"), _count_rehearsal),
     "serve": (_("Voting site"), _serve),
@@ -83,7 +96,7 @@ _SESSIONS: Final[dict[str, tuple[object, Callable[[WizardThread], None]]]] = {
 def _allowed_actions(status: ElectionStatus) -> set[str]:
     """Return the names of the admin actions allowed on an election now; an outdated page may still offer others."""
     if status.desk_election.is_copy:
-        return {"trustee"}
+        return {"station" if status.desk_election.is_station else "trustee"}
     if status.notes.away:
         return set()
     found = {status.next.action}

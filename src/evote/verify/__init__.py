@@ -29,7 +29,7 @@ from evote.verify.claims.proposed_acts import (
 from evote.verify.incremental import audit_since
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions
-from evote.verify.parallel.cache import VerificationCache
+from evote.verify.parallel.cache import VerificationCache, state_folder
 from evote.verify.parallel.engine import Engine
 from evote.verify.report import Finding, Report, Stage, Step, no_progress
 
@@ -46,7 +46,8 @@ Certificates = VerificationCache
 __all__ = [
     "BallotAuditor", "BallotFinding", "Certificates", "ClosingPoint", "Engine", "Finding", "Means", "Progress",
     "Report", "Stage", "Step", "VerificationCache", "VerifiedClosing", "VerifyOptions", "audit_record",
-    "audit_since", "local_engine", "no_progress", "verify_ballot", "verify_closing", "verify_consistency",
+    "audit_since", "local_engine", "no_progress", "state_folder", "verify_ballot", "verify_closing",
+    "verify_consistency",
     "verify_drill", "verify_inclusion", "verify_key_record", "verify_proposed_closing", "verify_proposed_minutes",
     "verify_proposed_opening", "verify_proposed_seal", "verify_record", "verify_reference", "verify_tally",
 ]  # fmt: skip

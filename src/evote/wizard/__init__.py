@@ -2,7 +2,8 @@
 """Guided sessions that take a bureau or a trustee through an election step by step, in any user interface.
 
 The library decides the steps, their order and their wording. Subclass `WizardUI` to show and ask, and pass it to
-`run_ceremony`, `run_tally` or `run_trustee_session`. They block, so a web application runs them in a thread.
+`run_ceremony`, `run_tally`, `run_trustee_session` or `run_remote_session`. They block, so a web application runs
+them in a thread.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.wizard.election_setup_session import run_ceremony
+    from evote.wizard.remote_session import run_remote_session
     from evote.wizard.runner import QuitSession
     from evote.wizard.tally import run_tally
     from evote.wizard.trustee_machine_session import run_trustee_session
@@ -20,7 +22,7 @@ if TYPE_CHECKING:
 
 
 __all__ = [
-    "GoBack", "PathPurpose", "QuitSession", "RemarksDraft", "ShareFinder", "WizardUI", "run_ceremony", "run_tally",
-    "run_trustee_session",
+    "GoBack", "PathPurpose", "QuitSession", "RemarksDraft", "ShareFinder", "WizardUI", "run_ceremony",
+    "run_remote_session", "run_tally", "run_trustee_session",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -19,6 +19,9 @@ def next_on_laptop(status: ElectionStatus) -> NextStep:
     """Return what the organiser or the bureau must do next on the laptop, with the button for it."""
     if running_wizard(status.desk_election):
         return NextStep(_("A session is under way."), _("Return to the session"), page="session")
+    if status.desk_election.is_station:
+        text = _("The session asks the voting site what is due. Have shares and activation codes ready.")
+        return NextStep(text, _("See what is due"), action="station")
     if status.desk_election.is_copy:
         text = _(
             "These files come from the bureau. Have your share of the key and your activation code ready."

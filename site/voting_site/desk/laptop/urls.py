@@ -7,16 +7,19 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import include, path
 from django.utils.translation import gettext as _
 
-from voting_site.desk import views, wizard_views
+from voting_site.desk import wizard_views
+from voting_site.desk.laptop import join_page, overview
 from voting_site.desk.rendering_and_error_handling import render_page
 from voting_site.desk.urls import COMMON_ROUTES
 
 _LAPTOP_ROUTES = [
+    ("join/", join_page.join, "join"),
+    ("elections/<slug:name>/", overview.election, "election"),
     ("elections/<slug:name>/do/<slug:action>/", wizard_views.run_action, "do"),
     ("elections/<slug:name>/session/", wizard_views.session, "session"),
     ("elections/<slug:name>/session/progress", wizard_views.progress, "progress"),
     ("elections/<slug:name>/session/share", wizard_views.share, "share"),
-    ("elections/<slug:name>/messages", views.messages, "messages"),
+    ("elections/<slug:name>/messages", overview.messages, "messages"),
 ]
 urlpatterns = [
     path(

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The laptop desk's page on which the link to an election on a voting site is pasted."""
+
+from __future__ import annotations
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_http_methods
+
+from voting_site.desk.form_validation import FormError
+from voting_site.desk.laptop import station_link
+from voting_site.desk.rendering_and_error_handling import DISPLAYED_ERRORS, as_form_error, render_page
+
+
+@require_http_methods(["GET", "POST"])
+def join(request: HttpRequest) -> HttpResponse:
+    """Ask for a link, and copy its election. The link is never put back into the page, even after an error."""
+    if request.method == "GET":
+        return render_page(request, "join")
+    try:
+        if not (link := request.POST.get("link", "").strip()):
+            raise FormError(_("First paste the link."))
+        return redirect(station_link.join(link).url)
+    except DISPLAYED_ERRORS as error:
+        return render_page(request, "join", form_error=FormError(str(as_form_error(error)), "link"))

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The laptop desk's overview of one election, with the messages of its trial site."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from django.http import HttpRequest, HttpResponse
+from django.views.decorators.http import require_GET
+
+from voting_site.desk import encrypted_election_transfer, local_test_site, voter_import
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
+from voting_site.desk.laptop import station_link
+from voting_site.desk.rehearsal import MANUAL_VOTERS
+from voting_site.desk.rendering_and_error_handling import election_view, render_page
+from voting_site.desk.views import results_context, turnout
+from voting_site.time_formatting import in_language
+
+_VOTERS_SHOWN: Final = 200
+
+
+@require_GET
+@election_view
+def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show an election's overview: its stage, next step, turnout and results."""
+    desk_election = status.desk_election
+    if desk_election.is_copy:
+        seat = station_link.describe_seat(desk_election) if desk_election.is_station else {}
+        return render_page(request, "trustee", status=status, **seat)
+    context = results_context(desk_election) | _trial_site_context(status)
+    context["rehearsal"] = desk_election.rehearsal.exists and desk_election.rehearsal
+    context["left_together"] = ", ".join(desk_election.office.unclaimed_shares())
+    context["second"] = "site" in context or status.needs_rehearsal
+    if status.notes.away:
+        context["password"] = encrypted_election_transfer.password_of(desk_election)
+        context["at_once"] = "download" in request.GET
+    elif desk_election.was_opened:
+        context["turnout"] = turnout(desk_election)
+    elif status.stage:
+        context["no_account"] = voter_import.sign_in_warning(desk_election)
+    return render_page(request, "election", status=status, **context)
+
+
+def _trial_site_context(status: ElectionStatus) -> dict[str, Any]:
+    """Return the voting site that runs on this laptop for the election, and voters to sign in as; {} if none runs."""
+    desk_election = status.desk_election
+    if not (site := local_test_site.site_of(desk_election)):
+        return {}
+    voters = list(voter_import.accounts_of(desk_election).values())
+    return {
+        "site": site,
+        "voters": voters[: MANUAL_VOTERS if status.notes.rehearsal else _VOTERS_SHOWN],
+        "number_name": in_language(voter_import.number_name(desk_election) or "RPPS"),
+    }
+
+
+@require_GET
+@election_view
+def messages(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Render the emails and SMS that the local test voting site would have sent; the overview page polls this."""
+    return render_page(request, "parts/messages", site=local_test_site.site_of(status.desk_election))

@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The guided session on a copy of an election that lives on a server: for the bureau's laptop, or for one trustee.
+
+The copy is synchronised after every step, and the next step follows from it and from the server's state alone. So the
+session resumes after any interruption, and trustees may take their turns elsewhere meanwhile.
+
+Spec: RMT-20
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.board.record_folder import ElectionFolder
+from evote.board.unsealed_key_record_reader import is_key_dealt
+from evote.errors import CouldNotCheck
+from evote.languages import describe_error, hour_in_words
+from evote.manifest import Mode
+from evote.office import RemoteElection, RemoteState
+from evote.office.ceremony.share_handover import unclaimed_share_files
+from evote.office.remote_client.local_copy import is_trustees_own_copy
+from evote.phrases import Phrase
+from evote.storage.files import is_file
+from evote.wizard.dealer_key_generation_steps import remind_of_handover
+from evote.wizard.prompts import choose, progress_bar, show_failure, tell, waiting
+from evote.wizard.remote_steps import ASK_AGAIN, RemoteStep, RemoteSteps
+from evote.wizard.runner import LATER, QuitSession, run_with_retry
+from evote.wizard.sealing import show_election_id
+from evote.wizard.ui import WizardUI, current_ui, using_ui
+
+_POLL_SECONDS: Final = 1.0
+_SHORT_STAGES: Final = ("drill", "seal", "opening", "closing", "decryption", "minutes")
+"""The stages in which the trustees are at work, so that a session with nothing to do waits for its next turn."""
+_HELP_NETWORK: Final = Phrase(
+    "Is the network on? If the link was replaced, ask the organiser for the new one. What was done on this machine "
+    "is kept, and is sent as soon as the voting site answers."
+)
+
+
+def run_remote_session(election: RemoteElection, directory: Path, ui: WizardUI) -> None:
+    """Guide the bureau, or one trustee, through whatever is due in an election that lives on a server.
+
+    With a station's link the bureau creates the key on this machine, for which the network may be off, and each
+    trustee then takes their turn at it: the drill, signing acts, decrypting, and the minutes. With a trustee's link
+    the session does only that trustee's duties. It returns when nothing more is due for now.
+
+    Args:
+        election: The server, with the link that says who is at this machine.
+        directory: The copy that `RemoteElection.sync` keeps, or a new folder. It holds none of the server's secrets.
+        ui: Shows the steps and asks the questions.
+
+    Raises:
+        QuitSession: The user stopped early; call again to continue.
+        StateError: Another trustee was shown a different ballot box, and nothing was decrypted (RMT-11).
+    """
+    with using_ui(ui):
+        _RemoteSession(election, directory).run()
+
+
+@dataclass(slots=True)
+class _RemoteSession:
+    """The loop that synchronises the copy, and takes the next step or waits for one."""
+
+    election: RemoteElection
+    directory: Path
+    steps: RemoteSteps = field(init=False)
+    _title: str = ""
+    _alerts: set[str] = field(default_factory=set)
+
+    def __post_init__(self) -> None:
+        self.steps = RemoteSteps(self.election, self.directory)
+
+    def run(self) -> None:
+        state = self._first_state()
+        while True:
+            if step := self.steps.next_step(state):
+                self._take(step, state.mode)
+            elif state.stage in _SHORT_STAGES:
+                self._wait_for_change(state)
+            else:
+                break
+            state = self._sync_with_retry()
+        self._say_what_follows(state)
+        remind_of_handover(unclaimed_share_files(self.directory))
+
+    def _first_state(self) -> RemoteState:
+        """Synchronise the copy. If the network is off before the key is made, offer to make it all the same."""
+        while self._may_deal_offline():
+            try:
+                return self._sync()
+            except CouldNotCheck as error:
+                show_failure(error)
+            entries = (Phrase("The network is off on purpose: create the key now"), ASK_AGAIN, LATER)
+            chosen = entries[choose("What now?", entries)]
+            if chosen is LATER:
+                raise QuitSession
+            if chosen is not ASK_AGAIN:
+                self._take(self.steps.deal_step(), read_draft(self.directory).mode)
+        return self._sync_with_retry()
+
+    def _may_deal_offline(self) -> bool:
+        has_draft = is_file(self.directory / DRAFT_FILE)
+        return has_draft and not is_key_dealt(self.directory) and not is_trustees_own_copy(self.directory)
+
+    def _take(self, step: RemoteStep, mode: Mode) -> None:
+        if self._title != str(step.title):
+            self._title = str(step.title)
+            current_ui().begin_step(step.title, step.description, mode, ())
+        if step.help is None:
+            step.perform()
+        else:
+            run_with_retry(step.perform, help_text=step.help, other=ASK_AGAIN)
+
+    def _sync_with_retry(self) -> RemoteState:
+        found: list[RemoteState] = []
+        run_with_retry(lambda: found.append(self._sync()), help_text=_HELP_NETWORK)
+        return found[-1]
+
+    def _sync(self) -> RemoteState:
+        """Send what was done here and refresh the copy; report refused files and the server's new alerts."""
+        with progress_bar("Exchanging files with the voting site") as progress:
+            synced = self.election.sync(self.directory, progress=progress)
+        for name, error in synced.refused:
+            tell("Refused: {file}: {reason}", file=name, reason=describe_error(error))
+        for alert in synced.state.alerts:
+            if alert not in self._alerts:
+                tell("The voting site reports: {alert}", alert=alert)
+        self._alerts = set(synced.state.alerts)
+        return synced.state
+
+    def _wait_for_change(self, state: RemoteState) -> None:
+        names = ", ".join(state.trustees.get(trustee, trustee) for trustee in state.awaited)
+        with waiting(
+            Phrase("Waiting for {names}", names=names) if names else Phrase("Waiting for the voting site")
+        ):
+            try:
+                while self.election.state().revision == state.revision:
+                    current_ui().pause(_POLL_SECONDS)
+            except CouldNotCheck:  # the synchronisation that follows reports it if it lasts
+                current_ui().pause(_POLL_SECONDS)
+
+    def _say_what_follows(self, state: RemoteState) -> None:
+        match state.stage:
+            case "key" if state.meeting == "online":
+                tell("The trustees make the key together, on a call. Each opens their own link in a browser.")
+            case "preparation" | "key":
+                tell(
+                    "Nothing to do yet: the organiser has not asked for the key to be created on this machine."
+                )
+            case "ready":
+                tell(
+                    "The key is ready. The bureau signs the seal once the organiser has submitted the election."
+                )
+            case "tie":
+                tell("There is a tie. Come back once the organiser has entered the drawing of lots.")
+            case "ended":
+                tell("The count is finished. The results and the minutes are on the voting site.")
+            case _:
+                self._say_hours(state)
+
+    def _say_hours(self, state: RemoteState) -> None:
+        election = ElectionFolder(self.directory).election()
+        show_election_id(election)
+        if state.hold:
+            tell("The organiser is holding back the opening of the vote.")
+        elif state.stage == "scheduled":
+            tell("The vote opens by itself on {time}.", time=hour_in_words(election.timetable.opens))
+        tell("Come back for the count, from {time}.", time=hour_in_words(election.timetable.grace_ends))

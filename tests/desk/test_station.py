@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The laptop's desk joined to an election on a server: as the bureau's station, and as one trustee's."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+import time_machine
+
+from evote import KeyPolicy
+from evote.errors import CouldNotCheck
+from evote.office import Exchange
+from evote.record import MinutesAct, paths
+from evote.storage import read_files
+from support.desk_client import Laptop, laptop
+from support.desk_data import HOLDERS, OBSERVATION, STICKS
+from support.desk_wizard import Room
+from support.hosted import CODE, GRACE_ENDS, OPENS, START, HostedElection, hosted_draft
+from support.remote_in_process import answering, asgi_server
+from support.shared import built_once
+from voting_site.desk.wizard_thread import WizardThread
+
+ADDRESS, DUE, JOIN = "https://vote.test/", "See what is due", "Join an election on a voting site"
+PAGE = "elections/council-election/"
+
+
+class Network:
+    """Carries the laptop's requests to the server, unless it is off."""
+
+    is_on = True
+
+    def __init__(self, server) -> None:
+        self._server = server
+
+    def __call__(self, *request):
+        if not self.is_on:
+            raise CouldNotCheck("{text}", text="No network.")
+        return self._server(*request)
+
+
+@contextmanager
+def connected(hosted: HostedElection, machine: Path) -> Iterator[tuple[Laptop, Network]]:
+    """Run a laptop's desk that reaches the election's server, and has its time."""
+    with (
+        laptop(machine) as at,
+        time_machine.travel(hosted.clock.now, tick=False),
+        asgi_server(hosted.app) as server,
+        answering(network := Network(server)),
+    ):
+        yield at, network
+
+
+def join(at: Laptop, hosted: HostedElection, participant: str = Exchange.STATION) -> Laptop:
+    link = f"{ADDRESS}#{hosted.token(participant)}"
+    return at.go().follow(JOIN).fill(link=link).press("Join the election")
+
+
+def answer_until(room: Room, text: str) -> None:
+    while text not in room.at.text:
+        assert room.answer(), room.heard[-1]
+
+
+def hold_first_meeting(root: Path) -> None:
+    """Deal with the network off, then hold the drill and sign the seal and the opening."""
+    policy = KeyPolicy.of({f"trustee-{number}": name for number, name in enumerate(HOLDERS)}, threshold=3)
+    hosted = HostedElection.create(root / "server", hosted_draft(policy))
+    hosted.exchange.open_key_meeting(on_laptop=True)
+    hosted.exchange.submit()
+    with connected(hosted, root / "laptop") as (at, network):
+        at.plug_in(*STICKS)
+        assert (
+            "This election is on vote.test. This computer works for the whole bureau."
+            in join(at, hosted).text
+        )
+        network.is_on = False
+        room = Room(at.press(DUE).press("The network is off on purpose"), at.machine / "Downloads")
+        answer_until(room, "Try again")
+        assert (hosted.stage, len(list(at.sticks.glob("*/*.share")))) == (
+            "key",
+            len(STICKS) - 1,
+        )  # one downloads theirs
+        network.is_on = True
+        room.sit("Try again")
+    (root / "heard.txt").write_text("\n".join(room.heard))
+
+
+@pytest.fixture
+def scheduled(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> HostedElection:
+    """The server after the first meeting; the laptop's home is `tmp_path / "laptop"`."""
+    shutil.copytree(built_once(tmp_path_factory, "station", hold_first_meeting), tmp_path, dirs_exist_ok=True)
+    return HostedElection(tmp_path / "server", START)
+
+
+def closed(hosted: HostedElection) -> HostedElection:
+    hosted.at(OPENS)
+    hosted.cast()
+    hosted.at(GRACE_ENDS)
+    return hosted
+
+
+def test_bureau_deals_offline_and_signs_seal_and_opening_in_advance(scheduled, tmp_path: Path) -> None:
+    assert scheduled.stage == "scheduled"
+    assert "The vote opens by itself on" in (tmp_path / "heard.txt").read_text()
+    assert not list(scheduled.root.rglob("*.share"))
+    scheduled.at(OPENS)
+    assert scheduled.stage == "voting"
+
+
+def test_bureau_signs_amendment_counts_and_ends_log_without_secrets_of_server(
+    scheduled, tmp_path: Path
+) -> None:
+    scheduled.at(OPENS)
+    scheduled.cast()
+    scheduled.office.extend_vote(GRACE_ENDS, grace_ends=GRACE_ENDS + 60, reason="A power cut.")
+    with connected(scheduled, tmp_path / "laptop") as (at, _):
+        Room(at.go(PAGE), at.machine / "Downloads").sit(DUE)
+    assert scheduled.office.election.timetable.closes == GRACE_ENDS
+    scheduled.at(GRACE_ENDS + 60)
+    with connected(scheduled, tmp_path / "laptop") as (at, _):
+        room = Room(at.go(PAGE), at.machine / "Downloads", counting=True)
+        room.sit(DUE)
+    heard = "\n".join(room.heard)
+    assert all(text in heard for text in ("fingerprint of the ballot box", "Together", "VERIFIED"))
+    assert (scheduled.stage, scheduled.office.verify().verified) == ("ended", True)
+    assert OBSERVATION in MinutesAct.from_bytes(scheduled.read(f"record/{paths.MINUTES}")).remarks
+    assert all(b'"common"' in data for data in read_files(scheduled.office.record / "shares").values())
+    assert len(list(at.machine.glob("sticks/*/*.share"))) < len(STICKS) - 1
+    on_laptop = b"".join(read_files(at.machine).values())
+    assert not list(at.machine.rglob("private"))
+    assert not [key for key in scheduled.folder.glob("private/*.key") if key.read_bytes() in on_laptop]
+
+
+def test_station_decrypts_nothing_after_another_trustees_fingerprint_differs(
+    scheduled, tmp_path: Path
+) -> None:
+    with connected(closed(scheduled), tmp_path / "laptop") as (at, _):
+        answer_until(
+            Room(at.go(PAGE).press(DUE), at.machine / "Downloads", counting=True), "Paste the fingerprint"
+        )
+        own = at.page.select(".said li")[-1].text
+        assert "Paste all of it" in at.press("Paste the fingerprint").reply(".button", text=own[:16]).alert
+        assert "has the same ballot box" in at.press("Paste the fingerprint").reply(".button", text=own).text
+        assert (
+            "a different ballot box"
+            in at.press("Paste the fingerprint").reply(".button", text=64 * "0").alert
+        )
+        assert at.press("Continue").path.endswith(PAGE)
+    assert (scheduled.stage, scheduled.exchange.status().decrypted) == ("decryption", ())
+
+
+def test_link_is_neither_shown_nor_stored_in_clear_and_can_be_replaced(tmp_path: Path) -> None:
+    hosted = HostedElection.create(tmp_path / "server")
+    token = hosted.token(Exchange.STATION)
+    with connected(hosted, tmp_path / "laptop") as (at, _):
+        for link in ("", f"http://vote.test/#{token}", f"{ADDRESS}#{43 * 'A'}"):
+            assert at.go("join/").fill(link=link).press("Join the election").alert
+            assert (token in at.response.text, at.elections) == (False, [])
+        assert token not in join(at, hosted).response.text
+        assert token.encode() not in b"".join(read_files(at.machine).values())
+        assert "Nothing to do yet" in at.press(DUE).text
+        at.press("Continue")
+        hosted._tokens[Exchange.STATION] = hosted.exchange.issue_token(Exchange.STATION)
+        assert at.press(DUE).alert
+        at.press("Pause the session")
+        assert join(at, hosted).elections == ["council-election"]
+        (at.machine / "state/desk-links.key").unlink()
+        assert "no longer has the link" in at.press(DUE).alert
+        at.press("Continue")
+        (at.office.folder / "manifest.json").unlink()  # as when a synchronisation was cut short
+        assert "Nothing to do yet" in join(at, hosted).press(DUE).text
+
+
+def test_trustees_own_link_does_only_their_duties_with_stored_share(tmp_path: Path) -> None:
+    hosted = HostedElection.create(tmp_path / "server").run_until("closing")
+
+    def meanwhile(_wizard: WizardThread, _seconds: float) -> None:
+        assert hosted.play("bruno"), hosted.stage
+
+    with connected(hosted, tmp_path / "laptop") as (at, _), patch.object(WizardThread, "rest", meanwhile):
+        assert "works for Alice Martin" in join(at, hosted, "alice").text
+        assert "Bruno Petit signs" not in at.press(DUE).text
+        at.press("Alice Martin").reply(".button", secret=CODE)
+        assert "that Bruno Petit sent" in at.text
+        at.reply(".button", text="none").reply(".button", text="none").press("Alice Martin")
+        assert "Together" in at.text
+        at.press("Alice Martin").press("Nobody else will sign").press("Yes")
+        assert "VERIFIED" in at.text
+        at.press("Continue").press("Alice Martin").press("Yes")
+        assert "The count is finished" in at.text
+    assert all(b'"own"' in data for data in read_files(hosted.office.record / "shares").values())
+    assert (hosted.stage, hosted.exchange.status().duties["alice"]) == ("ended", ())
+    assert not list(at.machine.rglob("*.share"))
