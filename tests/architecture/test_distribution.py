@@ -67,6 +67,7 @@ def test_wheel_builds_reproducibly_and_runs_standalone(tmp_path: Path) -> None:
     assert "C_u = ∏_b c_b^{w_b}" in run(commands / "evote", "verify", "--explain", "SUM-1")
     assert "RECORD" in run(commands / "evote-verify-record", "--help")
     (package,) = (tmp_path / "fresh").glob("lib/*/site-packages/evote")
+    assert (package / "web/trustee.html").read_bytes() == (ROOT / "src/evote/web/trustee.html").read_bytes()
     pages = {page.name: page.read_bytes() for page in (ROOT / "docs" / "spec").glob("*.md")}
     assert {page.name: page.read_bytes() for page in (package / "specification").iterdir()} == pages
 

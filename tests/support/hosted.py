@@ -42,7 +42,17 @@ from support.small_election import CLOSES, GRACE_ENDS, OPENS, Clock
 from support.waiting import wait_until
 from support.web_api import serve
 
-__all__ = ["CLOSES", "CODE", "GRACE_ENDS", "OPENS", "START", "TRUSTEES", "HostedElection", "hosted_draft"]
+__all__ = [
+    "CLOSES",
+    "CODE",
+    "GRACE_ENDS",
+    "OPENS",
+    "START",
+    "TRUSTEES",
+    "VOTES",
+    "HostedElection",
+    "hosted_draft",
+]
 
 START = OPENS - 7 * 24 * 3600
 TRUSTEES = {"alice": "Alice Martin", "bruno": "Bruno Petit", "chloe": "Chloé Durand"}
@@ -279,7 +289,7 @@ class HostedElection:
         """Act as the organiser, these trustees (by default all), the clock and the voters, until a stage is reached."""
         for _ in range(40):
             status = self.exchange.status()
-            if status.stage == stage:
+            if status.stage == stage and (stage != "seal" or status.act):
                 return self
             if self.exchange.advance():
                 continue

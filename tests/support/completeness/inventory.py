@@ -17,6 +17,7 @@ from typing import is_typeddict
 import click
 
 from evote.web import api_routes
+from evote.web.trustee_app import trustee_router
 from support.public_api import PUBLIC_MODULES
 from voting_site.asset_digests import PACKAGE
 
@@ -72,7 +73,7 @@ def routes() -> Iterator[str]:
     """Yield the web API's operations, and the addresses of the site and of the laptop's desk."""
     from support.django_in_process import configured, site_environment
 
-    for router in (api_routes.voter_router, api_routes.public_router, api_routes.file_router):
+    for router in (api_routes.voter_router, api_routes.public_router, api_routes.file_router, trustee_router):
         yield from (f"api {route.name}" for route in router.routes)
     with TemporaryDirectory() as scratch, configured(site_environment(Path(scratch))):
         patterns = {module: import_module(module).urlpatterns for module in URL_MODULES}

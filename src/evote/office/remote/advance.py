@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Taking a hosted election's due steps one after another, and remembering those that fail.
+"""Taking a hosted election's due steps one after another, recovering from a crash, and remembering failures.
 
 Spec: RMT-18
 """
@@ -11,75 +11,102 @@ from collections.abc import Callable
 from typing import Final
 
 from evote.board.file_repair import repair_acts
+from evote.board.log_writer import open_log
+from evote.box import locks
+from evote.box.stores.database_locations import private_folder
 from evote.errors import EvoteError
 from evote.languages import describe_error, translate
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.steps import Steps
-from evote.office.remote.stored_state import Failure, read_state, set_state
+from evote.office.remote.stored_state import Failure, exchange_folder, read_state, set_state
 from evote.office.remote.used_keys import UsedKeys
 from evote.storage.file_location_type import Location
+from evote.storage.files import exists, remove_file, write_durably
 
-RETRY_SECONDS: Final = 30  # a failing step may take minutes, and must not run after every request
+_RETRY_SECONDS: Final = 30  # a failing step may take minutes, and must not run after every request
 _MAX_STEPS: Final = 50  # twice what a whole election takes with a server-held key
-_READING: Final = "read"
+_READ, _RECOVER = "read", "recover"  # can fail like a step, but are none
 log = logging.getLogger("evote.office")
 
 
-def take_due_steps(office: Office[Location], used_keys: UsedKeys) -> list[str]:
-    """Take every step that is due, and return their names. The caller holds the lock of `advance`.
+class Advance:
+    """One call of `Exchange.advance`, which holds its lock."""
 
-    A step that fails does not keep the others from being taken: an amendment may be what lets the vote open.
-    """
-    directory, taken = office.folder, list[str]()
-    stored = read_state(directory).failures
-    failures = {failure.step: failure for failure in stored}
-    failed_now = set[str]()
+    def __init__(self, office: Office[Location], used_keys: UsedKeys) -> None:
+        self._office, self._used_keys = office, used_keys
+        self._unfinished = exchange_folder(office.folder) / "unfinished-step"
+        self._stored = read_state(office.folder).failures
+        self._failures = {failure.step: failure for failure in self._stored}
+        self._failed_now = set[str]()
+        self._due: dict[str, Callable[[], object]] = {}
+        self._taken: list[str] = []
 
-    def attempt(name: str, step: Callable[[], object]) -> bool:
+    def run(self) -> list[str]:
+        """Take every step that is due, and return their names.
+
+        A step that fails does not keep the others from being taken: an amendment may be what lets the vote open.
+        """
+        if exists(self._unfinished) or _READ in self._failures:
+            self._attempt(_RECOVER, self._recover)
+        is_marked = False
+        while len(self._taken) < _MAX_STEPS and self._attempt(_READ, self._find_due_steps):
+            name = next((name for name in self._due if not self._is_postponed(name)), None)
+            if name is None:
+                break
+            if not is_marked:
+                write_durably(self._unfinished, b"", mode=0o600)
+                is_marked = True
+            if self._attempt(name, self._due[name]):
+                self._taken.append(name)
+        remaining = tuple(
+            failure
+            for name, failure in self._failures.items()
+            if name in self._due or name in self._failed_now
+        )
+        if remaining != self._stored:
+            set_state(self._office.folder, failures=remaining)
+        if is_marked and not self._failed_now:
+            remove_file(self._unfinished)
+        return self._taken
+
+    def _recover(self) -> None:
+        """Finish a write to the log that was interrupted: its step may look done, while the record is still torn."""
+        directory = self._office.folder
+        repair_acts(directory)
+        if Snapshot(directory, self._office.clock()).is_sealed:  # a sealing finishes its own log
+            with locks.sequencer_lock(private_folder(directory)), open_log(directory):
+                pass
+        remove_file(self._unfinished)
+
+    def _find_due_steps(self) -> None:
+        self._due = {}
+        snapshot = Snapshot(self._office.folder, self._office.clock())
+        self._due = dict(Steps(self._office, snapshot, self._used_keys).due())
+
+    def _is_postponed(self, name: str) -> bool:
+        """Tell whether a step has just failed. Any progress since an earlier failure may have removed its cause."""
+        failure = self._failures.get(name)
+        is_recent = failure is not None and 0 <= self._office.clock() - failure.time < _RETRY_SECONDS
+        return name in self._failed_now or (is_recent and not self._taken)
+
+    def _attempt(self, name: str, step: Callable[[], object]) -> bool:
+        """Run a step, and tell whether it succeeded. A failure is remembered, and logged when it is new."""
         try:
             step()
         except (EvoteError, OSError) as error:
-            failure = _describe_failure(name, error, office.clock())
-            if name not in failures or failures[name].english != failure.english:
-                log.error("The step '%s' failed: %s", name, failure.english)  # noqa: TRY400
-            failures[name] = failure
-            failed_now.add(name)
+            sentence = describe_error(error)
+            failure = Failure.make(
+                step=name,
+                time=int(self._office.clock()),
+                check=error.check if isinstance(error, EvoteError) else "",
+                english=translate("en", sentence),
+                french=translate("fr", sentence),
+            )
+            if name not in self._failures or self._failures[name].english != failure.english:
+                log.error("The step '%s' failed: %s", name, failure.english)  # noqa: TRY400 - no traceback
+            self._failures[name] = failure
+            self._failed_now.add(name)
             return False
-        failures.pop(name, None)
+        self._failures.pop(name, None)
         return True
-
-    def is_postponed(name: str) -> bool:
-        # Any progress may have removed the cause of an earlier failure.
-        is_recent = name in failures and 0 <= office.clock() - failures[name].time < RETRY_SECONDS
-        return name in failed_now or (is_recent and not taken)
-
-    due: dict[str, Callable[[], object]] = {}
-
-    def find_due_steps() -> None:
-        due.clear()
-        if _READING in failures:
-            repair_acts(directory)
-        due.update(Steps(office, Snapshot(directory, office.clock()), used_keys).due())
-
-    while len(taken) < _MAX_STEPS and attempt(_READING, find_due_steps):
-        name = next((name for name in due if not is_postponed(name)), None)
-        if name is None:
-            break
-        if attempt(name, due[name]):
-            taken.append(name)
-    remaining = tuple(failure for name, failure in failures.items() if name in (*due, _READING))
-    if remaining != stored:
-        set_state(directory, failures=remaining)
-    return taken
-
-
-def _describe_failure(step: str, error: EvoteError | OSError, now: float) -> Failure:
-    sentence = describe_error(error)
-    return Failure.make(
-        step=step,
-        time=int(now),
-        check=error.check if isinstance(error, EvoteError) else "",
-        english=translate("en", sentence),
-        french=translate("fr", sentence),
-    )

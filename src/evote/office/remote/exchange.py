@@ -18,7 +18,7 @@ from evote.errors import ParameterError, StateError
 from evote.languages import display_zone, zone_by_name
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, submission
-from evote.office.remote.advance import take_due_steps
+from evote.office.remote.advance import Advance
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.seat import Seat, advance_lock, close_remarks
 from evote.office.remote.snapshot import STATION, Snapshot
@@ -97,7 +97,7 @@ class Exchange:
         Spec: RMT-18
         """
         with lock_file(lock_path(self._office.folder, "advance")) as acquire:
-            return take_due_steps(self._office, self._used_keys) if acquire(wait=wait) else []
+            return Advance(self._office, self._used_keys).run() if acquire(wait=wait) else []
 
     # Participants
 

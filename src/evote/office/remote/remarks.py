@@ -55,8 +55,9 @@ def store_remarks(snapshot: Snapshot, participant: str, text: str) -> None:
         text = publishable_remarks(text).strip()
     if snapshot.stage not in ("closing", "decryption", "tie", "minutes", "ended"):
         raise ExchangeRefusal("Remarks are taken once the vote has closed.", kind="conflict", check="MIN-2")
-    # A trustee who has destroyed their share could not sign again.
-    is_final = snapshot.record.has(paths.MINUTES) or any(map(snapshot.has_destroyed, snapshot.trustees))
+    # Whoever has destroyed their share cannot sign again, and the new minutes need a quorum.
+    can_sign = [trustee for trustee in snapshot.trustees if not snapshot.has_destroyed(trustee)]
+    is_final = snapshot.record.has(paths.MINUTES) or bool(snapshot.election.keys.still_needed(can_sign))
     earlier = Remarks(snapshot.directory).proposed()
 
     def changed(state: StoredState) -> StoredState:

@@ -142,6 +142,8 @@ class Seat:
         if kind is DecryptionShare and not (snapshot.state.sums_published or snapshot.record.has(paths.END)):
             # Without the sums its proof could not be verified, and a bad share would be counted towards the quorum.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="SUM-3")
+        if act:  # read first, so that damage on the server is not blamed on the signature
+            snapshot.acts.election_of(act)
         with judging():
             new = validator.verify_file(trustee, name, data)
         if isinstance(new, ShareCheck) and new.time > snapshot.now + _MAX_CLOCK_SKEW:

@@ -303,6 +303,8 @@ class Snapshot:
 
     def trustee_duties(self, trustee: str) -> list[RemoteDuty]:
         """Return the steps for which a trustee's share is needed now."""
+        if self.has_destroyed(trustee):
+            return []
         duties = [
             RemoteDuty("sign", name)
             for name in self.pending_acts
@@ -316,7 +318,7 @@ class Snapshot:
             duties.append(RemoteDuty("check"))
         elif self.stage == "decryption" and not self.can_count and trustee not in self.decrypted:
             duties.append(RemoteDuty("decrypt"))
-        elif self.stage == "ended" and not self.has_destroyed(trustee):
+        elif self.stage == "ended":
             duties.append(RemoteDuty("destroy"))
         return duties
 
