@@ -23,10 +23,12 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "voting_site.settings")
 pages: Any = WSGIMiddleware(get_wsgi_application(), workers=16)  # type: ignore[arg-type]
 
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
+from evote.web import advancing  # noqa: E402
 from voting_site.accounts.sessions import periodic_cleanup  # noqa: E402
 from voting_site.asset_digests import FOLDERS  # noqa: E402
 from voting_site.ballot_publication_tasks import publishing_all_votes  # noqa: E402
 from voting_site.desk.election_scheduler import advancing_elections  # noqa: E402
+from voting_site.desk.server_rehearsal import remove_old_rehearsals  # noqa: E402
 from voting_site.desk.trustee_app_router import TrusteeAppRouter  # noqa: E402
 from voting_site.election_mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.office.integrity_scheduler import scheduled_checks  # noqa: E402
@@ -117,6 +119,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         await stack.enter_async_context(scheduled_checks())
         await stack.enter_async_context(publishing_all_votes())
         await stack.enter_async_context(advancing_elections())
+        await stack.enter_async_context(advancing(remove_old_rehearsals, every=3600))
         yield
     proof_pool().shutdown()
 

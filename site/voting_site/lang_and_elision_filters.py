@@ -4,10 +4,10 @@
 from __future__ import annotations
 
 from django import template
-from django.conf import settings
 from django.utils.html import conditional_escape, format_html
 
 from voting_site.time_formatting import language
+from voting_site.votes import current_vote
 
 register = template.Library()
 
@@ -15,7 +15,7 @@ register = template.Library()
 @register.filter
 def as_written(title: str) -> str:
     """Wrap an untranslated title in `<span lang>` for screen readers if the election's language is not the page's."""
-    if not title or not getattr(settings, "ELECTIONS", None):  # the desk shows ballots without an election
+    if not title or not current_vote().folders:  # the desk shows ballots without an election
         return title
     from voting_site.served_election_registry import (
         served_elections,  # needs the site's database, which a laptop lacks

@@ -7,9 +7,7 @@ voters notice neither.
 
 from __future__ import annotations
 
-import os
 import resource
-import signal
 from typing import Any, Final
 
 import uvicorn
@@ -17,7 +15,6 @@ import uvicorn
 from voting_site.configuration import Configuration
 from voting_site.graceful_shutdown import GracefulConnection
 
-SUPERVISOR: Final = "EVOTE_SITE_SUPERVISOR"
 WORKER_START_SECONDS: Final = 60
 """How long a new worker may take to start, on a busy machine."""
 MAX_OPEN_FILES: Final = 65_536
@@ -39,21 +36,10 @@ def raise_open_file_limit() -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, allowed))
 
 
-def restart() -> bool:
-    """From a worker process, ask the parent server process to restart all workers one after another.
-
-    Return False if the site does not run under such a parent.
-    """
-    if supervised := os.environ.get(SUPERVISOR) == str(os.getppid()):
-        os.kill(os.getppid(), signal.SIGHUP)
-    return supervised
-
-
 def main() -> None:
     """Run the site under uvicorn until SIGTERM; requests under way are finished."""
     config = Configuration()
     raise_open_file_limit()
-    os.environ[SUPERVISOR] = str(os.getpid())
     uvicorn.run(
         "voting_site.asgi:application",
         host=config.text("ADDRESS", "127.0.0.1"),

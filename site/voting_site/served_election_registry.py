@@ -19,7 +19,7 @@ from evote import BallotBox, PublicElection, RecordFolder
 from evote.box import Alert, Phase, ProofProcesses, log_alert, log_for_operator
 from evote.errors import EvoteError, StorageError
 from evote.manifest import AnyContest
-from evote.record import paths
+from evote.record import Seal, paths
 from evote.web import create_app
 from voting_site.accounts.web_api_authentication import authenticate_bureau, authenticate_voter
 from voting_site.office.integrity_alert_emails import raise_alert
@@ -47,6 +47,7 @@ class ServedElection:
     def __init__(self, vote: Vote, folder: Path) -> None:
         self.vote, self.folder, self.record = vote, folder, RecordFolder(folder / "record")
         self._seal = self.record.bytes_of(paths.SEAL)
+        Seal.from_bytes(self._seal)  # a damaged seal must not pass for another election's
         self.name = hashlib.sha256(self._seal).hexdigest()[:12]
         self._is_seal_final = False
         self._final_public: PublicElection | None = None

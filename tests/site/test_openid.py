@@ -27,6 +27,7 @@ from starlette.routing import Route
 
 from support.asgi import AsgiTransport
 from support.local_site import LocalSite
+from support.many_votes import ManyVotes
 from support.site_browser import LARGE, PEOPLE, Person, voting_site
 from support.site_client import Stranger, officer
 from support.site_commands import requests_answered_by
@@ -371,3 +372,18 @@ def test_get_on_openid_start_url_redirects_without_signing_out(site: LocalSite) 
     assert (anna.visit("/sign-in/openid/").path, anna.is_signed_in()) == ("/sign-in/", True)
     begin(anna)
     assert not anna.is_signed_in()
+
+
+def test_openid_returns_to_the_registered_root_addresses_and_reaches_the_right_vote(
+    start_votes: Callable[..., ManyVotes], at_provider: httpx.Client
+) -> None:
+    votes = start_votes(OPENID=ISSUER, OPENID_SECRET="of this test")
+    votes.add("a")
+    votes.add("b")
+    berthe = Stranger(votes.site)
+    asking = onward(berthe.visit("/e/b/sign-in/").press("Use "))
+    back = at_provider.get(f"{asking}&subject=anna").headers["Location"]
+    assert back.startswith(f"{votes.site.url}/sign-in/openid/back/?")
+    assert berthe.visit(back).fill(number=ANNA["number"]).press("Sign in").text.startswith("Hello Berthe")
+    back = at_provider.get(onward(berthe.press("Sign out"))).headers["Location"]
+    assert (httpx.URL(back).path, berthe.visit(back).path) == ("/", "/e/b/signed-out/")

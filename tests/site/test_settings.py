@@ -6,13 +6,13 @@ from __future__ import annotations
 import os
 from collections.abc import Callable
 from pathlib import Path
-from unittest.mock import Mock, patch
+from unittest.mock import patch
 
 import pytest
 
 from support.django_in_process import SITE, read_settings, site_environment
 from support.site_commands import environment
-from voting_site import serve, theme_colour_contrast
+from voting_site import theme_colour_contrast
 from voting_site.configuration import FOLDER, SettingError
 
 Read = Callable[..., dict[str, object]]
@@ -93,13 +93,3 @@ def test_accent_colour_is_accepted_only_with_wcag_contrast() -> None:
     assert theme_colour_contrast.parse_accent("#6b6b6b") == "#6b6b6b"
     with pytest.raises(ValueError, match="too pale"):
         theme_colour_contrast.parse_accent("#6d6d6d")
-
-
-def test_only_supervised_worker_can_request_site_restart(monkeypatch: pytest.MonkeyPatch) -> None:
-    system = Mock(environ={serve.SUPERVISOR: "7"})
-    monkeypatch.setattr(serve, "os", system)
-    system.getppid.return_value = 8
-    assert (serve.restart(), system.kill.called) == (False, False)
-    system.getppid.return_value = 7
-    assert serve.restart()
-    system.kill.assert_called_once_with(7, serve.signal.SIGHUP)

@@ -168,7 +168,9 @@ def start_site(
         )
         elections = os.pathsep.join(str(one / "election") for one in (folder, *others))
         clock = stack.enter_context(time_machine.travel(site_stages.moment_of(stage), tick=False))
-        stack.enter_context(configured(site_environment(folder, ELECTIONS=elections, **SETTINGS | settings)))
+        stack.enter_context(
+            configured(site_environment(folder, **{"ELECTIONS": elections} | SETTINGS | settings))
+        )
         stack.enter_context(_checks_in_process(folder / "election"))
         scheme = "http" if "WITHOUT_TLS" in settings else "https"
         return LocalSite(f"{scheme}://{settings.get('HOST', HOST)}", folder, clock)

@@ -56,7 +56,7 @@ def _vote_problems(vote: Vote) -> list[str]:
     """Return what a vote lacks. Each sentence names the vote, unless it is the root's."""
     with using_vote(vote):
         try:
-            found = [*_election_problems(), *_account_problems(vote)]
+            found = [*_election_problems(), *_account_problems()]
         except ELECTION_FAILURES as error:
             if not vote.name:
                 raise
@@ -73,7 +73,8 @@ def _election_problems() -> Iterator[str]:
             yield f"{folder} was sealed with another version of evote than this one."
 
 
-def _account_problems(vote: Vote) -> Iterator[str]:
+def _account_problems() -> Iterator[str]:
+    vote = current_vote()
     roll = {voter.id for folder in vote.folders for voter in Office(folder).voters()}
     if without := len(roll - voters_with_accounts()):
         yield f"Voters without an account: {without} of {len(roll)}. See: evote-site load-accounts --help"

@@ -5,6 +5,9 @@ from __future__ import annotations
 
 import random
 import time
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from dataclasses import replace
 from typing import Final
 
 from django.utils.translation import gettext_lazy as _
@@ -15,17 +18,29 @@ from evote.demo import VotingPlan, cast_all, hold_ceremony, hold_tally, invent_c
 from evote.errors import StateError
 from evote.manifest import SECOND_ROUND_SUFFIX, Draft, Timetable, is_second_round
 from evote.storage import make_folder, remove_tree
-from evote.verify import Engine
+from evote.verify import Engine, Progress
 from voting_site.desk import voter_import, voter_spreadsheet_parsing
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
 from voting_site.desk.encrypted_election_transfer import discard
 from voting_site.desk.wizard_thread import WizardThread
+from voting_site.votes import Vote, all_votes
 
 MANUAL_VOTERS: Final = 3
 """How many made-up voters are left for the organiser to try; they come first."""
 _SYNTHETIC_VOTERS: Final = 12
 _WEEK: Final = 7 * 86_400
+
+
+def rehearsal_id(real: DeskElection) -> str:
+    """Return the `desk_id` of the vote that is an election's rehearsal on the server."""
+    return f"rehearsal of {real.notes.id or real.folder.name}"
+
+
+def server_rehearsal_of(real: DeskElection) -> Vote | None:
+    """Return the vote of an election's rehearsal on the server, or None if it has none."""
+    wanted = rehearsal_id(real)
+    return next((vote for vote in all_votes() if vote.rehearsal and vote.desk_id == wanted), None)
 
 
 def rehearse(wizard: WizardThread) -> DeskElection:
@@ -37,7 +52,24 @@ def rehearse(wizard: WizardThread) -> DeskElection:
     if rehearsal.folder.exists():
         remove_tree(rehearsal.folder)
     make_folder(rehearsal.folder.parent, mode=0o700)
-    draft, notes = _rehearsal_draft(real.office.draft), real.notes
+    build_rehearsal(real, rehearsal, wizard.working, parameters_for_tests())
+    if real.rehearsal.exists and real.rehearsal.notes.rehearsal:
+        discard(real.rehearsal.folder)
+    rehearsal.folder.rename(real.rehearsal.folder)
+    return real.rehearsal
+
+
+def build_rehearsal(
+    real: DeskElection,
+    rehearsal: DeskElection,
+    working: Callable[[object], AbstractContextManager[Progress]],
+    parameters: str,
+) -> None:
+    """Make a test copy of an election in a new folder, open its vote, and let most of its made-up voters vote.
+
+    `working` is entered with the title of each long step.
+    """
+    draft, notes = _rehearsal_draft(real.office.draft, parameters), real.notes
     Office.create(rehearsal.folder, draft, attachments=real.office.attachments())
     number_name = voter_import.number_name(real) or notes.number_name  # made-up voters are no doctors
     rehearsal.update_notes(
@@ -45,7 +77,7 @@ def rehearse(wizard: WizardThread) -> DeskElection:
     )
     table = _sample_voters(draft)
     voter_import.import_table(rehearsal, table)
-    with wizard.working(_("Creating a key")):
+    with working(_("Creating a key")):
         hold_ceremony(rehearsal.folder)
         rehearsal.office.seal()
         rehearsal.office.open_vote()
@@ -54,15 +86,11 @@ def rehearse(wizard: WizardThread) -> DeskElection:
         contests=[contest for contest in draft.contests if contest.has_candidates] or draft.contests
     )
     choices = plan_answers(contested, _SYNTHETIC_VOTERS, random.Random()).choices.values()  # noqa: S311 - a crowd
-    with wizard.working(_("Made-up voters are voting")) as progress:
+    with working(_("Made-up voters are voting")) as progress:
         cast_all(rehearsal.folder, VotingPlan(dict(zip(crowd, choices, strict=True))), Engine(), progress)
-    if real.rehearsal.exists and real.rehearsal.notes.rehearsal:
-        discard(real.rehearsal.folder)
-    rehearsal.folder.rename(real.rehearsal.folder)
-    return real.rehearsal
 
 
-def _rehearsal_draft(draft: Draft) -> Draft:
+def _rehearsal_draft(draft: Draft, parameters: str = "") -> Draft:
     """Return a test copy of an election draft for a rehearsal, with the same contests and trustees.
 
     It is open for a week, and is counted however few people vote.
@@ -71,7 +99,7 @@ def _rehearsal_draft(draft: Draft) -> Draft:
         draft = draft.with_question(name, question.replace(drawing=()))
     now = int(time.time())
     return Draft.make(
-        parameters=parameters_for_tests(),
+        parameters=parameters or parameters_for_tests(),
         origin=new_origin(draft.event) + SECOND_ROUND_SUFFIX * is_second_round(draft),
         event=draft.event,
         title=draft.title,
@@ -96,16 +124,21 @@ def _sample_voters(draft: Draft) -> voter_spreadsheet_parsing.VoterTable:
 
 def count_rehearsal(wizard: WizardThread) -> None:
     """Close the vote of a rehearsal (a practice election) and count it, settling any tie at random."""
-    office = wizard.desk_election.office
     with wizard.working(_("Closing the vote and counting")) as progress:
-        if office.agenda().step in ("vote", "close_vote"):
-            office.close_vote()
-        while office.agenda().phase != Phase.TALLIED:
-            for tie in office.open_ties():
-                order = random.sample(tie.subject.items, len(tie.subject.items))
-                tie.draw_by_hand(order, ["evote"], str(_("Drawn by the program, in a rehearsal.")))
-            try:
-                hold_tally(office.folder, progress)
-            except StateError as error:
-                if error.check != "SEA-6":
-                    raise
+        close_and_count(wizard.desk_election, progress)
+
+
+def close_and_count(rehearsal: DeskElection, progress: Progress, workers: int | None = None) -> None:
+    """Take a rehearsal from wherever it stands to its count; `workers` is as for `Office`."""
+    office = replace(rehearsal.office, workers=workers)
+    if office.agenda().step in ("vote", "close_vote"):
+        office.close_vote()
+    while office.agenda().phase != Phase.TALLIED:
+        for tie in office.open_ties():
+            order = random.sample(tie.subject.items, len(tie.subject.items))
+            tie.draw_by_hand(order, ["evote"], str(_("Drawn by the program, in a rehearsal.")))
+        try:
+            hold_tally(office.folder, progress, workers)
+        except StateError as error:
+            if error.check != "SEA-6":
+                raise

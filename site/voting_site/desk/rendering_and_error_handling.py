@@ -25,6 +25,7 @@ from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.form_validation import FormError, translated
 from voting_site.desk.ids_to_titles_in_messages import with_names
+from voting_site.desk.rehearsal import server_rehearsal_of
 from voting_site.desk.second_round import complete_if_needed
 from voting_site.desk.tie_rule_text import ties_in_words
 from voting_site.desk.wizard_thread import running_wizard, wizards
@@ -38,6 +39,7 @@ register = template.Library()
 register.filter(translated)
 register.filter(ties_in_words)
 register.filter(with_names)
+register.filter(server_rehearsal_of)
 
 
 @register.filter

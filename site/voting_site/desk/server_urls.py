@@ -12,6 +12,7 @@ from django.views.decorators.http import require_http_methods
 
 from voting_site.desk import hosted_overview, hosted_submission
 from voting_site.desk.rendering_and_error_handling import View
+from voting_site.desk.server_rehearsal_views import REHEARSAL_ROUTES
 from voting_site.desk.urls import COMMON_ROUTES
 from voting_site.office.officer_sign_in import officer_required
 
@@ -43,7 +44,7 @@ _SERVER_ROUTES = [
     ("elections/<slug:name>/invite/", hosted_overview.invite, "invite"),
 ]
 _ROUTES = {
-    route: (view, name) for route, view, name in (*COMMON_ROUTES, *_SERVER_ROUTES)
+    route: (view, name) for route, view, name in (*COMMON_ROUTES, *_SERVER_ROUTES, *REHEARSAL_ROUTES)
 }  # the server's view wins
 app_name = "desk"
 urlpatterns = [path(route, _for_organisers(view), name=name) for route, (view, name) in _ROUTES.items()]

@@ -136,5 +136,9 @@ def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     if desk_election.rehearsal.exists and desk_election.rehearsal.notes.rehearsal:
         local_test_site.stop(desk_election.rehearsal)
         encrypted_election_transfer.discard(desk_election.rehearsal.folder)
+    if not settings.DESK_IS_LOCAL:
+        from voting_site.desk.server_rehearsal import remove_server_rehearsal  # needs the site's database
+
+        remove_server_rehearsal(desk_election)
     encrypted_election_transfer.discard(desk_election.folder)
     return redirect("desk:index")

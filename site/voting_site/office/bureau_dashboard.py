@@ -153,7 +153,7 @@ def _findings(served: ServedElection) -> Iterator[AttentionItem]:
 
 
 def _with_findings(served: ServedElection) -> QuerySet[IntegrityReport]:
-    return IntegrityReport.objects.filter(election=served.name).exclude(findings=[])
+    return IntegrityReport.objects.filter(vote=served.vote.key, election=served.name).exclude(findings=[])
 
 
 def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:

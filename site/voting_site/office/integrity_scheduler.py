@@ -37,7 +37,9 @@ TIMEOUT_SECONDS = 1800
 
 def last_check(served: ServedElection) -> IntegrityReport | None:
     """Return the report of an election's newest integrity check, or None if there has been none."""
-    return IntegrityReport.objects.filter(election=served.name).exclude(actor="").first()
+    return (
+        IntegrityReport.objects.filter(vote=served.vote.key, election=served.name).exclude(actor="").first()
+    )
 
 
 def is_scheduled(served: ServedElection) -> bool:

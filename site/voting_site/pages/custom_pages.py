@@ -8,6 +8,7 @@ import mimetypes
 import re
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import product
 from pathlib import Path
 
 from django.conf import settings
@@ -25,6 +26,7 @@ from voting_site import theme_colour_contrast
 from voting_site.asset_digests import PACKAGE, static_file
 from voting_site.security_headers import CSP_HEADER, content_policy
 from voting_site.time_formatting import language
+from voting_site.votes import current_vote
 
 TITLES = {
     "eligibility": _("Who can vote"),
@@ -69,10 +71,12 @@ class PageText:
 def page_text(page: str, wanted: str) -> PageText:
     """Return the organiser's text for a page such as the legal notice, in the wanted language if it exists.
 
-    Otherwise return their text in the other language, or failing that the built-in default text.
+    Otherwise return their text in the other language, or failing that the built-in default text. A vote's own texts,
+    in a subfolder of its name, come before the site's.
     """
-    for code in (wanted, *dict(settings.LANGUAGES)) if settings.PAGES else ():
-        file = settings.PAGES / f"{page}.{code}.md"
+    folders = dict.fromkeys((settings.PAGES / current_vote().name, settings.PAGES)) if settings.PAGES else ()
+    for folder, code in product(folders, (wanted, *dict(settings.LANGUAGES))):
+        file = folder / f"{page}.{code}.md"
         try:
             source = decode_text(read_bounded(file, MAX_BYTES)) if file.exists() else ""
         except (EvoteError, OSError, UnicodeError):

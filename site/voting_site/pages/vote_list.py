@@ -26,6 +26,7 @@ class ListedVote:
     closes: float = 0
     is_past: bool = False
     is_test: bool = False
+    language: str = ""  # of `event`
 
 
 def listed_votes() -> list[ListedVote]:
@@ -57,7 +58,15 @@ def _listed(vote: Vote) -> ListedVote:
     else:
         state = _("Voting has not opened yet")
     manifest = public.manifest
-    return ListedVote(vote, manifest.event, state.rstrip("."), hours.closes, is_past, manifest.mode == "TEST")
+    return ListedVote(
+        vote,
+        manifest.event,
+        state.rstrip("."),
+        hours.closes,
+        is_past,
+        manifest.mode == "TEST",
+        manifest.languages[0],
+    )
 
 
 def vote_list(request: HttpRequest) -> HttpResponse:
