@@ -7,6 +7,7 @@
 import { oddPrimes } from "../../../src/arithmetic.js";
 import { bitLength, gcd, product, range } from "../numbers.js";
 import { split } from "../work.js";
+import { multiplyLong } from "./long-multiplication.js";
 
 /** Dividing by the primes below this bound one by one removes two thirds of the candidates at little cost. */
 const FIRST_BOUND = 2 ** 12;
@@ -14,8 +15,8 @@ const FIRST_BOUND = 2 ** 12;
 const SECOND_BOUND = 2 ** 20;
 /** The primes in a range of this length have a product of about 2^18 bits. */
 const CHUNK_SPAN = 180_000;
-/** The most bits in a product of candidates. */
-const GROUP_BITS = 2 ** 19;
+/** The most bits in a product of candidates. Two such numbers are multiplied, which must stay clear of the limit. */
+const GROUP_BITS = 2 ** 19 - 2 ** 10;
 
 /** Primes below FIRST_BOUND, four at a time: their product is exact as a double. */
 const FIRST_PRIMES = split(oddPrimes(FIRST_BOUND), Math.ceil(oddPrimes(FIRST_BOUND).length / 4)).map((primes) => ({
@@ -62,17 +63,20 @@ export function primeProduct(from, to) {
 export function multiplyChunks(numbers, chunks) {
   const modulus = product(numbers);
   const factors = chunks.map((chunk) => chunk % modulus);
-  const length = Math.max(...factors.map(bitLength)) + 1;
-  let negatedInverse = 1n; // −1/modulus modulo 2^known, by Newton's iteration
-  for (let known = 1; known < length; ) {
-    known = Math.min(2 * known, length);
-    const error = BigInt.asUintN(known, BigInt.asUintN(known, modulus) * negatedInverse + 2n);
-    negatedInverse = BigInt.asUintN(known, negatedInverse * error);
-  }
+  if (factors.length === 1) return factors[0];
+  const [bits, length] = [bitLength(modulus), Math.max(...factors.map(bitLength)) + 1];
+  /** Multiply modulo 2^count. @param {bigint} x @param {bigint} y @param {number} count */
+  const lowProduct = (x, y, count) => BigInt.asUintN(count, multiplyLong(BigInt.asUintN(count, x), y, count));
+  /** Return −1/modulus modulo 2^count, by Newton's iteration. @param {number} count @returns {bigint} */
+  const negatedInverse = (count) => {
+    if (count === 1) return 1n;
+    const half = negatedInverse(Math.ceil(count / 2));
+    return lowProduct(lowProduct(modulus, half, count) + 2n, half, count);
+  };
+  const inverse = negatedInverse(length);
   const reduced = factors.reduce((total, factor) => {
-    const value = total * factor;
-    const multiple = BigInt.asUintN(length, BigInt.asUintN(length, value) * negatedInverse);
-    return (value + multiple * modulus) >> BigInt(length); // below twice the modulus
+    const value = multiplyLong(total, factor, bits);
+    return (value + multiplyLong(lowProduct(value, inverse, length), modulus, bits)) >> BigInt(length); // below twice the modulus
   });
   return reduced % modulus;
 }
@@ -85,9 +89,8 @@ export function multiplyChunks(numbers, chunks) {
  * @returns {boolean[]}
  */
 export function areCoprime(numbers, residues) {
-  const modulus = product(numbers);
-  const residue = residues.map((value) => value % modulus).reduce((total, value) => (total * value) % modulus);
-  if (numbers.length === 1) return [gcd(modulus, residue) === 1n];
+  const residue = multiplyChunks(numbers, residues);
+  if (numbers.length === 1) return [gcd(numbers[0], residue) === 1n];
   return split(numbers, 2).flatMap((half) => areCoprime(half, [residue]));
 }
 
