@@ -1,5 +1,5 @@
 #!/bin/sh
-# The source distribution, and the wheels of library and site, into dist/: the same bytes from the same commit, wherever it is built.
+# The source distribution, the wheels of library and site, and the trustee's page, into dist/: the same bytes from the same commit, wherever it is built.
 EXTRAS='.[release]'
 . "$(dirname "$0")/parts/environment.sh"
 if [ -n "$(git status --porcelain)" ]; then
@@ -11,4 +11,5 @@ export SOURCE_DATE_EPOCH
 rm -rf dist
 "$VENV/bin/python" -m hatchling build
 (cd site && "$VENV/bin/python" -m hatchling build -t wheel -d ../dist)
-(cd dist && sha256sum -- *.whl *.tar.gz)
+cp src/evote/web/trustee.html dist/
+(cd dist && sha256sum -- *.whl *.tar.gz trustee.html)

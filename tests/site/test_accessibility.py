@@ -3,9 +3,6 @@
 
 from __future__ import annotations
 
-import os
-import shutil
-import subprocess
 from collections.abc import Callable, Iterator
 from itertools import cycle, product
 from pathlib import Path
@@ -15,9 +12,9 @@ import pytest
 from playwright.sync_api import Browser, Locator, expect
 
 from support import site_tour
+from support.accessibility import axe_faults
 from support.desk_election import hold_election
 from support.local_site import LocalSite
-from support.shared import built_once
 from support.site_browser import LARGE, PHONE, SPILLING, Person
 from support.web_api import serve
 from voting_site.accounts.demo_openid_provider import Provider
@@ -25,30 +22,8 @@ from voting_site.demo import VOTERS
 
 pytestmark = pytest.mark.e2e
 
-AXE = "axe-core@4.14.1"
 DEVICES = {"phone": PHONE, "large": LARGE}
 ALWAYS = ("fr", "phone", "3")
-
-
-@pytest.fixture(scope="module")
-def axe(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Fetch the program that finds barriers."""
-    if shutil.which("npm") is None:
-        missing = pytest.fail if "EVOTE_REQUIRE_BROWSER" in os.environ else pytest.skip
-        missing("There is no npm here.")
-    install = [
-        "npm",
-        "install",
-        "--silent",
-        "--ignore-scripts",
-        "--no-audit",
-        "--no-fund",
-        "--prefix",
-        ".",
-        AXE,
-    ]
-    folder = built_once(tmp_path_factory, "axe", lambda here: subprocess.run(install, cwd=here, check=True))
-    return folder / "node_modules" / "axe-core" / "axe.min.js"
 
 
 @pytest.fixture
@@ -63,18 +38,7 @@ def served(serve_site: Callable[..., LocalSite], tmp_path: Path) -> Iterator[Loc
 def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
     """Return which of all axe-core's rules the page breaks, and what does not fit the screen."""
     person.page.wait_for_load_state()
-    person.page.evaluate(axe.read_text(encoding="utf-8"))
-    found = person.page.evaluate(
-        "axe.run({resultTypes: ['violations', 'incomplete'], rules: {'target-size': {enabled: true}}})"
-    )
-    assert found["passes"]
-    faults = [(one["id"], [node["html"] for node in one["nodes"]]) for one in found["violations"]]
-    faults += [  # text of the colour of its ground is no violation to axe, but something to look at
-        ("unseen", [node["html"]])
-        for one in found["incomplete"]
-        for node in one["nodes"]
-        if any((check["data"] or {}).get("messageKey") == "equalRatio" for check in node["any"])
-    ]
+    faults = axe_faults(person.page, axe)
     screen = person.page.viewport_size
     spilling = person.run(SPILLING, screen["width"])
     header = person.run("return document.querySelector('header').offsetHeight")

@@ -12,7 +12,7 @@ from pathlib import Path
 import httpx
 import pytest
 from playwright.sync_api import Browser, Locator, expect
-from tests.site.test_accessibility import ALWAYS, DEVICES, axe, barriers  # noqa: F401 - `axe` is a fixture
+from tests.site.test_accessibility import ALWAYS, DEVICES, barriers
 
 from evote.board.record_folder import RecordFolder
 from evote.demo.synthetic_voters import VotingPlan, cast_all
@@ -250,7 +250,7 @@ def somebody(browser: Browser, site: LocalSite, language: str, device: str, size
 )
 def test_every_question_kind_is_accessible_and_tallied_as_chosen(
     browser: Browser,
-    axe: Path,  # noqa: F811
+    axe: Path,
     serve_site: Callable[..., LocalSite],
     view: tuple[str, str, str],
     examined: set[str] | None,

@@ -30,6 +30,8 @@ import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js"
  * @property {boolean} stores_shares
  * @property {boolean} share_stored
  * @property {{trustee: string, text: string}[]} remarks
+ * @property {boolean} remarks_closed
+ * @property {"" | "online" | "laptop"} meeting How the key is being made.
  *
  * @typedef {object} FileSource
  * @property {() => Promise<FileList>} list

@@ -14,7 +14,7 @@ const output = process.argv[2] ?? join(root, "../../src/evote/web/trustee.html")
 const read = (name) => readFileSync(join(root, name), "utf8");
 const sha256 = (text, encoding) => createHash("sha256").update(text).digest(encoding);
 
-const { outputFiles, metafile } = buildSync({
+const { outputFiles, metafile, warnings } = buildSync({
   absWorkingDir: root,
   entryPoints: ["trustee/page/main.js"],
   bundle: true,
@@ -22,9 +22,11 @@ const { outputFiles, metafile } = buildSync({
   target: "es2022",
   charset: "utf8",
   legalComments: "inline",
+  ignoreAnnotations: true, // package.json describes the voter's client, and would have worker.js dropped
   metafile: true,
   write: false,
 });
+if (warnings.length) process.exit(1);
 const script = `\n${outputFiles[0].text}`;
 const style = `\n${read("trustee/page/style.css")}`;
 if (/<\/script|<!--/i.test(script)) throw new Error("The script contains text that would end its element.");

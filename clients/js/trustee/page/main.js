@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Entry point of trustee.html.
+// Entry point of trustee.html. The same script runs in the page and in its workers.
 
-import { Api, readLink } from "../api.js";
-import { byId, element, fill } from "./dom.js";
+import "../worker.js";
+import { start } from "./start.js";
 
-const link = readLink(location.href);
-history.replaceState(null, "", location.pathname);
-if (link) new Api(link).state().then((state) => fill(byId("screen"), element("h1", {}, state.event)));
+if (typeof document !== "undefined") {
+  self.onmessage = null; // the worker's handler must not answer other windows
+  start(/** @type {HTMLScriptElement} */ (document.currentScript).text);
+}

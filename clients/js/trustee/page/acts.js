@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+// The screens on which a trustee reads and signs the seal, the opening or an amendment (RMT-9, RMT-15).
+
+import { recordSigning, verifyProposal, verifyRollList } from "../verify/index.js";
+import { contestOf, describeElection, describeSoftware, digits } from "./describe_election.js";
+import { button, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
+import { explain, sending } from "./problems.js";
+import { ask, busy, conclude, field, requireTicked, show, submit, tick } from "./screen.js";
+import { exclusively, memory } from "./storage.js";
+import { unlock } from "./unlock.js";
+import { listed, moment, t } from "./words.js";
+
+/** @typedef {import("../verify/index.js").Proposal} Proposal */
+/** @typedef {import("./visit.js").Visit} Visit */
+/** @typedef {import("../keys/index.js").KeyShare} KeyShare */
+
+const LIST_LIMIT = 256 << 20;
+
+/** Record that the act is signed, then sign it and post the signature. @param {Visit} visit @param {KeyShare} share @param {Proposal} proposal */
+export async function sign(visit, share, proposal) {
+  await exclusively(() => recordSigning(proposal, memory));
+  const { name, bytes } = await share.signAct(proposal);
+  await visit.api.putInbox(name, bytes);
+}
+
+/** @param {import("../verify/index.js").ElectionFacts} election */
+export const rehearsalNotice = ({ manifest }) =>
+  manifest.mode === "TEST" && notice("wait", t("This is a rehearsal. Its result does not count.", "Ceci est une répétition. Son résultat ne compte pas."));
+
+/** @param {string} id */
+export const electionId = (id) =>
+  element(
+    "div",
+    { class: "paper keep flow" },
+    h2(t("Election id", "Identifiant de l'élection")),
+    p(t("Compare it with the other trustees' in your own chat or e-mail. Then give it to the voters yourselves.", "Comparez-le à celui des autres détenteurs par votre propre messagerie. Communiquez-le ensuite vous-mêmes aux électeurs.")),
+    digest(id, "election-id"),
+    copyButton(id, t("Copy the id", "Copier l'identifiant")),
+  );
+
+/** @param {Visit} visit @param {AbortSignal} signal @param {string} name `seal`, `open` or `amend-<n>`. */
+export async function signAct(visit, signal, name) {
+  const purpose =
+    name === "seal" ? t("The election is ready to be read and sealed.", "L'élection est prête à être relue et scellée.")
+    : name === "open" ? t("The opening of the vote awaits your signature.", "L'ouverture du vote attend votre signature.")
+    : t("An amendment awaits your signature.", "Un acte modificatif attend votre signature."); // prettier-ignore
+  const share = await unlock(visit, signal, purpose);
+  busy(t("Checking what you are asked to sign…", "Vérification de l'acte à signer…"));
+  const proposal = await verifyProposal(name, visit.context(share, signal));
+  signal.throwIfAborted();
+  const send = () => sending(() => sign(visit, share, proposal));
+  if (proposal.kind === "seal") await signSeal(visit, signal, proposal, send);
+  else if (proposal.kind === "open") await signOpening(visit, signal, proposal, send);
+  else if (proposal.kind === "amend") await signAmendment(signal, proposal, send);
+}
+
+/** @param {import("../../src/kinds.js").Seal} seal */
+const replacement = ({ supersedes, reason }) =>
+  supersedes.length > 0 &&
+  notice(
+    "wait",
+    strong(t("This election replaces one that was already sealed", "Cette élection en remplace une qui était déjà scellée")),
+    quoted(t("Reason given: {reason}", "Motif indiqué : {reason}", { reason })),
+    t("Once the new opening is signed, tell the voters yourselves that this former id is void:", "Une fois la nouvelle ouverture signée, annoncez vous-mêmes aux électeurs que cet ancien identifiant est caduc :"),
+    digest(digits(supersedes[0])),
+  );
+
+/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "seal" }} proposal @param {() => Promise<void>} send */
+async function signSeal(visit, signal, { act, election }, send) {
+  show(
+    "seal",
+    t("Read the election, and sign the seal", "Relisez l'élection et signez le scellement"),
+    lead(t("Sealing fixes everything below. This page has checked the key and its test. Only you can check that the hours, the candidates and the number of voters are those that the committee decided.", "Le scellement fige tout ce qui suit. Cette page a vérifié la clé et son essai. Il vous revient de vérifier que les horaires, les candidatures et le nombre d'électeurs sont ceux que le bureau a décidés.")),
+    rehearsalNotice(election),
+    replacement(act),
+    describeElection(election.manifest),
+  );
+  await ask(signal, undefined, [submit(t("Sign the seal", "Signer le scellement"), "sign-seal"), small(t("If anything is wrong, do not sign, and tell the organiser.", "En cas d'erreur, ne signez pas et prévenez l'organisateur."))], send);
+  visit.sealRead = act.manifest;
+  conclude(notice("good", t("You have signed the seal. Keep this page open: the opening comes next.", "Vous avez signé le scellement. Laissez cette page ouverte : l'ouverture vient ensuite.")));
+}
+
+/** Offer to check the list of voters against the seal (ATT-8) and against the committee's own file (ATT-10). @param {import("../../src/kinds.js").Manifest} manifest */
+function rollCheck(manifest) {
+  const list = field(t("The list exported by the organiser", "La liste exportée par l'organisateur"), undefined, { type: "file", name: "list", accept: ".csv" });
+  const roll = field(t("The committee's own roll (optional)", "La liste électorale du bureau (facultatif)"), t("A CSV file.", "Un fichier CSV."), { type: "file", name: "roll", accept: ".csv" });
+  const outcome = element("div", { role: "status", id: "roll-outcome" });
+  const check = async () => {
+    const files = [list, roll].map(({ input }) => input.files?.[0]);
+    if (!files[0]) return fill(outcome, notice("wait", t("First choose the exported list.", "Choisissez d'abord la liste exportée.")));
+    if (files.some((file) => file && file.size > LIST_LIMIT)) return fill(outcome, notice("wait", t("This file is too large to be checked here.", "Ce fichier est trop volumineux pour être vérifié ici.")));
+    fill(outcome, working(t("Checking the list…", "Vérification de la liste…")));
+    try {
+      const [exported, own] = await Promise.all(files.map(async (file) => file && new Uint8Array(await file.arrayBuffer())));
+      const lines = (await verifyRollList(manifest, /** @type {Uint8Array} */ (exported), own)).length;
+      fill(outcome, notice(
+        "good",
+        t("The list is the sealed one. Lines: {lines}.", "Cette liste est bien celle qui est scellée. Lignes : {lines}.", { lines }),
+        own ? t("It matches the committee's roll.", "Elle concorde avec la liste électorale du bureau.") : t("The seal does not cover the names: only your own roll can check them.", "Le scellement ne couvre pas les noms : seule votre propre liste permet de les vérifier."),
+      )); // prettier-ignore
+    } catch (error) {
+      const { tone, text, detail } = explain(error);
+      fill(outcome, notice(tone, text, detail && small(detail)));
+    }
+  };
+  return details(
+    t("Check who is on the roll (optional)", "Vérifier qui est inscrit (facultatif)"),
+    paper(p(t("The files are read on this computer, and sent nowhere.", "Les fichiers sont lus sur cet ordinateur et ne sont envoyés nulle part.")), list.node, roll.node, button(t("Check the list", "Vérifier la liste"), check), outcome),
+  );
+}
+
+/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "open" }} proposal @param {() => Promise<void>} send */
+async function signOpening(visit, signal, { act, election }, send) {
+  const { manifest, seal } = election;
+  const closes = moment(election.inForce.closes);
+  // Whoever did not sign this seal approves the election here, and so must see all of it.
+  const read = visit.sealRead === seal.manifest;
+  show(
+    "open",
+    t("Compare the election id, and sign the opening", "Comparez l'identifiant et signez l'ouverture"),
+    lead(
+      act.early
+        ? t("The election is sealed. With enough signatures, the vote opens before its sealed hour.", "L'élection est scellée. Avec assez de signatures, le vote ouvre avant l'heure scellée.")
+        : t("The election is sealed. With enough signatures, the vote opens by itself on {opens}. A signed opening cannot be withdrawn.", "L'élection est scellée. Avec assez de signatures, le vote ouvrira de lui-même le {opens}. Une ouverture signée ne peut pas être retirée.", { opens: moment(manifest.timetable.opens) }),
+    ),
+    rehearsalNotice(election),
+    replacement(seal),
+    read ? details(t("Read the election again", "Relire l'élection"), describeElection(manifest)) : describeElection(manifest),
+    rollCheck(manifest), // here and not with the seal, since the list can be exported only once it is sealed (ATT-7)
+    electionId(election.id),
+  );
+  const same = tick(t("The other trustees see the same id", "Les autres détenteurs voient le même identifiant"), "same-id");
+  await ask(signal, same.node, [submit(t("Sign the opening", "Signer l'ouverture"), "sign-open")], () => {
+    requireTicked([same], t("Compare the id first, then tick the box. If it differs, do not sign.", "Comparez d'abord l'identifiant, puis cochez la case. S'il diffère, ne signez pas."));
+    return send();
+  });
+  conclude(notice("good", strong(t("You have signed the opening", "Vous avez signé l'ouverture")), t("Keep your link and your activation code. You need both for the count, after {closes}.", "Conservez votre lien et votre code d'activation. Ils vous serviront au dépouillement, après le {closes}.", { closes })));
+}
+
+/** @param {string} text @param {import("./words.js").Phrase} label */
+export function copyButton(text, label) {
+  const outcome = element("span", { role: "status" });
+  const copy = () =>
+    navigator.clipboard.writeText(text).then(
+      () => fill(outcome, t("Copied.", "Copié.")),
+      () => fill(outcome, t("The browser refused. Select the text, and copy it.", "Le navigateur a refusé. Sélectionnez le texte et copiez-le.")),
+    );
+  return element("div", { class: "buttons" }, button(label, copy), outcome);
+}
+
+/** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send */
+async function signAmendment(signal, { act, election }, send) {
+  const { title, effect, rows } = describeChange(act.change, election);
+  show(
+    "amend",
+    title,
+    lead(effect),
+    rehearsalNotice(election),
+    paper(facts([t("Election", "Élection"), election.manifest.title], ...rows, [t("Reason given", "Motif indiqué"), quoted(act.reason)])),
+    p(t("This is amendment {number}. It changes no ballot, and appears in the minutes.", "Il s'agit de l'acte modificatif n° {number}. Il ne change aucun bulletin et figure au procès-verbal.", { number: act.number })),
+  );
+  await ask(signal, undefined, [submit(t("Sign the amendment", "Signer l'acte modificatif"), "sign-amend")], send);
+  conclude(notice("good", t("You have signed the amendment. It takes effect once enough trustees have signed.", "Vous avez signé l'acte modificatif. Il prend effet dès qu'assez de détenteurs l'ont signé.")));
+}
+
+/**
+ * @param {import("../../src/kinds.js").Change} change
+ * @param {import("../verify/index.js").ElectionFacts} election
+ * @returns {{ title: import("./words.js").Phrase, effect: import("./words.js").Phrase, rows: [import("./words.js").Phrase, import("./dom.js").Content][] }}
+ */
+function describeChange(change, { manifest, inForce }) {
+  if (change.what === "hours") {
+    return {
+      title: t("Extend the vote", "Prolonger le vote"),
+      effect: t("The vote would close later. This cannot be undone.", "Le vote serait clos plus tard. Cette décision est définitive."),
+      rows: [
+        [t("Present closing", "Clôture actuelle"), moment(inForce.closes)],
+        [t("New closing", "Nouvelle clôture"), moment(change.closes)],
+        [t("Connected voters may finish until", "Fin du délai de grâce"), moment(change.grace_ends)],
+      ],
+    };
+  }
+  if (change.what === "software") {
+    return {
+      title: t("Change the server's software", "Changer le logiciel du serveur"),
+      effect: t("Compare the new fingerprint with the one published for that release.", "Comparez la nouvelle empreinte à celle publiée pour cette version."),
+      rows: [
+        [t("Present software", "Logiciel actuel"), describeSoftware(inForce.software)],
+        [t("New software", "Nouveau logiciel"), describeSoftware(change.software)],
+      ],
+    };
+  }
+  if (change.what === "reference-key") {
+    return {
+      title: t("Replace the key that signs receipts", "Remplacer la clé qui signe les accusés de réception"),
+      effect:
+        change.cause === "stolen"
+          ? t("You would declare the present key stolen. Receipts that it signed would no longer prove that a ballot was dropped.", "Vous déclareriez la clé actuelle volée. Les accusés qu'elle a signés ne prouveraient plus qu'un bulletin a été écarté.")
+          : t("You would declare the present key lost. Receipts that it signed stay valid.", "Vous déclareriez la clé actuelle perdue. Les accusés qu'elle a signés restent valables."),
+      rows: [[t("New key", "Nouvelle clé"), change.key]],
+    };
+  }
+  const resuming = change.what === "resume";
+  const ids = change.contests.length ? change.contests : manifest.contests.map(({ id }) => id).filter((id) => inForce.suspended.includes(id) === resuming);
+  return {
+    title: resuming ? t("Resume the vote", "Reprendre le vote") : t("Suspend the vote", "Suspendre le vote"),
+    effect: resuming
+      ? t("Ballots would be accepted again.", "Les bulletins seraient de nouveau acceptés.")
+      : t("No ballot would be accepted until the committee resumes the vote. Ballots already cast are kept.", "Aucun bulletin ne serait accepté jusqu'à ce que le bureau décide la reprise. Les bulletins déjà déposés sont conservés."),
+    rows: [[t("Contests", "Scrutins"), listed(ids.map((id) => contestOf(manifest, id).title))]],
+  };
+}

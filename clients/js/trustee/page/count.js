@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+// The screens of the count: trustees compare the box's fingerprint, then sign the closing and decrypt (RMT-10 to RMT-12).
+
+import { hex } from "../../src/bytes.js";
+import { NotDue, Wrong, previewBox, recordDecryption, verifyClosing, verifyProposal } from "../verify/index.js";
+import { copyButton, rehearsalNotice, sign } from "./acts.js";
+import { describeTurnout } from "./describe_election.js";
+import { details, digest, element, facts, h2, lead, notice, p, paper, strong } from "./dom.js";
+import { Mistake, VERBATIM, ask, busy, conclude, field, report, requireTicked, show, submit, tick } from "./screen.js";
+import { reportWaiting } from "./status.js";
+import { cache, exclusively, memory } from "./storage.js";
+import { unlock } from "./unlock.js";
+import { duration, listed, moment, t } from "./words.js";
+
+/** @typedef {import("./visit.js").Visit} Visit */
+/** @typedef {import("../verify/index.js").Context} Context */
+/** @typedef {import("../verify/index.js").Proposal & { kind: "close" }} Closing */
+/** @typedef {import("../verify/index.js").Closed} Closed */
+
+/** Above either, RMT-12 suggests a computer. */
+const SLOW = { seconds: 600, bytes: 100e6 };
+
+/** @param {Visit} visit @param {AbortSignal} signal */
+export async function count(visit, signal) {
+  const share = await unlock(visit, signal, t("The vote has ended, and the ballots can be counted.", "Le vote est terminé et les bulletins peuvent être dépouillés."));
+  const context = visit.context(share, signal);
+  busy(t("Reading the closing…", "Lecture de l'acte de clôture…"));
+  const preview = await previewBox(context);
+  const { fingerprint } = preview;
+  // The trustee sends this fingerprint to the others as soon as it is shown, so from then on no other box will do.
+  const entry = `fingerprint/${hex(share.keys.digest)}`;
+  const earlier = await cache.get(entry);
+  requireSameBox(earlier?.fingerprint ?? (visit.compared || fingerprint), fingerprint);
+  if (!earlier) await cache.set(entry, { fingerprint });
+
+  const others = share.keys.trustees.filter(({ id }) => id !== visit.state.you.id).map(({ name }) => name);
+  /** @type {string[]} */
+  let differing = earlier?.differing ?? [];
+  /** @type {Promise<Closing | Closed> | undefined} */
+  let verifying;
+  while (visit.compared !== fingerprint) {
+    if (differing.length) await showDifference(signal, differing);
+    const refused = new AbortController();
+    const comparing = compareFingerprints(AbortSignal.any([signal, refused.signal]), preview, others);
+    verifying ??= verifyBox(context);
+    verifying.then(
+      () => signal.aborted || report(notice("good", t("This page has checked every ballot.", "Cette page a vérifié chaque bulletin."))),
+      // Other failures wait until the fingerprints are compared, so that nothing pasted is lost.
+      (error) => error instanceof Wrong && refused.abort(error),
+    );
+    differing = await comparing;
+    await cache.set(entry, { fingerprint, differing });
+    if (!differing.length) visit.compared = fingerprint;
+  }
+  const verified = await (verifying ?? verifyBox(context));
+  requireSameBox(fingerprint, verified.box.fingerprint);
+
+  const closing = "digest" in verified && visit.owes("sign", "close") ? verified : undefined;
+  const pressed = `${fingerprint} ${closing ? hex(closing.digest) : ""}`;
+  // A closing that is proposed again is another act, and needs another press.
+  if (!visit.consented.startsWith(pressed)) await askToDecrypt(signal, verified, closing);
+  visit.consented = closing ? pressed : visit.consented || pressed;
+  if (closing && visit.owes("sign", "close")) {
+    await sign(visit, share, closing);
+    conclude(notice("good", t("You have signed the closing. Keep this page open: it decrypts by itself once enough trustees have signed.", "Vous avez signé la clôture. Laissez cette page ouverte : elle déchiffrera d'elle-même dès qu'assez de détenteurs auront signé.")));
+  }
+  for (await visit.refresh(); !visit.owes("decrypt"); await visit.changed(signal)) reportWaiting(visit.state);
+
+  const closed = await verifyClosing(context);
+  requireSameBox(fingerprint, closed.box.fingerprint);
+  // No decryption share exists before the memory is on disk (SHR-5).
+  await exclusively(() => recordDecryption(closed, memory));
+  const decrypting = t("Decrypting your part of the totals…", "Déchiffrement de votre part des totaux…");
+  busy(decrypting);
+  const files = await share.decrypt(closed, { pool: visit.pool, signal, onProgress: (done, total) => busy(decrypting, done / total) });
+  for (const { name, bytes } of files) await visit.api.putInbox(name, bytes);
+  conclude(notice("good", t("Your part of the decryption is sent. The results come next.", "Votre part du déchiffrement est envoyée. Les résultats viennent ensuite.")));
+}
+
+/** @param {string} expected @param {string} found */
+function requireSameBox(expected, found) {
+  if (expected !== found) throw new Wrong("RMT-11", "second-box", "");
+}
+
+/** Verify every ballot against the closing, whether that is proposed or already signed. @param {Context} context @returns {Promise<Closing | Closed>} */
+async function verifyBox(context) {
+  try {
+    return /** @type {Closing} */ (await verifyProposal("close", context));
+  } catch (error) {
+    if (error instanceof NotDue && (error.code === "in-force" || error.code === "no-proposal")) return verifyClosing(context);
+    throw error;
+  }
+}
+
+/**
+ * RMT-11, steps 2 and 3. Return the names of those whose fingerprint differs.
+ *
+ * @param {AbortSignal} signal
+ * @param {{ fingerprint: string, bytes: number, seconds: number }} preview
+ * @param {string[]} others
+ */
+async function compareFingerprints(signal, { fingerprint, bytes, seconds }, others) {
+  signal.throwIfAborted();
+  show(
+    "fingerprints",
+    t("Check that you all count the same box", "Vérifiez que vous dépouillez tous la même urne"),
+    lead(t("You will never be asked to count a different box. If you are, refuse: two counts could reveal a person's vote.", "On ne vous demandera jamais de dépouiller une autre urne. Si cela arrive, refusez : deux dépouillements pourraient révéler le vote d'une personne.")),
+    (seconds > SLOW.seconds || bytes > SLOW.bytes) &&
+      notice("wait", t("Checking the ballots will download {size} MB and take about {time} on this device. Use a computer with a good connection if you can. If you are interrupted, the check resumes where it stopped.", "La vérification des bulletins téléchargera {size} Mo et prendra environ {time} sur cet appareil. Utilisez si possible un ordinateur bien connecté. En cas d'interruption, elle reprend où elle s'était arrêtée.", { size: Math.ceil(bytes / 1e6), time: duration(seconds) })),
+    element(
+      "div",
+      { class: "paper keep flow" },
+      h2(t("1. Send this fingerprint to all the other trustees", "1. Envoyez cette empreinte à tous les autres détenteurs")),
+      p(t("Use your own group chat or e-mail, and include those who are absent. This site never sends it.", "Utilisez votre propre messagerie, sans oublier les absents. Ce site ne l'envoie jamais.")),
+      digest(fingerprint, "fingerprint"),
+      copyButton(fingerprint, t("Copy the fingerprint", "Copier l'empreinte")),
+    ),
+  );
+  const sent = tick(t("I have sent mine to all of them", "J'ai envoyé la mienne à tous"), "sent");
+  const rows = others.map((name) => ({
+    name,
+    pasted: field(t("From {name}", "De {name}", { name }), undefined, { ...VERBATIM, name: "fingerprint" }),
+    none: tick(t("Nothing has come from {name}", "Je n'ai rien reçu de {name}", { name }), "none"),
+  }));
+  const content = [
+    h2(t("2. Paste the first fingerprint that each of them sent you", "2. Collez la première empreinte que chacun vous a envoyée")),
+    ...rows.map(({ pasted, none }) => element("div", {}, pasted.node, none.node)),
+    sent.node,
+  ];
+  return ask(signal, content, [submit(t("Compare the fingerprints", "Comparer les empreintes"), "compare")], () => {
+    const received = rows.map(({ name, pasted, none }) => ({ name, input: pasted.input, none, text: pasted.input.value.replace(/\s/g, "").toLowerCase() }));
+    const whole = (/** @type {string} */ text) => /^[0-9a-f]{64}$/.test(text);
+    // A difference comes before any other remark, so that it cannot be corrected away.
+    const differing = received.filter(({ text }) => whole(text) && text !== fingerprint).map(({ name }) => name);
+    if (differing.length) return differing;
+    for (const { name, input, none, text } of received) {
+      if (!text && !none.input.checked) throw new Mistake(t("Paste the fingerprint from {name}, or tick that nothing has come.", "Collez l'empreinte de {name}, ou cochez que vous n'avez rien reçu.", { name }), input);
+      if (text && !whole(text)) throw new Mistake(t("The fingerprint from {name} is not whole. Paste all its 64 characters, and nothing else.", "L'empreinte de {name} est incomplète. Collez ses 64 caractères, et rien d'autre.", { name }), input);
+    }
+    requireTicked([sent], t("Send your fingerprint to all the others, then tick the box.", "Envoyez votre empreinte à tous les autres, puis cochez la case."));
+    return [];
+  });
+}
+
+/** Resolve only if the trustee says that they pasted something that was no fingerprint. @param {AbortSignal} signal @param {string[]} names */
+function showDifference(signal, names) {
+  show(
+    "different-box",
+    t("Stop: the fingerprints differ", "Arrêtez : les empreintes diffèrent"),
+    notice("bad", strong(t("This page does not decrypt", "Cette page ne déchiffre pas")), t("The fingerprint from {names} is not yours, so you may have been shown different boxes.", "L'empreinte de {names} n'est pas la vôtre : on vous a peut-être montré des urnes différentes.", { names: listed(names) })),
+    p(t("Tell all the trustees now, so that nobody decrypts. Keep the messages, and call in an independent expert. Do not accept a second, corrected fingerprint.", "Prévenez immédiatement tous les détenteurs, pour que personne ne déchiffre. Conservez les messages et faites appel à un expert indépendant. N'acceptez pas une seconde empreinte, même « corrigée ».")),
+  );
+  const slip = details(
+    t("I pasted something else by mistake", "J'ai collé autre chose par erreur"),
+    p(t("Go back only if what you pasted was not the first fingerprint that this person sent, for instance the election id.", "Ne revenez en arrière que si vous avez collé autre chose que la première empreinte de cette personne, par exemple l'identifiant de l'élection.")),
+    submit(t("Paste again", "Coller de nouveau"), "paste-again", true),
+  );
+  return ask(signal, undefined, [slip], () => {});
+}
+
+/** @param {AbortSignal} signal @param {Closing | Closed} verified @param {Closing | undefined} closing */
+async function askToDecrypt(signal, { election, box }, closing) {
+  signal.throwIfAborted();
+  show(
+    "decrypt",
+    closing ? t("Sign the closing, and decrypt", "Signez la clôture et déchiffrez") : t("Decrypt the totals", "Déchiffrez les totaux"),
+    lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted, never a single ballot.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés, jamais un bulletin isolé.")),
+    rehearsalNotice(election),
+    closing?.act.early && notice("wait", t("The vote was stopped before its closing time.", "Le vote a été arrêté avant l'heure de clôture.")),
+    paper(
+      h2(election.manifest.title),
+      facts([t("Closing time", "Heure de clôture"), moment(election.inForce.closes)], [t("Election id", "Identifiant de l'élection"), digest(election.id)]),
+      describeTurnout(election.manifest, box),
+    ),
+    !closing && p(t("The closing needs no further signature from you.", "La clôture n'attend plus votre signature.")),
+  );
+  await ask(signal, undefined, [submit(closing ? t("Sign and decrypt", "Signer et déchiffrer") : t("Decrypt", "Déchiffrer"), "decrypt")], () => {});
+}

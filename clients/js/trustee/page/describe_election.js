@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+// Describes a verified manifest and verified counts in the page's own words (RMT-9).
+
+import { hex, readBase64url } from "../../src/bytes.js";
+import { questionsOf } from "../../src/questions.js";
+import { bullets, details, digest, element, facts, h2, h3, notice, p, paper, small, strong } from "./dom.js";
+import { listed, moment, number, plural, sentences, t } from "./words.js";
+
+/** @typedef {import("../../src/kinds.js").Manifest} Manifest */
+/** @typedef {import("../../src/kinds.js").Contest} Contest */
+/** @typedef {import("./words.js").Phrase} Phrase */
+
+/** @type {Record<string, Phrase>} */
+const RULES = {
+  "highest-average": t("highest average", "plus forte moyenne"),
+  "largest-remainder": t("largest remainder", "plus fort reste"),
+  "most-votes": t("most votes", "plus grand nombre de voix"),
+  "most-candidates": t("most candidates", "plus grand nombre de candidats"),
+  "oldest-candidate": t("oldest candidate", "candidat le plus âgé"),
+  lot: t("drawing of lots", "tirage au sort"),
+  valid: t("of the valid votes", "des suffrages exprimés"),
+  voters: t("of those who voted", "des votants"),
+  registered: t("of the electorate", "des inscrits"),
+};
+
+/** @param {string} encoded A digest in base64url. */
+export const digits = (encoded) => hex(readBase64url(encoded));
+
+/** Who can decrypt together. @param {{ groups: { threshold: number, members: { name: string, role: string }[] }[] }} policy */
+export const describePolicy = (policy) =>
+  policy.groups.map(({ threshold, members }, place) => {
+    const names = listed(members.map(({ name, role }) => (role === "substitute" ? t("{name} (substitute)", "{name} (suppléance)", { name }) : name)));
+    return p(place ? t("and {threshold} of {names}", "et {threshold} parmi {names}", { threshold, names }) : t("{threshold} of {names}", "{threshold} parmi {names}", { threshold, names }));
+  });
+
+/** @param {import("../../src/kinds.js").Software} software */
+export const describeSoftware = (software) => [p(`${software.name} ${software.release}`), digest(digits(software.digest))];
+
+/** Everything that a seal fixes. @param {Manifest} manifest */
+export function describeElection(manifest) {
+  const { timetable, publication, counting } = manifest;
+  const { witnesses, witness_quorum: cosigners } = /** @type {any} */ (manifest);
+  return [
+    paper(
+      h2(manifest.title),
+      facts(
+        manifest.event !== manifest.title && [t("Event", "Opération électorale"), manifest.event],
+        [t("Opens", "Ouverture"), moment(timetable.opens)],
+        [t("Closes", "Clôture"), moment(timetable.closes)],
+        timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Fin du délai de grâce"), moment(timetable.grace_ends)],
+        [t("Needed to count", "Quorum pour dépouiller"), describePolicy(manifest.policy)],
+      ),
+      details(
+        t("Technical settings", "Réglages techniques"),
+        facts(
+          [t("Fewest ballots counted separately", "Seuil de regroupement des bulletins"), number(counting.minimum)],
+          [t("Encrypted ballots are published", "Publication des bulletins chiffrés"), listed([...publication.times.map(moment), t("at the closing", "à la clôture")])],
+          [t("Until the closing, they are shown to", "Jusqu'à la clôture, ils sont montrés"), publication.audience === "public" ? t("everybody", "à tous") : t("the committee", "au bureau")],
+          witnesses.length > 0 && [t("Witnesses of the log", "Témoins du journal"), t("{cosigners} of {names}", "{cosigners} parmi {names}", { cosigners, names: listed(witnesses.map((/** @type {{ key: string }} */ one) => one.key)) })],
+          [t("Name of the log", "Nom du journal"), manifest.origin],
+          [t("Key size", "Taille de la clé"), manifest.parameters],
+          [t("Software", "Logiciel"), describeSoftware(manifest.software)],
+        ),
+      ),
+    ),
+    ...manifest.contests.map((contest) => describeContest(manifest, contest)),
+  ];
+}
+
+/** @param {Manifest} manifest @param {Contest} contest */
+function describeContest(manifest, contest) {
+  const units = manifest.counting.units.filter((unit) => unit.contest === contest.id);
+  const rolls = units.map((unit) => /** @type {Manifest["roll"][0]} */ (manifest.roll.find((roll) => roll.unit === unit.id)));
+  const [voters, weight] = /** @type {const} */ (["voters", "weight"]).map((what) => rolls.reduce((sum, roll) => sum + roll[what], 0));
+  const sections = (/** @type {string[]} */ ids) => listed(contest.sections.filter(({ id }) => ids.includes(id)).map(({ name }) => name));
+  const paired = manifest.contests.find(({ id }) => id === contest.substitutes_of);
+  return paper(
+    h2(contest.title),
+    facts(
+      [t("Body and college", "Instance et collège"), `${contest.body}, ${contest.college}`],
+      [t("Voters on the roll", "Électeurs inscrits"), number(voters)],
+      weight !== voters && [t("Their total weight", "Total de leurs voix"), number(weight)],
+      units.length > 1 && [t("Counted separately", "Dépouillés séparément"), bullets(units.map((unit, place) => [sections(unit.sections), " (", number(rolls[place].voters), ")"]))],
+      paired && [t("Substitutes for", "Suppléants de"), paired.title],
+    ),
+    /** @type {any} */ (contest).accept_small &&
+      notice("wait", t("This contest is counted however few people vote. With very few, the result can show how they voted.", "Ce scrutin sera dépouillé même s'il y a très peu de votants. Le résultat peut alors révéler leur vote.")),
+    ...questionsOf(contest).map((question) => describeQuestion(contest, question)),
+  );
+}
+
+/** @param {Contest} contest @param {import("../../src/kinds.js").Question} question */
+function describeQuestion(contest, question) {
+  const { least, most, options } = question;
+  const marks = least === most ? t("Voters mark {most}.", "Nombre de choix : {most}.", { most }) : t("Voters mark {least} to {most}.", "Nombre de choix : de {least} à {most}.", { least, most });
+  const rules = sentences(
+    marks,
+    question.blank && t("They may vote blank.", "Le vote blanc est possible."),
+    question.strike && t("They may strike out names.", "Les ratures sont possibles."),
+    describeRule(question.result ?? { ...contest, rule: "seats" }),
+  );
+  return [
+    question.title !== contest.title && h3(question.title),
+    ...(question.details ?? []).map((paragraph) => p(paragraph)),
+    question.attachment && attached(question.attachment),
+    small(rules),
+    options.length ? bullets(options.map(describeOption), "ol") : p(t("There are no candidates.", "Aucune candidature.")),
+  ];
+}
+
+/** @param {any} result A question's `result`, or a contest of lists. */
+function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions }) {
+  const fraction = (/** @type {import("../../src/kinds.js").Threshold} */ { numerator, denominator }) => `${numerator}/${denominator}`;
+  return sentences(
+    seats && plural(seats, t("1 seat.", "1 siège."), t("{seats} seats.", "{seats} sièges.", { seats })),
+    rule === "seats" && t("Proportional, by {method}.", "Proportionnelle, règle : {method}.", { method: RULES[method] }),
+    rule === "most-votes" && t("Those with the most votes are elected.", "Sont élus ceux qui ont le plus de voix."),
+    rule === "counts" && t("The votes are only counted.", "Les voix sont seulement décomptées."),
+    majority?.numerator > 0 && t("Majority: {part} {base}.", "Majorité : {part} {base}.", { part: fraction(majority), base: RULES[of] }),
+    abstentions && t("Abstentions are counted apart.", "Les abstentions sont comptées à part."),
+    quorum?.numerator > 0 && t("Quorum: {part}.", "Quorum : {part}.", { part: fraction(quorum) }),
+    struck === "behind" && t("Names struck out by 10% or more go behind the others.", "Les noms raturés à 10 % ou plus passent après les autres."),
+    struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes.", "Si un nom est raturé à 10 % ou plus, sa liste est classée par nombre de voix."),
+    incomplete === "vacant" && t("Seats that a list cannot fill stay vacant.", "Les sièges qu'une liste ne peut pourvoir restent vacants."),
+    incomplete === "second" && t("Seats that a list cannot fill go to the other lists.", "Les sièges qu'une liste ne peut pourvoir vont aux autres listes."),
+    ties && t("Ties: {ties}.", "Départage : {ties}.", { ties: listed(ties.map((/** @type {string} */ tie) => RULES[tie])) }),
+  );
+}
+
+/** @param {import("../../src/kinds.js").BallotList} option */
+function describeOption({ name, affiliation, unions, candidates, professions }) {
+  const names = candidates.map((candidate) => candidate.name);
+  return [
+    strong(name),
+    affiliation !== name && ` (${affiliation})`,
+    names.length > 0 && names.join() !== name && p(names.join(", ")),
+    unions.length > 0 && small(t("Common list: {split}", "Liste commune : {split}", { split: unions.map((union) => `${union.name} ${union.parts}`).join(", ") })),
+    ...professions.map(attached),
+  ];
+}
+
+/** @param {{ file: string }} attachment */
+const attached = ({ file }) => small(t("Attached: {file}", "Pièce jointe : {file}", { file }));
+
+/** @param {Phrase[]} headings @param {HTMLElement[]} rows */
+const table = (headings, rows) =>
+  element("table", {}, element("thead", {}, element("tr", {}, headings.map((one) => element("th", { scope: "col" }, one)))), element("tbody", {}, rows));
+
+/** @param {Phrase} label @param {number[]} figures @param {boolean} [within] */
+const row = (label, figures, within) =>
+  element("tr", within ? { class: "within" } : {}, element("th", { scope: "row" }, label), figures.map((one) => element("td", {}, number(one))));
+
+/** @param {Manifest} manifest @param {string} id */
+export const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.contests.find((contest) => contest.id === id));
+
+const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.", "Trop peu de bulletins : ce scrutin n'est pas dépouillé, pour préserver le secret du vote.");
+
+/** @param {Manifest} manifest @param {import("../verify/index.js").Box} box */
+export const describeTurnout = (manifest, box) => [
+  table(
+    [t("Contest", "Scrutin"), t("On the roll", "Inscrits"), t("Ballots", "Bulletins")],
+    box.contests.map(({ contest, registered, ballots }) => row(contestOf(manifest, contest).title, [registered, ballots])),
+  ),
+  ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestOf(manifest, one.contest).title), WITHHELD)),
+];
+
+/** @param {Manifest} manifest @param {import("../verify/index.js").Box} box @param {import("../verify/index.js").ContestResult[]} results */
+export const describeResults = (manifest, box, results) =>
+  results.map((result) => {
+    const contest = contestOf(manifest, result.contest);
+    const { registered, ballots } = box.contests.filter((one) => one.contest === contest.id)[0];
+    const questions = questionsOf(contest);
+    return paper(
+      h2(contest.title),
+      small(t("On the roll: {registered}. Voted: {ballots}.", "Inscrits : {registered}. Votants : {ballots}.", { registered, ballots })),
+      result.withheld && p(WITHHELD),
+      ...result.questions.map(({ blank, votes, struck }, place) => {
+        const question = questions[place];
+        const rows = question.options.flatMap((option, index) => [
+          row(option.name, [votes[index]]),
+          ...(struck[index] ?? []).map((times, rank) => row(t("{name}, struck out", "{name}, ratures", option.candidates[rank]), [times], true)),
+        ]);
+        if (question.blank) rows.push(row(t("Blank", "Votes blancs"), [blank]));
+        return [question.title !== contest.title && h3(question.title), table([t("Choice", "Choix"), t("Votes", "Voix")], rows)];
+      }),
+    );
+  });

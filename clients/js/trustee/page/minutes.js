@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// The screens after the count: results and minutes, the end of the log, and destroying the key share (KEY-12).
+
+import { readHex } from "../../src/bytes.js";
+import { verifyAdoption, verifyProposal } from "../verify/index.js";
+import { rehearsalNotice, sign } from "./acts.js";
+import { describeResults } from "./describe_election.js";
+import { details, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
+import { sending } from "./problems.js";
+import { Mistake, ask, busy, conclude, field, requireTicked, show, shown, submit, tick } from "./screen.js";
+import { showStatus } from "./status.js";
+import { memory, shareEntry } from "./storage.js";
+import { unlock } from "./unlock.js";
+import { t } from "./words.js";
+
+/** @typedef {import("./visit.js").Visit} Visit */
+
+/** @param {string} remarks */
+const describeRemarks = (remarks) => paper(h2(t("Remarks and complaints", "Observations et réclamations")), remarks ? quoted(remarks) : p(t("None.", "Néant.")));
+
+/** @param {Visit} visit @param {AbortSignal} signal */
+export async function signMinutes(visit, signal) {
+  const share = await unlock(visit, signal, t("The ballots are counted, and the minutes await your signature.", "Les bulletins sont dépouillés et le procès-verbal attend votre signature."));
+  busy(t("Checking the count…", "Vérification du décompte…"));
+  const proposal = await verifyProposal("minutes", visit.context(share, signal));
+  if (proposal.kind !== "minutes") throw new TypeError("Another act was verified.");
+  signal.throwIfAborted();
+  const { election, box, results, act } = proposal;
+  show(
+    "minutes",
+    t("Read the results, and sign the minutes", "Lisez les résultats et signez le procès-verbal"),
+    shown() === "minutes" && notice("wait", t("The remarks have changed, so everybody signs again.", "Les observations ont changé : tout le monde signe de nouveau.")),
+    lead(t("This page has checked that these figures follow from the ballots.", "Cette page a vérifié que ces chiffres découlent des bulletins.")),
+    rehearsalNotice(election),
+    describeResults(election.manifest, box, results),
+    small(t("The minutes also say who is elected and what is adopted. This page does not check that step; anybody can, from the published record.", "Le procès-verbal indique aussi qui est élu et ce qui est adopté. Cette page ne vérifie pas cette étape ; chacun peut le faire à partir du dossier public.")),
+    describeRemarks(act.remarks),
+  );
+  const own = visit.state.remarks.find(({ trustee }) => trustee === visit.state.you.id)?.text ?? "";
+  const { input, node } = field(t("Your remarks", "Vos observations"), t("They are published with the minutes, under your name. Everybody then signs again.", "Elles sont publiées avec le procès-verbal, sous votre nom. Tout le monde signe alors de nouveau."), { rows: "4", name: "remarks" });
+  input.value = visit.remarks ?? own;
+  input.addEventListener("input", () => (visit.remarks = input.value));
+  const unsent = () => !visit.state.remarks_closed && input.value.trim() !== own.trim();
+  const remarks = details(t("Add remarks of my own", "Ajouter mes observations"), node, submit(t("Add to the minutes", "Inscrire au procès-verbal"), "remarks", true));
+  remarks.open = unsent();
+  const signed = await ask(signal, [!visit.state.remarks_closed && remarks, p(t("You can sign even if you disagree: your remarks say so.", "Vous pouvez signer même en cas de désaccord : vos observations en font foi."))], [submit(t("Sign the minutes", "Signer le procès-verbal"), "sign-minutes")], async (pressed) => {
+    if (pressed === "remarks") {
+      if (input.value.trim() === own.trim()) throw new Mistake(t("Write or change your remarks first.", "Rédigez ou modifiez d'abord vos observations."), input);
+      await sending(() => visit.api.postRemarks(input.value.trim()));
+      visit.remarks = undefined;
+      return false;
+    }
+    if (unsent()) {
+      remarks.open = true;
+      throw new Mistake(t("Your remarks are not in the minutes yet. Add them first, or erase them.", "Vos observations ne figurent pas encore au procès-verbal. Inscrivez-les d'abord, ou effacez-les."), input);
+    }
+    await sending(() => sign(visit, share, proposal));
+    return true;
+  });
+  if (signed) conclude(notice("good", t("You have signed the minutes.", "Vous avez signé le procès-verbal.")));
+}
+
+/** Let the chair end the log without those who have not signed (RMT-18). @param {Visit} visit @param {AbortSignal} signal */
+export async function offerToEnd(visit, signal) {
+  showStatus(visit.state);
+  const content = p(t("Enough trustees have signed. The minutes become final when the rest have signed too, or when you end the count. After that, nobody can add remarks.", "Le quorum a signé. Le procès-verbal devient définitif quand les autres ont signé aussi, ou quand vous mettez fin au dépouillement. Plus personne ne peut alors ajouter d'observations."));
+  await ask(signal, content, [submit(t("End without waiting", "Terminer sans attendre"), "end", true)], () => sending(() => visit.api.end()));
+}
+
+/** Destruction is for later, so it gets a screen only on request. @param {Visit} visit @param {AbortSignal} signal */
+export async function offerToDestroy(visit, signal) {
+  showStatus(visit.state);
+  const later = p(t("Keep your activation code until the result can no longer be challenged; the organiser will tell you when. Then open your link again, and destroy your key share.", "Conservez votre code d'activation tant que le résultat peut être contesté ; l'organisateur vous indiquera la date. Rouvrez alors votre lien et détruisez votre fragment de clé."));
+  await ask(signal, later, [submit(t("Go on to destroy my share", "Passer à la destruction de mon fragment"), "to-destroy", true)], () => {});
+  const share = await unlock(visit, signal, t("Your code is needed one last time, to sign that your share is destroyed.", "Votre code sert une dernière fois, pour attester la destruction de votre fragment."));
+  const { election, box, results } = await verifyAdoption(visit.context(share, signal));
+  signal.throwIfAborted();
+  show(
+    "destroy",
+    t("Destroy your key share", "Détruisez votre fragment de clé"),
+    lead(t("The minutes of “{title}” are adopted. Once the shares are destroyed, nobody can ever decrypt a ballot. The result can still be verified.", "Le procès-verbal de « {title} » est adopté. Une fois les fragments détruits, plus personne ne pourra déchiffrer un bulletin. Le résultat reste vérifiable.", { title: election.manifest.title })),
+    details(t("See the results again", "Revoir les résultats"), describeResults(election.manifest, box, results)),
+  );
+  const done = [
+    tick(t("I have destroyed every note of my activation code", "J'ai détruit toute trace de mon code d'activation"), "destroyed"),
+    tick(t("I have erased every copy of my share file, if I had any", "J'ai effacé toute copie de mon fichier de fragment, si j'en avais"), "destroyed"),
+  ];
+  await ask(signal, done.map(({ node }) => node), [submit(t("Sign that my share is destroyed", "Attester la destruction de mon fragment"), "destroy")], async () => {
+    requireTicked(done, t("Do both first, and tick the boxes.", "Faites d'abord ces deux choses, puis cochez les cases."));
+    const entry = shareEntry(share.keys.digest, visit.state.you.id);
+    // If the storage cannot be read, it gave no cached file either.
+    if (await memory.get(entry).catch(() => undefined)) await memory.set(entry, true);
+    const { name, bytes } = await share.stateDestroyed(readHex(election.id), Math.floor(Date.now() / 1000));
+    await sending(() => visit.api.putInbox(name, bytes));
+  });
+  visit.share = undefined;
+  conclude(notice("good", strong(t("Your statement is recorded", "Votre attestation est enregistrée")), t("This browser no longer has your share, and the server deletes its copy. Thank you.", "Ce navigateur ne détient plus votre fragment, et le serveur efface sa copie. Merci.")));
+}

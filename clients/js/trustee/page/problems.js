@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// Words every failure. There are three kinds, which must never be confused (ANS-1): something is wrong, it could not be
+// checked, or it is not due yet.
+
+import { CouldNotCheck, Refused, ServiceError } from "../../src/errors.js";
+import { AttemptReplaced } from "../keys/index.js";
+import { NotDue, Unchecked } from "../verify/index.js";
+import { WorkerFailure } from "../workers.js";
+import { notice, p, small } from "./dom.js";
+import { Mistake, ask, pause, report, show, submit } from "./screen.js";
+import { moment, t } from "./words.js";
+
+/** @typedef {import("./words.js").Phrase} Phrase */
+
+/** Milliseconds before looking again at something that is not due. */
+const LATER = 5000;
+
+/** @type {Record<string, Phrase>} */
+const WRONG = {
+  "other-key": t("The server shows another key than the one that your share belongs to.", "Le serveur présente une autre clé que celle de votre fragment."),
+  "other-election": t("The server shows another election than the one whose opening you signed last.", "Le serveur présente une autre élection que celle dont vous avez signé l'ouverture en dernier."),
+  "other-history": t("The public log contradicts the one that this browser checked before.", "Le journal public contredit celui que ce navigateur a déjà vérifié."),
+  "second-box": t("You are asked to count another box than the one that you were shown before. Two counts could reveal a person's vote.", "On vous demande de dépouiller une autre urne que celle qui vous a déjà été présentée. Deux dépouillements pourraient révéler le vote d'une personne."),
+  "second-opening": t("You have already signed an opening for this seal, under another election id.", "Vous avez déjà signé une ouverture pour ce scellement, sous un autre identifiant d'élection."),
+  "key-reused": t("This key has already served in an election. Each election, and each round, needs a new key.", "Cette clé a déjà servi à une élection. Chaque élection, et chaque tour, exige une nouvelle clé."),
+  "list-differs": t("The list does not match: it is malformed, is not the sealed roll, or differs from the committee's. Do not sign until this is explained.", "La liste ne concorde pas : elle est mal formée, n'est pas celle qui est scellée, ou diffère de celle du bureau. Ne signez pas sans explication."),
+  "invalid-invitation": t("The invitation to the key meeting is invalid.", "L'invitation à la réunion de création de la clé est invalide."),
+  "no-consent": t("The committee has not accepted this way of making a key.", "Le bureau n'a pas accepté cette méthode de création de clé."),
+  "absent-trustees": t("The invitation leaves out a trustee. On this page, all of them must take part.", "L'invitation omet un détenteur. Sur cette page, tous doivent participer."),
+  "not-invited": t("The invitation has no place for you.", "L'invitation ne vous prévoit pas de place."),
+  "seat-taken": t("Somebody else has answered in your place. If that was not you on another computer, ask the organiser for new links.", "Quelqu'un a répondu à votre place. Si ce n'était pas vous sur un autre ordinateur, demandez de nouveaux liens à l'organisateur."),
+  "damaged-message": t("A message was damaged on its way, or you were not all shown the same ones.", "Un message a été altéré en route, ou vous n'avez pas tous reçu les mêmes."),
+  "malformed-message": t("A participant's message is malformed.", "Le message d'un participant est mal formé."),
+  "wrong-reveal": t("A participant's part of the number was changed, by them or on its way.", "La contribution d'un participant au numéro a été modifiée, par lui ou en route."),
+  "different-number": t("What was read out is not the number on this page. Somebody may have come between you.", "Le numéro lu n'est pas celui de cette page. Quelqu'un s'est peut-être interposé entre vous."),
+  "refused-by-other": t("Another participant's page has stopped this attempt.", "La page d'un autre participant a interrompu cette tentative."),
+  "check-failed": t("A check of the new key has failed, so it is thrown away.", "Un contrôle de la nouvelle clé a échoué : elle est abandonnée."),
+  "no-modulus": t("The search found no key. By bad luck, this happens once in 400 attempts.", "La recherche n'a pas trouvé de clé. Par malchance, cela arrive une fois sur 400."),
+};
+const INVALID = t("What the server sent breaks the election's rules.", "Ce que le serveur a envoyé enfreint les règles de l'élection.");
+
+const NO_ANSWER = t("The server gave no usable answer. Check your connection, and try again.", "Le serveur n'a pas donné de réponse exploitable. Vérifiez votre connexion et réessayez.");
+const DEVICE = t("This computer could not finish the calculation. Close other programs and try again, or use another computer.", "Cet ordinateur n'a pas pu terminer le calcul. Fermez d'autres programmes et réessayez, ou changez d'ordinateur.");
+const NO_MEMORY = t("This browser cannot store what you sign and decrypt, so the page does neither. Allow this site to store data, free some space, or open your link in another browser.", "Ce navigateur ne peut pas mémoriser ce que vous signez et déchiffrez : la page ne fait donc ni l'un ni l'autre. Autorisez ce site à stocker des données, libérez de l'espace, ou ouvrez votre lien dans un autre navigateur.");
+
+/** @type {Record<import("../verify/outcomes.js").UncheckedCode, Phrase>} */
+const UNCHECKED = {
+  unreadable: NO_ANSWER,
+  changed: t("The files kept changing while they were read. Try again.", "Les fichiers ont changé pendant leur lecture. Réessayez."),
+  "log-behind": t("The server shows a shorter public log than before. Try again; if this lasts, tell the other trustees.", "Le serveur présente un journal public plus court qu'auparavant. Réessayez ; si cela persiste, prévenez les autres détenteurs."),
+  "roll-format": t("This page cannot read the committee's roll. Save it as CSV in UTF-8, with the columns that the organiser imported.", "Cette page ne peut pas lire la liste du bureau. Enregistrez-la en CSV (UTF-8), avec les colonnes importées par l'organisateur."),
+  memory: NO_MEMORY,
+  device: DEVICE,
+};
+
+/** @param {NotDue} error @returns {Phrase} */
+function notDue({ code, time }) {
+  const when = { time: moment(time) };
+  if (code === "too-early") return t("By this computer's clock, the vote does not close until {time}. The page does not count before then.", "D'après l'horloge de cet ordinateur, le vote ne sera clos que le {time}. La page ne dépouille pas avant.", when);
+  if (code === "dated-ahead") return t("The act is dated {time}, which is in the future by this computer's clock. Check your clock.", "L'acte est daté du {time}, ce qui est dans le futur d'après l'horloge de cet ordinateur. Vérifiez votre horloge.", when);
+  if (code === "too-late") return t("The vote closed on {time}, and can no longer be extended.", "Le vote est clos depuis le {time} et ne peut plus être prolongé.", when);
+  if (code === "awaits-witnesses") return t("Waiting for the witnesses to cosign the closing…", "En attente du contreseing de la clôture par les témoins…");
+  return t("The server does not yet show what it asks you to act on. The page keeps looking.", "Le serveur ne présente pas encore l'acte qu'il vous demande de traiter. La page continue de le chercher.");
+}
+
+/** @param {any} error @returns {{ tone: "bad" | "wait", text: Phrase, detail?: Phrase }} `bad` only for a verdict. */
+export function explain(error) {
+  if (error instanceof Refused) {
+    const { code, subject = "" } = /** @type {{ code?: string, subject?: string }} */ (error);
+    const detail = t("For an expert: rule {rule} {subject}", "Pour un expert : règle {rule} {subject}", { rule: error.check, subject: String(subject) });
+    return { tone: "bad", text: WRONG[code ?? ""] ?? INVALID, detail };
+  }
+  if (error instanceof NotDue) return { tone: "wait", text: notDue(error) };
+  if (error instanceof Unchecked) return { tone: "wait", text: UNCHECKED[error.code] };
+  if (error instanceof CouldNotCheck) return { tone: "wait", text: NO_ANSWER };
+  if (error instanceof ServiceError) return { tone: "wait", text: t("The server refused: {reason}", "Le serveur a refusé : {reason}", { reason: error.message }) };
+  if (error instanceof AttemptReplaced) return { tone: "wait", text: t("The meeting was started again, or cancelled.", "La réunion a été relancée ou annulée.") };
+  if (error instanceof WorkerFailure) return { tone: "wait", text: DEVICE };
+  if (error instanceof DOMException && error.name === "SecurityError") return { tone: "wait", text: NO_MEMORY };
+  return { tone: "wait", text: t("This page has failed. That says nothing about the election. Try again.", "Cette page a rencontré une erreur. Cela ne préjuge en rien de l'élection. Réessayez."), detail: String(error) };
+}
+
+/** Run a form's request. Unless it ends in a verdict, a failure keeps the form, for another press. @template T @param {() => Promise<T>} send */
+export async function sending(send) {
+  try {
+    return await send();
+  } catch (error) {
+    if (error instanceof Refused || error instanceof Mistake) throw error;
+    throw new Mistake(explain(error).text);
+  }
+}
+
+/** Show why a task failed, and resolve when it is to be tried again. @param {unknown} error @param {AbortSignal} signal */
+export async function present(error, signal) {
+  const { tone, text, detail } = explain(error);
+  const told = notice(tone, text, detail && small(detail));
+  if (tone === "bad") {
+    show("refused", t("Stop: this page refuses to go on", "Arrêtez : cette page refuse de continuer"), told, p(t("Tell all the other trustees now, by your own means, so that none of them signs or decrypts. Then ask the organiser to explain.", "Prévenez immédiatement tous les autres détenteurs, par vos propres moyens, pour qu'aucun ne signe ni ne déchiffre. Demandez ensuite des explications à l'organisateur.")));
+  } else {
+    report(told);
+  }
+  if (error instanceof NotDue) return pause(signal, LATER);
+  await ask(signal, undefined, [submit(tone === "bad" ? t("Check again", "Vérifier de nouveau") : t("Try again", "Réessayer"), "retry", tone === "bad")], () => {});
+}

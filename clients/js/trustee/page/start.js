@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+// What comes before a visit: the language, the browser's abilities, the link, and one tab for each link.
+
+import { Api, readLink } from "../api.js";
+import { WorkerPool } from "../workers.js";
+import { button, byId, fill, language, lead, p, setLanguage, small } from "./dom.js";
+import { Mistake, VERBATIM, ask, field, show, submit } from "./screen.js";
+import { cache } from "./storage.js";
+import { attend } from "./tasks.js";
+import { Visit } from "./visit.js";
+import { t } from "./words.js";
+
+/** @typedef {{ base: string, token: string }} Link */
+
+const NEVER = new AbortController().signal;
+/** Milliseconds for a page that is being reloaded to release its lock. */
+const HANDOVER = 1500;
+
+/** @param {string} script The page's own script, which its workers run too. */
+export async function start(script) {
+  const address = location.origin + location.pathname;
+  const given = location.hash && address + location.hash;
+  // The token leaves the address bar at once: the screen may be shared on the call.
+  history.replaceState(null, "", location.pathname);
+  addEventListener("hashchange", () => location.reload());
+  offerLanguages(await cache.get("language"));
+  fill(byId("seat"), t("Trustee's page", "Page du détenteur de clé"));
+  fill(byId("foot"), small(t("Your activation code and your opened key share never leave this page. Nobody else ever needs your code.", "Votre code d'activation et votre fragment de clé ouvert ne quittent jamais cette page. Personne d'autre n'a besoin de votre code.")));
+  if (top !== self || !navigator.locks || !crypto.subtle || !AbortSignal.any) return refuseBrowser();
+
+  const kept = given || tabLink() || (await cache.get(`link/${address}`)) || "";
+  let link = readLink(kept) ?? (await askForLink(given ? t("The link that you opened is incomplete.", "Le lien que vous avez ouvert est incomplet.") : undefined));
+  byId("foot").append(button(t("Use another link", "Utiliser un autre lien"), () => location.replace("#other"), "link"));
+  const pool = new WorkerPool(workerMaker(script));
+  for (;;) {
+    const text = `${link.base}#${link.token}`;
+    tabLink(text);
+    // A saved copy keeps no link: all local files share one storage, and its user pastes the link each time (RMT-14).
+    if (link.base === address) await cache.set(`link/${address}`, text);
+    const api = new Api(link, { language });
+    await inOneTab(link, (signal) => attend(new Visit(api, pool), signal));
+    link = await askForLink(t("This link is no longer valid. Ask the organiser for a new one.", "Ce lien n'est plus valable. Demandez-en un nouveau à l'organisateur."));
+  }
+}
+
+/** Read or write the link of this tab, which survives a reload. @param {string} [text] */
+function tabLink(text) {
+  try {
+    if (text) sessionStorage.setItem("link", text);
+    return sessionStorage.getItem("link");
+  } catch {
+    return null;
+  }
+}
+
+/** @param {unknown} chosen At an earlier visit. */
+function offerLanguages(chosen) {
+  const toggle = byId("language");
+  /** @param {unknown} wanted */
+  const use = (wanted) => {
+    setLanguage(wanted === "fr" ? "fr" : "en");
+    toggle.lang = wanted === "fr" ? "en" : "fr";
+    toggle.textContent = wanted === "fr" ? "English" : "Français";
+  };
+  use(chosen ?? navigator.languages.map((tag) => tag.slice(0, 2)).find((tag) => tag === "fr" || tag === "en"));
+  toggle.hidden = false;
+  toggle.addEventListener("click", () => {
+    use(toggle.lang);
+    cache.set("language", language());
+  });
+}
+
+function refuseBrowser() {
+  show(
+    "unsupported",
+    t("This page cannot work here", "Cette page ne peut pas fonctionner ici"),
+    lead(t("Open your link in a tab of its own, in a current version of Chrome, Edge or Firefox, on a computer. The link must begin with https.", "Ouvrez votre lien dans un onglet à part, avec une version récente de Chrome, Edge ou Firefox, sur un ordinateur. Le lien doit commencer par https.")),
+  );
+}
+
+/** @param {import("./words.js").Phrase} [why] @returns {Promise<Link>} */
+function askForLink(why) {
+  show("link", t("Paste your personal link", "Collez votre lien personnel"), why && lead(why), p(t("The organiser sent you a link for this election. Copy all of it from that message.", "L'organisateur vous a envoyé un lien pour cette élection. Copiez-le en entier depuis ce message.")));
+  const { input, node } = field(t("Your link", "Votre lien"), undefined, { ...VERBATIM, name: "link", inputmode: "url" });
+  return ask(NEVER, node, [submit(t("Continue", "Continuer"), "link")], () => {
+    const link = readLink(input.value);
+    if (link) return link;
+    throw new Mistake(t("This is not a whole link. It begins with https, and ends with # and 43 characters.", "Ce lien n'est pas complet. Il commence par https et se termine par # suivi de 43 caractères."), input);
+  });
+}
+
+/** @param {string} script */
+function workerMaker(script) {
+  const blob = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
+  // The content security policy allows this one trusted-types policy, which gives out only this address.
+  const policy = /** @type {any} */ (globalThis).trustedTypes?.createPolicy("worker", { createScriptURL: () => blob });
+  return () => new Worker(policy?.createScriptURL("") ?? blob);
+}
+
+/**
+ * Run a visit while no other tab uses the same link. Two tabs would compete for one seat at the key meeting.
+ *
+ * @param {Link} link
+ * @param {(signal: AbortSignal) => Promise<void>} visit The signal says that another tab has taken over.
+ */
+async function inOneTab(link, visit) {
+  const hashed = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(link.token));
+  const name = `evote/link/${new Uint32Array(hashed).join("-")}`;
+  /** @type {LockOptions} */
+  let options = { signal: AbortSignal.timeout(HANDOVER) };
+  for (;;) {
+    const displaced = new AbortController();
+    /** @type {Promise<void> | undefined} */
+    let running;
+    try {
+      return await navigator.locks.request(name, options, () => (running = visit(displaced.signal)));
+    } catch (error) {
+      // Where the user forbids all storage, there are no locks either. Such a page cannot decrypt (SHR-5).
+      if (error instanceof DOMException && error.name === "SecurityError") return visit(NEVER);
+      if (!(error instanceof DOMException)) throw error;
+    }
+    displaced.abort();
+    await running;
+    show(
+      "other-tab",
+      t("This page is open in another tab", "Cette page est ouverte dans un autre onglet"),
+      lead(t("Go back to that tab, and close this one.", "Retournez à cet onglet et fermez celui-ci.")),
+      p(t("If you continue here, the other tab stops. While the key is being made, everybody then has to start again.", "Si vous continuez ici, l'autre onglet s'arrête. Pendant la création de la clé, tout le monde doit alors recommencer.")),
+    );
+    await ask(NEVER, undefined, [submit(t("Continue in this tab", "Continuer dans cet onglet"), "take-over", true)], () => {});
+    options = { steal: true };
+  }
+}

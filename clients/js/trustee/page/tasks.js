@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+// Chooses what the participant is asked to do, and stops it when the election has moved on.
+
+import { hex, readHex } from "../../src/bytes.js";
+import { SEAL } from "../../src/kinds.js";
+import { sha256 } from "../../src/hashes.js";
+import { runDrill } from "../keys/index.js";
+import { verifyElection } from "../verify/index.js";
+import { electionId, signAct } from "./acts.js";
+import { count } from "./count.js";
+import { lead, notice } from "./dom.js";
+import { meet } from "./meeting.js";
+import { offerToDestroy, offerToEnd, signMinutes } from "./minutes.js";
+import { present } from "./problems.js";
+import { add, busy, conclude, pause, show, shown } from "./screen.js";
+import { showStatus } from "./status.js";
+import { unlock } from "./unlock.js";
+import { listed, t } from "./words.js";
+
+/** @typedef {import("./visit.js").Visit} Visit */
+
+/**
+ * @typedef {object} Task
+ * @property {string} id The task is stopped when another id is due.
+ * @property {(visit: Visit, signal: AbortSignal) => Promise<void>} run
+ * @property {boolean} [optional] It is only an offer.
+ * @property {boolean} [attended] Others wait for this page, so it must neither sleep nor be closed by accident (RMT-4).
+ */
+
+/** Milliseconds with nothing to do, after which the opened share is dropped. */
+const UNATTENDED = 30 * 60_000;
+/** Milliseconds after which a server that has not yet answered is mentioned. */
+const FIRST_ANSWER = 3000;
+
+/** @param {Visit} visit @returns {Task} */
+function dueTask(visit) {
+  const { stage, attempt, duties, you } = visit.state;
+  const act = duties.find(({ step }) => step === "sign")?.act;
+  if (you.role === "station") return { id: "station", run: refuseStation };
+  if (stage === "key" && attempt && visit.state.meeting !== "laptop") return { id: `meeting ${attempt}`, run: meet, attended: true };
+  if (visit.owes("drill")) return { id: `drill ${attempt}`, run: drill, attended: true };
+  if (act === "minutes") return { id: `minutes ${visit.proposals.minutes}`, run: signMinutes };
+  if (act && act !== "close") return { id: `${act} ${visit.proposals[act]}`, run: (_, signal) => signAct(visit, signal, act) };
+  // Between signing the closing and decrypting there is no duty, but the count goes on.
+  if (visit.owes("decrypt") || (stage === "closing" && you.role === "trustee")) return { id: `count ${visit.proposals.close}`, run: count, attended: true };
+  if (visit.owes("check")) return { id: "check", run: checkShare };
+  if (visit.owes("end")) return { id: "end", run: offerToEnd, optional: true };
+  if (visit.owes("destroy")) return { id: "destroy", run: offerToDestroy, optional: true };
+  return { id: "wait", run: wait };
+}
+
+/** Run a visit, until the server refuses the link or the signal ends it. @param {Visit} visit @param {AbortSignal} leave */
+export async function attend(visit, leave) {
+  const ended = new AbortController();
+  const whole = AbortSignal.any([leave, ended.signal]);
+  visit.addEventListener("change", () => visit.revoked && ended.abort());
+  visit.watch(whole);
+  const slow = setTimeout(() => shown() || show("connecting", t("Connecting to the server", "Connexion au serveur")), FIRST_ANSWER);
+  await visit.changed(whole).catch(() => {});
+  clearTimeout(slow);
+  while (!whole.aborted) {
+    const task = dueTask(visit);
+    const stop = new AbortController();
+    const signal = AbortSignal.any([whole, stop.signal]);
+    const stopIfOvertaken = () => {
+      if (dueTask(visit).id === task.id) return;
+      if (!task.optional && document.querySelector("form:not([aria-busy=true])")) {
+        add(notice("plain", t("This step is no longer asked of you: the election has moved on.", "Cette étape ne vous est plus demandée : l'élection a avancé.")));
+      }
+      stop.abort();
+    };
+    visit.addEventListener("change", stopIfOvertaken, { signal });
+    await perform(task, visit, signal).then(() => settle(visit, signal)).catch(() => {});
+    stop.abort();
+  }
+  visit.share = undefined;
+  visit.pool.close();
+}
+
+/** Run a task until it succeeds. Rejects only on the signal. @param {Task} task @param {Visit} visit @param {AbortSignal} signal */
+async function perform({ run, attended }, visit, signal) {
+  for (;;) {
+    const running = new AbortController();
+    if (attended) keepAwake(visit, AbortSignal.any([signal, running.signal]));
+    try {
+      return await run(visit, signal).finally(() => running.abort());
+    } catch (error) {
+      // A failure is often only the election moving on between two requests (ANS-1).
+      await visit.refresh();
+      signal.throwIfAborted();
+      showStatus(visit.state);
+      await present(error, signal);
+    }
+  }
+}
+
+/** After a task, wait for the server's next state. If the same task is still due then, it runs again. @param {Visit} visit @param {AbortSignal} signal */
+async function settle(visit, signal) {
+  await visit.refresh();
+  signal.throwIfAborted();
+  showStatus(visit.state);
+  await visit.changed(signal);
+}
+
+/** @param {Visit} visit @param {AbortSignal} signal */
+function keepAwake(visit, signal) {
+  const losesWork = () => (visit.state.stage === "key" ? visit.joined === visit.state.attempt && shown() !== "attempt-ended" : visit.share);
+  addEventListener("beforeunload", (event) => losesWork() && event.preventDefault(), { signal });
+  // The browser releases the lock whenever the page is hidden, and may refuse it.
+  const request = async () => {
+    const lock = await navigator.wakeLock?.request("screen").catch(() => undefined);
+    if (signal.aborted) lock?.release();
+    else signal.addEventListener("abort", () => lock?.release());
+  };
+  document.addEventListener("visibilitychange", () => document.hidden || request(), { signal });
+  request();
+}
+
+/** @param {Visit} visit @param {AbortSignal} signal */
+async function wait(visit, signal) {
+  const forget = setTimeout(() => (visit.share = undefined), UNATTENDED);
+  signal.addEventListener("abort", () => clearTimeout(forget));
+  for (;;) {
+    const { revision, stage, you } = visit.state;
+    showStatus(visit.state);
+    // A trustee who was not needed for the opening still has to compare the id, and to announce it.
+    if (you.role === "trustee" && (stage === "scheduled" || stage === "voting") && !document.getElementById("election-id")) {
+      const seal = await visit.api.until(signal).file("record/seal.json", SEAL.limit);
+      if (seal) add(electionId(hex(await sha256(seal))));
+    }
+    await visit.changed(signal, revision);
+  }
+}
+
+/** @param {Visit} _ @param {AbortSignal} signal */
+function refuseStation(_, signal) {
+  show("station", t("This link is for the ceremony's laptop", "Ce lien est destiné à l'ordinateur de la cérémonie"), lead(t("Paste it into the desk on that laptop. Each trustee has a link of their own for this page.", "Collez-le dans le poste d'organisation de cet ordinateur. Chaque détenteur a son propre lien pour cette page.")));
+  return pause(signal);
+}
+
+/** @param {Visit} visit @param {AbortSignal} signal */
+async function drill(visit, signal) {
+  const share = await unlock(visit, signal, t("Every key share must be tested before the election is sealed.", "Chaque fragment de clé doit être mis à l'essai avant le scellement."));
+  const testing = t("Testing your key share…", "Essai de votre fragment de clé…");
+  busy(testing);
+  await runDrill(visit.api.until(signal), share, {
+    pool: visit.pool,
+    signal,
+    onProgress: (done, total) => busy(testing, done / total),
+    onWaiting: (names) => busy(t("Waiting for {names}…", "En attente de {names}…", { names: listed(names) })),
+  });
+}
+
+/** KEY-10. @param {Visit} visit @param {AbortSignal} signal */
+async function checkShare(visit, signal) {
+  const share = await unlock(visit, signal, t("Please confirm that your code still opens your key share, so that a lost code is noticed in time.", "Merci de confirmer que votre code ouvre toujours votre fragment de clé, pour qu'une perte soit connue à temps."));
+  const election = await verifyElection(visit.context(share, signal));
+  const { name, bytes } = await share.stateChecked(readHex(election.id), Math.floor(Date.now() / 1000));
+  await visit.api.putInbox(name, bytes);
+  conclude(notice("good", t("Your code opens your key share, and the committee can now see that it does.", "Votre code ouvre votre fragment de clé, et le bureau en est informé.")));
+}

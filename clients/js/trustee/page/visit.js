@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+// One visit of one participant: the server's state as last polled, and what the page holds in memory only.
+
+import { ServiceError } from "../../src/errors.js";
+import { sha256 } from "../../src/hashes.js";
+import { KEYS } from "../../src/kinds.js";
+import { byId, fill, notice, strong, update } from "./dom.js";
+import { busy } from "./screen.js";
+import { cache, memory, shareEntry } from "./storage.js";
+import { duration, t } from "./words.js";
+
+/** Milliseconds between polls. */
+const POLL = 1000;
+/** Seconds by which the clocks may differ before acts are refused (ACT-12). */
+const CLOCK_TOLERANCE = 300;
+
+export class Visit extends EventTarget {
+  /** Unverified: it decides only what the page offers to do. @type {import("../api.js").State} */
+  state = /** @type {any} */ (undefined);
+  /** The tag of each proposed act as last seen, by its name. It changes when the act is proposed again. @type {Record<string, string>} */
+  proposals = {};
+  /** The opened key share. @type {import("../keys/index.js").KeyShare | undefined} */
+  share;
+  /** The attempt at a key that this tab has joined. */
+  joined = "";
+  /** The digest of the manifest whose seal was signed in this visit. */
+  sealRead = "";
+  /** The box's fingerprint, once it was compared with the other trustees' (RMT-11). */
+  compared = "";
+  /** The box's fingerprint and the closing's digest, once the trustee pressed to sign and decrypt. */
+  consented = "";
+  /** Remarks that are typed and not yet sent. @type {string | undefined} */
+  remarks;
+  /** Whether the server has refused the link. */
+  revoked = false;
+  /** Whether a key exists that this browser has neither made nor opened a share of (RMT-19). */
+  #unknownKey = false;
+  #polled = Promise.resolve();
+
+  /** @param {import("../api.js").Api} api @param {import("../workers.js").WorkerPool} pool */
+  constructor(api, pool) {
+    super();
+    this.api = api;
+    this.pool = pool;
+  }
+
+  /** Poll until the signal. @param {AbortSignal} signal */
+  async watch(signal) {
+    while (!signal.aborted) {
+      await this.refresh();
+      await new Promise((resolve) => setTimeout(resolve, POLL));
+    }
+  }
+
+  /** Read the state now. Polls take turns, so that an old answer never replaces a newer one. */
+  refresh() {
+    return (this.#polled = this.#polled.then(() => this.#poll()));
+  }
+
+  async #poll() {
+    let reached = true;
+    const before = this.state?.revision;
+    try {
+      const state = await this.api.state();
+      if (state.revision !== before && state.duties.some(({ step }) => step === "sign")) {
+        for (const [name, { tag }] of Object.entries(await this.api.files())) {
+          const act = /^acts\/([a-z0-9-]+)\.json$/.exec(name);
+          if (act) this.proposals[act[1]] = tag;
+        }
+      }
+      if (this.share) this.#unknownKey = false;
+      else if (state.stage !== this.state?.stage) this.#unknownKey = await this.#isKeyUnknown(state);
+      this.state = state;
+    } catch (error) {
+      reached = false;
+      this.revoked = error instanceof ServiceError && error.status === 401;
+    }
+    showFrame(this.state, reached || this.revoked, this.#unknownKey);
+    if (this.revoked || this.state?.revision !== before) this.dispatchEvent(new Event("change"));
+  }
+
+  /** @param {import("../api.js").State} state */
+  async #isKeyUnknown({ stage, you }) {
+    if (you.role !== "trustee" || stage === "preparation" || stage === "key") return false;
+    const keys = await this.api.file("ceremony/keys.json", KEYS.limit);
+    return keys !== undefined && !(await cache.get(shareEntry(await sha256(keys), you.id)));
+  }
+
+  /** Wait until the state's revision is another than `since`. @param {AbortSignal} signal @param {string} [since] @returns {Promise<void>} */
+  changed(signal, since = this.state?.revision) {
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      if (this.state?.revision !== since) return resolve();
+      const abort = () => reject(signal.reason);
+      signal.addEventListener("abort", abort, { once: true });
+      this.addEventListener("change", () => (signal.removeEventListener("abort", abort), resolve()), { once: true, signal });
+    });
+  }
+
+  /** @param {string} step @param {string} [act] */
+  owes(step, act) {
+    return this.state.duties.some((duty) => duty.step === step && (act === undefined || duty.act === act));
+  }
+
+  /**
+   * What the verifier needs. The key's digest comes from the opened share, which only the trustee's code can vouch for.
+   *
+   * @param {import("../keys/index.js").KeyShare} share
+   * @param {AbortSignal} signal
+   * @returns {import("../verify/index.js").Context}
+   */
+  context(share, signal) {
+    /** @param {import("../verify/index.js").Progress} progress */
+    const onProgress = ({ step, done, total }) => signal.aborted || busy(checking(step, total), total > 1 ? done / total : undefined);
+    return { source: this.api.until(signal).source, memory, pool: this.pool, keys: share.keys.digest, signal, onProgress };
+  }
+}
+
+/** The text stays the same within a step, so that a screen reader says it once. @param {string} step @param {number} total */
+function checking(step, total) {
+  if (step === "key") return t("Checking the key…", "Vérification de la clé…");
+  if (step === "ballots") return t("Checking every ballot ({total})…", "Vérification de chaque bulletin ({total})…", { total });
+  if (step === "count") return t("Checking the count…", "Vérification du décompte…");
+  return t("Checking the public log…", "Vérification du journal public…");
+}
+
+/** Show what surrounds every screen: whose page this is, and what needs attention. @param {import("../api.js").State | undefined} state @param {boolean} reached @param {boolean} unknownKey */
+function showFrame(state, reached, unknownKey) {
+  const drift = state && reached ? Math.abs(state.time - Date.now() / 1000) : 0;
+  update(
+    byId("notices"),
+    !reached && notice("wait", t("The server does not answer. Check your connection, and keep this page open: it tries again by itself.", "Le serveur ne répond pas. Vérifiez votre connexion et laissez cette page ouverte : elle réessaie d'elle-même.")),
+    unknownKey &&
+      notice(
+        "wait",
+        strong(t("This browser has no memory of this election", "Ce navigateur n'a aucun souvenir de cette élection")),
+        t("A key has been made in your name. If you took part, and have your activation code, go on. If not, somebody else may have used your link: tell the other trustees, and have the organiser start again with new links.", "Une clé a été créée en votre nom. Si vous y avez participé et avez votre code d'activation, continuez. Sinon, quelqu'un a peut-être utilisé votre lien : prévenez les autres détenteurs et demandez à l'organisateur de recommencer avec de nouveaux liens."),
+      ),
+    state?.hold && notice("wait", t("The organiser has put the opening on hold. The vote will not open until the hold is lifted.", "L'organisateur a suspendu l'ouverture. Le vote n'ouvrira pas tant que cette suspension n'est pas levée.")),
+    state?.alerts.map((alert) => notice("bad", strong(t("The server reports a problem", "Le serveur signale un problème")), alert)),
+    drift > CLOCK_TOLERANCE &&
+      notice("wait", t("This computer's clock and the server's differ by about {gap}. Set your clock right, or tell the organiser.", "L'horloge de cet ordinateur et celle du serveur diffèrent d'environ {gap}. Mettez la vôtre à l'heure, ou prévenez l'organisateur.", { gap: duration(Math.round(drift / 300) * 300) })),
+  );
+  if (!state) return;
+  update(byId("event"), state.event);
+  update(byId("seat"), state.you.name);
+  byId("mode").hidden = state.mode !== "TEST";
+  if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Rehearsal: this election does not count.", "Répétition : cette élection ne compte pas."));
+}
