@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 from unittest.mock import patch
 
@@ -13,8 +13,12 @@ import pytest
 import time_machine
 
 from evote import KeyPolicy
+from evote.board.unsealed_key_record_reader import read_keys
 from evote.errors import CouldNotCheck
+from evote.keys.dkg.participant import DkgParticipant
+from evote.keys.dkg.session_parameters import Invitation
 from evote.office import Exchange
+from evote.office.ceremony.dkg_transport import UsbTransport, attempt_name
 from evote.record import MinutesAct, paths
 from evote.storage import read_files
 from support.desk_client import Laptop, laptop
@@ -22,11 +26,14 @@ from support.desk_data import HOLDERS, OBSERVATION, STICKS
 from support.desk_wizard import Room
 from support.hosted import CODE, GRACE_ENDS, OPENS, START, HostedElection, hosted_draft
 from support.remote_in_process import answering, asgi_server
+from support.scripted_terminal import ScriptedTerminal
 from support.shared import built_once
 from voting_site.desk.wizard_thread import WizardThread
 
 ADDRESS, DUE, JOIN = "https://vote.test/", "See what is due", "Join an election on a voting site"
 PAGE = "elections/council-election/"
+BUREAU = list(HOLDERS)[:3]
+"""Of these, one downloads their share file, and another is absent from the count."""
 
 
 class Network:
@@ -67,7 +74,7 @@ def answer_until(room: Room, text: str) -> None:
 
 def hold_first_meeting(root: Path) -> None:
     """Deal with the network off, then hold the drill and sign the seal and the opening."""
-    policy = KeyPolicy.of({f"trustee-{number}": name for number, name in enumerate(HOLDERS)}, threshold=3)
+    policy = KeyPolicy.of({f"trustee-{number}": name for number, name in enumerate(BUREAU)}, threshold=2)
     hosted = HostedElection.create(root / "server", hosted_draft(policy))
     hosted.exchange.open_key_meeting(on_laptop=True)
     hosted.exchange.submit()
@@ -82,8 +89,8 @@ def hold_first_meeting(root: Path) -> None:
         answer_until(room, "Try again")
         assert (hosted.stage, len(list(at.sticks.glob("*/*.share")))) == (
             "key",
-            len(STICKS) - 1,
-        )  # one downloads theirs
+            2,
+        )
         network.is_on = True
         room.sit("Try again")
     (root / "heard.txt").write_text("\n".join(room.heard))
@@ -125,16 +132,18 @@ def test_bureau_signs_amendment_counts_and_ends_log_without_secrets_of_server(
         room = Room(at.go(PAGE), at.machine / "Downloads", counting=True)
         room.sit(DUE)
     heard = "\n".join(room.heard)
-    assert all(text in heard for text in ("fingerprint of the ballot box", "Together", "VERIFIED"))
+    assert all(
+        text in heard for text in ("fingerprint of the ballot box", "Together", "VERIFIED", "destroys their")
+    )
     assert (scheduled.stage, scheduled.office.verify().verified) == ("ended", True)
     assert OBSERVATION in MinutesAct.from_bytes(scheduled.read(f"record/{paths.MINUTES}")).remarks
     assert all(b'"common"' in data for data in read_files(scheduled.office.record / "shares").values())
-    assert len(list(at.machine.glob("sticks/*/*.share"))) < len(STICKS) - 1
     on_laptop = b"".join(read_files(at.machine).values())
     assert not list(at.machine.rglob("private"))
     assert not [key for key in scheduled.folder.glob("private/*.key") if key.read_bytes() in on_laptop]
 
 
+@pytest.mark.e2e
 def test_station_decrypts_nothing_after_another_trustees_fingerprint_differs(
     scheduled, tmp_path: Path
 ) -> None:
@@ -175,6 +184,7 @@ def test_link_is_neither_shown_nor_stored_in_clear_and_can_be_replaced(tmp_path:
         assert "Nothing to do yet" in join(at, hosted).press(DUE).text
 
 
+@pytest.mark.e2e
 def test_trustees_own_link_does_only_their_duties_with_stored_share(tmp_path: Path) -> None:
     hosted = HostedElection.create(tmp_path / "server").run_until("closing")
 
@@ -195,3 +205,56 @@ def test_trustees_own_link_does_only_their_duties_with_stored_share(tmp_path: Pa
     assert all(b'"own"' in data for data in read_files(hosted.office.record / "shares").values())
     assert (hosted.stage, hosted.exchange.status().duties["alice"]) == ("ended", ())
     assert not list(at.machine.rglob("*.share"))
+
+
+@pytest.mark.e2e
+def test_terminal_holds_stations_session_with_its_link(scheduled, tmp_path: Path) -> None:
+    scheduled.at(OPENS)
+    scheduled.office.suspend(reason="A power cut.")
+    files = {BUREAU[0]: tmp_path / "laptop/sticks/ANNE", BUREAU[1]: tmp_path / "laptop/sticks/PAUL"}
+    link = f"{ADDRESS}#{scheduled.token(Exchange.STATION)}"
+    with (
+        time_machine.travel(OPENS, tick=False),
+        asgi_server(scheduled.app) as server,
+        answering(server),
+        closing(ScriptedTerminal(tmp_path, "--lang", "en", "trustee", link, "--folder", "own")) as terminal,
+    ):
+        for name, stick in files.items():
+            terminal.choose(name)
+            terminal.answer(f"Share file of {name}", str(stick))
+            terminal.answer_hidden("Activation code", HOLDERS[name])
+        terminal.see("Come back for the count")
+        assert terminal.end() == 0
+    assert scheduled.office.election.is_suspended(scheduled.office.election.manifest.contests[0].id)
+
+
+@pytest.mark.e2e
+def test_station_hosts_circle_and_sends_its_key_to_server(tmp_path: Path) -> None:
+    hosted = HostedElection.create(tmp_path / "server")
+    hosted.exchange.open_key_meeting(on_laptop=True)
+    invite = UsbTransport.invite
+
+    def invite_and_play_participants(drive: UsbTransport, invitation: Invitation) -> None:
+        invite(drive, invitation)
+        parties = [DkgParticipant(invitation, index) for index in (1, 2, 3)]
+
+        def run_round() -> None:
+            number, messages = parties[0].transcript.next_round, [party.message for party in parties]
+            for party in parties:
+                drive.post(attempt_name(invitation), number, party.index, party.message)
+                party.receive(messages)
+
+        while parties[0].message:
+            run_round()
+        for party in parties:
+            party.sign_result()
+        run_round()
+
+    with connected(hosted, tmp_path / "laptop") as (at, _):
+        at.plug_in("ROUND")
+        join(at, hosted).press(DUE).press("Yes").press("Do without a dealer")
+        at.press("Begin, with one USB stick").press("Yes")
+        with patch.object(UsbTransport, "invite", invite_and_play_participants):
+            at.reply("[name=stick]")
+        assert "Each share is checked" in at.press("Continue").text
+    assert (hosted.stage, read_keys(hosted.folder).is_distributed) == ("drill", True)

@@ -294,7 +294,7 @@ def vote(
     voter.write("Sign-in code", code())
     voter.click("Sign in")
     voter.heading("Hello")
-    ballots = voter.page.locator("main a[href^='/scrutins/']").evaluate_all("all => all.map(one => one.href)")
+    ballots = voter.page.locator("main a[href*='/scrutins/']").evaluate_all("all => all.map(one => one.href)")
     assert ballots
     for ballot in dict.fromkeys(ballots):
         voter.page.goto(ballot)

@@ -26,6 +26,7 @@ from evote.board.acts_awaiting_signatures import (
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
+from evote.clock import system_clock
 from evote.documents.bureau_members_text import describe_member
 from evote.errors import ParameterError, StateError
 from evote.office import RemoteElection, RemoteState
@@ -38,6 +39,7 @@ from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
+from evote.tally.decrypt import verify_closed
 from evote.wizard.ballot_box_comparison import compare_box_fingerprints, show_box_fingerprint
 from evote.wizard.dealer_key_generation_steps import current_keys, deal_guided, hand_over_guided
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
@@ -209,6 +211,8 @@ class RemoteSteps:
             or not ActsFolder(self.directory).is_still_pending(name, shown.act)
         ):
             shown = show_pending_act(self.directory, name, None, Phrase("This is what the bureau signs:"))
+            if name == CLOSE and shown.election.manifest.mode == "REAL":  # by this machine's clock (RMT-10)
+                verify_closed(shown.election.timetable.closes, system_clock())
             self._proposal = shown
             if name == OPEN:
                 show_election_id(shown.election)

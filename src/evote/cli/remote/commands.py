@@ -29,6 +29,8 @@ from evote.office.ceremony.dealer_key_generation import verify_trustee_code
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.phrases import Phrase, printable
+from evote.wizard.remote_session import run_remote_session
+from evote.wizard.ui import current_ui
 
 
 def _command_line(*words: object) -> Phrase:
@@ -52,7 +54,8 @@ def trustee(
     """Guide a trustee through all that is due: making the key, signing, decrypting, remarks and the minutes.
 
     Run it whenever the organiser calls on you. It asks for your link, unless EVOTE_LINK has it. Other users of this
-    machine can see a LINK that is given as an argument.
+    machine can see a LINK that is given as an argument. With the link of the bureau's laptop, it guides the whole
+    bureau at this machine.
 
     Example: evote trustee
     """
@@ -60,8 +63,10 @@ def trustee(
     require_terminal(Phrase("evote sync {directory}", directory="COPY"))
     kept = [*(("--folder", folder) if folder else ()), *(("--share", share_file) if share_file else ())]
     with resumable_session(_command_line("trustee", *kept)), connecting(link) as (election, state):
-        _verify_personal(state)
         files = TrusteeFiles.of(election, state, folder and folder / "copy", folder)
+        if state.you.role == "station":
+            run_remote_session(election, files.copy, current_ui())
+            return
         say("{name}, in '{event}'.", name=state.you.name, event=state.event)
         session = GuidedSession(election, state, files, share_file, workers)
         session.run(again=again)
@@ -76,7 +81,7 @@ def trustee(
 
 def _verify_personal(state: RemoteState) -> None:
     if state.you.role == "station":
-        raise Refusal("This is the link of the bureau's laptop, not a trustee's own. Use it with: evote sync")
+        raise Refusal("This is the link of the bureau's laptop, not a trustee's own. Type: evote trustee")
 
 
 def join_by_link(
