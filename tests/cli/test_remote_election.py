@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 import time_machine
 
+from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.record import MinutesAct
 from evote.storage import read_files
 from evote.verify import verify_record
@@ -42,7 +43,8 @@ def remarks_of(hosted: HostedElection) -> str:
     return MinutesAct.from_bytes(hosted.read("record/minutes.json")).remarks
 
 
-def test_three_command_line_trustees_hold_whole_election_in_nine_screens(call: Call) -> None:
+@pytest.mark.e2e
+def test_three_command_line_trustees_hold_whole_election_in_at_most_ten_screens(call: Call) -> None:
     hosted = call.hosted
     hosted.exchange.open_key_meeting()
     hosted.exchange.submit()
@@ -109,6 +111,20 @@ def test_trustee_without_a_share_of_the_key_is_warned_and_signs_nothing(call: Ca
     assert call.hosted.exchange.status().signers == ()
 
 
+@pytest.mark.e2e
+def test_seal_with_a_key_that_has_already_counted_is_refused(call: Call) -> None:
+    keys = call.hosted.deal_on_laptop()
+    call.hosted.run_until("seal").exchange.advance()
+    share = call["bruno"].home / "bruno.share"
+    share.write_bytes(call.hosted.seat("bruno").read_share())
+    FileShareUsageLog([share.with_name(f"bruno.share.{keys.digest().hex()[:16]}.served")]).bind(
+        keys.digest(), bytes(32), bytes(32)
+    )
+    call.start("bruno", "trustee", "--share", share)
+    call.run()
+    assert (call["bruno"].terminal.end(), "[RMT-22]" in call["bruno"].said) == (1, True)
+
+
 def test_declining_to_sign_sends_nothing(call: Call) -> None:
     call.hosted.run_until("seal").exchange.advance()
     call["bruno"].answers.overrides = {"Do you sign it? (yes/no)": ["no"]}
@@ -117,6 +133,7 @@ def test_declining_to_sign_sends_nothing(call: Call) -> None:
     assert {method for _, method, _, _ in call.requests} == {"GET"}
 
 
+@pytest.mark.e2e
 def test_late_trustee_compares_fingerprints_and_chair_ends_the_log(call: Call) -> None:
     call.hosted.run_until("closing").run_until("decryption", players=("bruno", "chloe"))
     call.hosted.play("bruno")

@@ -25,7 +25,9 @@ from evote.phrases import Phrase
 from evote.storage import FolderStorage, MemoryStorage, require_posix
 from support.dkg import bureau_of
 from support.honest_server import tree
+from support.hosted import CODE
 from support.ports import reserved_port
+from support.trustees_on_a_call import past_election
 from support.waiting import DEADLINE
 from voting_site.command import main as site_commands
 
@@ -52,6 +54,7 @@ READING = {
 }
 """Command that needs no more than a finished election -> its arguments, and words that it prints."""
 TESTED_APART = {
+    *("trustee", "sync"),
     *("check", "sign", "share check", "share recode", "share destroy", "tally decrypt", "tally guided"),
     *(f"ceremony {step}" for step in ("check", "guided", "expect", "join", "fetch", "open")),
     *(f"draw {step}" for step in ("commit", "accept", "reveal")),
@@ -473,3 +476,30 @@ def test_dkg_on_windows_gives_key_shares_to_participants_and_absent_trustee(
     assert "is valid" in windows.evote("ceremony check h4 --share safe/h4.share --code-file code")
     assert "no refused attempt" in windows.evote("ceremony open h1", status=1)
     assert sorted(file.name for file in (tmp_path / "safe").iterdir()) == [f"h{n}.share" for n in range(1, 5)]
+
+
+@pytest.mark.e2e
+def test_trustee_on_windows_signs_on_a_server_guided_and_by_commands(
+    windows: WindowsMachine, tmp_path: Path
+) -> None:
+    hosted = past_election().run_until("seal")
+    hosted.exchange.advance()
+    hosted.play("bruno")
+    (tmp_path / "code").write_text(CODE)
+    with hosted.serve():
+        link = hosted.link("chloe")
+        assert "--act seal" in windows.evote("sync - 'clé USB'", typed=link.encode())
+        windows.evote(
+            "sign 'clé USB' --code-file code --share", *tmp_path.glob("state/elections/*/chloe.share")
+        )
+        assert "Sent: inbox/chloe/sign-seal.json" in windows.evote("sync", link, "clé USB")
+        hosted.exchange.advance()
+        hosted.play("bruno")
+        with closing(windows.console("trustee")) as console:
+            console.answer_hidden("Paste your link (hidden):", link)
+            console.answer("Do you sign it? (yes/no)", "yes")
+            console.answer_hidden("(hidden):", CODE)
+            console.see("Nothing else is due now.")
+            assert console.end() == 0, console.text
+    assert hosted.token("chloe") not in console.text
+    assert hosted.stage == "scheduled"

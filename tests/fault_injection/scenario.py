@@ -9,7 +9,7 @@ from __future__ import annotations
 import shlex
 import shutil
 from collections.abc import Callable, Iterator
-from contextlib import chdir, contextmanager
+from contextlib import chdir, contextmanager, nullcontext
 from dataclasses import dataclass
 from io import FileIO
 from pathlib import Path
@@ -26,8 +26,10 @@ from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Publication, Timetable
 from evote.manifest.templates import small_list_election
 from evote.office.ceremony.dealer_key_generation import save_deal
+from evote.storage.files import file_names
 from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
+from support.remote_in_process import LINK, FileServer, answering
 from support.seeding import seed_secrets
 from support.simulator import PROFESSION, contest, draft
 from support.witnesses import name_witnesses
@@ -80,8 +82,15 @@ def command(line: str) -> StepResult:
     words = [
         read_without_fault(word[1:]).decode() if word.startswith("@") else word for word in shlex.split(line)
     ]
-    result = CliRunner().invoke(main, words, catch_exceptions=False)
+    with answering(_server_with("stick")) if words[0] == "sync" else nullcontext():
+        result = CliRunner().invoke(main, words, catch_exceptions=False)
     return StepResult(result.exit_code, result.stdout, result.stderr)
+
+
+def _server_with(folder: str) -> FileServer:
+    """Return a server that offers an export, from the list of its files that an earlier step saved."""
+    names = read_without_fault(f"{folder}.names").decode().split()
+    return FileServer({name: read_without_fault(f"{folder}/{name}") for name in names}, FIRST_TRUSTEE)
 
 
 def read_without_fault(name: str) -> bytes:
@@ -272,7 +281,8 @@ STEPS = [
     Step("attendance export e --reason why --out attendance"),
     Step("attendance check-list attendance --record e/record"),
     Step("tally start e --workers 1"),
-    Step("export e stick"),
+    Step("export e stick", then=lambda _: Path("stick.names").write_text("\n".join(file_names("stick")))),
+    Step(f"sync {LINK} synced"),
     *_per_trustee("tally decrypt stick --workers 1", TRUSTEES[1:]),
     Step("collect e stick"),
     Step("status e"),

@@ -69,6 +69,8 @@ class TrusteeAnswers:
 
     def read(self, text: str) -> None:
         """Note the latest code, number and fingerprint that the terminal shows."""
+        self.number = ""  # only that of the current attempt
+        text = text.rpartition("Making the key\n---")[2]
         for name, pattern in (
             ("code", r"Code for .*:\s+(\w{4} \w{4} \w{4} \w{4})"),
             ("number", r"(?m)^ {4}(\d{3} \d{3} \d{3})$"),

@@ -139,6 +139,7 @@ class Call:
 
     def _take_turn(self, person: Person) -> bool:
         terminal = person.terminal
+        person.answers.read(terminal.shown)
         if terminal.has_ended:
             return False
         if terminal.is_polling:

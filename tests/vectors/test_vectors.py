@@ -28,7 +28,13 @@ FILES = {path.stem: json.loads(path.read_bytes()) for path in sorted(FOLDER.glob
 def cases(kind: str) -> list[Any]:
     """Return every case of a kind with the name of its file."""
     return [
-        pytest.param(name, case, id=f"{name}: {case.get('from', '')} {case.get('name', case.get('change'))}")
+        pytest.param(
+            name,
+            case,
+            id=f"{name}: {case.get('from', '')} {case.get('name', case.get('change'))}",
+            marks=[pytest.mark.e2e]
+            * (len(case.get("given", {}).get("participants", ())) > 5),  # seconds each
+        )
         for name, file in FILES.items()
         for case in file[kind]
     ]

@@ -19,6 +19,7 @@ from evote.errors import StateError
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.decryption_shares import posted_trustees
+from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.trustee_api import (
     Duty,
     Proposal,
@@ -32,6 +33,7 @@ from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import KeyShareFile, paths
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file, is_folder
+from evote.wizard.ballot_box_comparison import compare_box_fingerprints
 from evote.wizard.dkg_menus import fetch_share_guided, trustee_dkg_menu
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.prompts import (
@@ -178,7 +180,10 @@ def _prepare_duty(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty
             return _destroy
     with progress_bar("Verifying the record") as progress:
         closing = read_verified_closing(directory, None, progress)
-    show_fingerprint("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
+    if is_trustees_own_copy(directory):
+        compare_box_fingerprints(keys, trustee.id, closing.fingerprint)
+    else:
+        show_fingerprint("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
     if trustee.id in posted_trustees(directory, closing):
         tell("Your part was already posted; it will be redone.")
     return partial(_decrypt, closing)

@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Final, TypeVar, cast
 
-from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, ActsFolder, act_name
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import read_keys
@@ -27,6 +27,8 @@ from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest import Mode
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_files import finish_destruction, is_half_destroyed
+from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee_api import Proposal, Trustee, read_verified_closing
@@ -229,7 +231,12 @@ class GuidedSession:
         election = proposal.election
         if name == CLOSE and election.manifest.mode == "REAL":
             verify_closed(election.timetable.closes, system_clock())
-        self._share_path(election.keys)  # before the trustee reads anything
+        path = self._share_path(election.keys)  # before the trustee reads anything
+        if (
+            name == SEAL
+            and FileShareUsageLog.of_share_file(path, self._you, election.keys.digest()).has_decrypted()
+        ):
+            raise StateError(KEY_ALREADY_USED, check="RMT-22")  # SHR-5 would refuse to count this election
         self._begin(Phrase("Signing {act}", act=act_name(name)), _VERIFIED, election.manifest.mode)
         show_lines(describe_proposal(proposal))
         if isinstance(proposal.act, Closing):

@@ -49,6 +49,10 @@ class FileShareUsageLog:
             return cls((beside,))
         return cls((state_folder() / "served" / f"{key}-{trustee}.json", beside))
 
+    def has_decrypted(self) -> bool:
+        """Tell whether the key share has been used for any election's count."""
+        return any(map(exists, self._files))
+
     def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
         """Durably restrict a key share to one set of ballots, before it decrypts anything.
 
