@@ -78,7 +78,7 @@ def test_rehearsal_is_removed_after_a_week_or_with_its_draft(desk: Desk) -> None
             clock.shift(seconds)
             remove_old_rehearsals()
             assert len(remains(desk)[2]) == remains(desk)[0] == left
-    desk.go("elections/board/").press("Start a rehearsal")
+    desk.go("elections/board/review/").press("Start a rehearsal")
     desk.go("elections/board/delete/").press("Delete this draft")
     assert remains(desk) == (0, 0, [])
 

@@ -128,5 +128,5 @@ def test_two_votes_go_online_in_both_workers_while_a_third_is_voted_in(
     anna.visit("/scrutins/")
     anna.click("Sign out")
     anna.page.wait_for_url(f"{club.url}/signed-out/")
-    assert anna.run("Object.keys(localStorage)") == ["/e/council/kept"]
+    assert anna.page.evaluate("Object.keys(localStorage)") == ["/e/council/kept"]
     anna.page.context.close()
