@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar, cast
+from typing import Final, TypeVar
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name
 from evote.board.manifest_draft_file import read_draft
@@ -171,7 +171,7 @@ class GuidedSession:
                 )
             except GoBack:
                 raise QuitSession from None
-            self._trustee, self._keys = cast("Trustee[Path]", opened), keys
+            self._trustee, self._keys = opened, keys
         return self._trustee
 
     @property
