@@ -18,6 +18,7 @@ from evote.manifest.lot_drawing_model import DrawingSecret
 from evote.manifest.sample_election_figures import Cohort
 from evote.manifest.trustee_threshold_policy import KeyPlan
 from evote.office.lots.in_progress_drawing_files import Announcement, AttemptStatus, Commitment, Revelation
+from evote.office.remote.used_keys import UsedKeys
 from evote.proofs.ballot_validity import SelectionProof, SelectionStatement
 from evote.proofs.decryption import Position
 from evote.protocol.encrypted_unit_totals import UnitTally
@@ -30,6 +31,6 @@ __all__ = [
     "AccessStructure", "Announcement", "AttemptStatus", "BallotPlan", "BallotProof", "BoxContext", "Bundle",
     "Certificate", "CertificateRecord", "Cohort", "Commitment", "DrawingSecret", "EncryptionKey", "KeyPlan",
     "KeyShareSecret", "LogPrefix", "ModulusCertificate", "PartJournal", "Position", "ProvenShare", "PublicKey",
-    "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement", "SigningKey", "UnitTally", "VerifiedPart",
-    "VerifiedRoot", "WitnessKey",
+    "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement", "SigningKey", "UnitTally", "UsedKeys",
+    "VerifiedPart", "VerifiedRoot", "WitnessKey",
 ]  # fmt: skip

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The trustees' web API and page: who may do what, hostile requests, headers, and what the server never learns."""
+"""The trustees' web API and page: who may do what, hostile requests, headers, and what the server never learns.
+
+Spec: RMT-13, RMT-14, RMT-17, RMT-19
+"""
 
 from __future__ import annotations
 
