@@ -19,6 +19,7 @@ from evote.board import Kind
 from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.cli.verify.selftest import unpack
 from evote.encoding import canonical_json, decode_base64url
+from evote.manifest.roll_commitment import roll_digest
 from evote.record import Closing, Opening, Seal
 from evote.record.amendments import HoursChange
 from evote.record.operations_audit_log import withdrawal
@@ -150,8 +151,12 @@ LEFT_OUT = {
 """The forged records of the self-test that the page accepts, with the reason (RMT-9)."""
 
 OF_THE_COUNT = re.compile(r"(SUM|DEC|SHR|RES|OPN|SEA|MIN|END|KEY-12|LOT).*")
-OTHER_RULE = {"link": "REC-4", "another-election": "RMT-22", "abstention-wins": "RES-4"}
-"""The server lists no link; the page knows the election from an earlier visit; the valid votes are wrong too."""
+OTHER_RULE = {
+    "link": "REC-4",  # the server lists no link, so the file is missing
+    "another-election": "RMT-22",  # the page knows the announced election from an earlier visit
+    "abstention-wins": "RES-4",  # the number of valid votes is wrong too
+    "endless-minutes": "MIN-1",  # the minutes are compared without being parsed
+}
 
 
 @pytest.mark.e2e
@@ -196,6 +201,7 @@ def snapshot(hosted: HostedElection, folder: Path) -> Path:
 
 @pytest.mark.smoke
 def test_each_act_of_a_hosted_election_is_verified_and_no_ballot_twice(tmp_path: Path) -> None:
+    """RMT-9, RMT-10, RMT-12."""
     hosted, visits, digests = HostedElection.create(), [], []
     calls = {
         "seal": "seal",
@@ -221,6 +227,7 @@ def test_each_act_of_a_hosted_election_is_verified_and_no_ballot_twice(tmp_path:
     assert [verdict(one) for one in found] == ["right"] * 5
     seal, opening, closing, closed, minutes = (one["result"] for one in found)
     assert [act["digest"] for act in (seal, opening, closing, minutes)] == digests
+    assert seal["rollDigest"] == roll_digest(hosted.office.election.manifest.roll).hex()
     assert opening["election"]["id"] == closed["electionId"] == hosted.office.election.id.hex()
     assert [len(one["bundles"]) for one in found] == [0, 0, 1, 0, 0]
     assert preview["result"]["fingerprint"] == closing["box"]["fingerprint"] == closed["box"]["fingerprint"]

@@ -47,7 +47,7 @@ export const ballots = () =>
     const record = await readRecord(await ServerFiles.list(context), context);
     const { seconds: estimate } = await estimateBallots(record, context);
     const totals = await verifyBallots(record, context);
-    verifyMarks(record.closing, totals);
+    verifyMarks(record, record.closing, totals);
     const [sum] = await computeSums(record, totals, context);
     return { result: sum.ciphertext.toString(16), updates, estimate };
   });

@@ -8,9 +8,10 @@ import { power } from "../../src/arithmetic.js";
 import { base64url, concat, readBase64url, readNumber, u32be, utf8, writeNumber } from "../../src/bytes.js";
 import { canonicalBytes, readDocument } from "../../src/documents.js";
 import { Election, verifyBureau } from "../../src/election.js";
+import { PublicKey } from "../../src/key.js";
 import { MANIFEST } from "../../src/kinds.js";
 import { readNoteKey } from "../../src/notes.js";
-import { verifySelection } from "../../src/selection.js";
+import { proveSelection, verifySelection } from "../../src/selection.js";
 import { boxFingerprint, signedDigest, verifyOpening, withdrawalOf } from "../../trustee/verify/acts.js";
 import { BallotParser } from "../../trustee/verify/ballot-parser.js";
 import { inBatches } from "../../trustee/verify/ballots.js";
@@ -98,6 +99,19 @@ for (const [name, [covered, answer]] of Object.entries(ANSWERS)) {
     });
 }
 
+test("a manifest that would expose voters is refused", async () => {
+  const manifests = vectors("manifests").accepted.map(({ given }) => given.manifest);
+  const sizes = { bits: 3072, responseBits: 1920 };
+  const real = { ...structuredClone(manifests.find(({ version }) => version === 2)), mode: "REAL" };
+  real.counting.minimum = 1;
+  real.contests[0].accept_small = false;
+  await assert.rejects(verifyManifest(real, sizes), { check: "WGT-8" });
+  const striking = structuredClone(toy.manifest);
+  const [contest] = striking.contests; // it has several units
+  contest.questions = [{ id: "lists", options: contest.lists, least: 1, most: 1, blank: true, strike: true }];
+  await assert.rejects(verifyManifest(striking, sizes), { check: "QST-5" });
+});
+
 // The batch
 
 const { n, square } = toy.key;
@@ -138,6 +152,21 @@ test("a commitment or a ciphertext that is no unit fails the batch, even with a 
   ciphertext.proof.e.fill(0n);
   ciphertext.proof.a = ciphertext.proof.z.map((z) => power(toy.key.base, z, square));
   for (const ballot of [commitment, ciphertext]) await assert.rejects(verifyProofs(toy.key, [ballot]), { check: "SEL-2" });
+});
+
+test("under a malicious modulus, errors of small order are forgiven as SEL-4 does, whatever the batch says", async () => {
+  const [p, q] = [2n ** 256n - 189n, 2n ** 256n - 357n]; // primes, both 1 modulo 3
+  const key = await PublicKey.read("toy-512", base64url(writeNumber(p * q, 64)));
+  let cofactor = key.n * (p - 1n) * (q - 1n);
+  while (cofactor % 3n === 0n) cofactor /= 3n;
+  const twisted = new PublicKey(key.n, key.h, (key.base * power(5n, cofactor, key.square)) % key.square, key.bits);
+  const [{ statement }] = await parseAll();
+  const below = seeded("twisted");
+  const draw = (bits) => readNumber(Uint8Array.from({ length: bits / 8 }, () => below(256)));
+  const { ciphertexts, proof } = await proveSelection({ ...statement, key: twisted }, [{ marked: [1], struck: [] }], { draw });
+  const ballot = { subject: "", statement: { ...statement, key, ciphertexts }, proof };
+  assert.ok(Array.from({ length: 40 }).some(() => !batchHolds(key, [ballot])));
+  for (let run = 0; run < 3; run++) await verifyProofs(key, [ballot, ballot]);
 });
 
 test("a shifted copy of a ballot is refused", async () => {

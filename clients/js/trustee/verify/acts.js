@@ -52,7 +52,7 @@ export async function verifyOpening(setup, act, name) {
 }
 
 /**
- * Check a closing against the roll, the hours in force and the log, apart from the bureau's signatures and `verifyMarks`.
+ * Check a closing against the hours in force and the log, apart from the bureau's signatures and `verifyMarks`.
  *
  * @param {Setup} setup
  * @param {import("./log.js").Log} log
@@ -65,7 +65,6 @@ export async function verifyClosingAct(setup, log, opening, act, name) {
   await verifyRegisterAct(setup, act, setup.election.inForce.closes, "ACT-3", name);
   ensure(act.version === Math.min(2, manifest.version) && act.time >= opening.time, "ACT-3", name);
   ensure(isSame(act.marks.map((marks) => marks.unit), manifest.roll.map((roll) => roll.unit)), "ACT-3", name);
-  for (const [i, marks] of act.marks.entries()) ensure(weightsAddUp(marks) && fitsRoll(marks, manifest.roll[i]), "ACT-3", marks.unit);
   verifyTurnout(setup, opening, act, name);
   const size = log.sizeAt("ballot");
   ensure(act.ballots.size === size && act.ballots.root === base64url(await log.rootAt(size)), "ACT-10", name);
@@ -96,15 +95,18 @@ function verifyTurnout({ manifest, countings, election }, opening, act, name) {
 }
 
 /**
- * Check that every unit has as many ballots as attendance marks, of the same weights.
+ * Check that every unit's attendance marks fit its roll, and that it has as many ballots, of the same weights.
  *
- * Spec: ACT-4, WGT-3
+ * Spec: ACT-3, ACT-4, WGT-3
  *
+ * @param {Setup} setup
  * @param {Closing} act It passed `verifyClosingAct`.
  * @param {Map<string, import("./ballots.js").UnitTotal>} totals
  */
-export function verifyMarks(act, totals) {
-  for (const { unit, voters, weight, weights = [] } of act.marks) {
+export function verifyMarks({ manifest }, act, totals) {
+  for (const [i, marks] of act.marks.entries()) {
+    const { unit, voters, weight, weights = [] } = marks;
+    ensure(weightsAddUp(marks) && fitsRoll(marks, manifest.roll[i]), "ACT-3", unit);
     const cast = totals.get(unit);
     ensure(cast?.ballots === voters && cast.weight === weight, "ACT-4", unit);
     ensure(weights.every((item) => cast.byWeight.get(item.weight) === item.voters), "WGT-3", unit);

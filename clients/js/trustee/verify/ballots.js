@@ -29,7 +29,7 @@ const BATCH_BYTES = 16 << 20;
 const HELD_BYTES = 128 << 20;
 /** Several batches for each worker let all finish together, and keep the progress moving. */
 const BATCHES_PER_WORKER = 2;
-/** Multiplications modulo n² that a batch costs for each form, with parsing; measured by `benchmarks.trustee`. */
+/** About how many multiplications modulo n² a batch costs for each form, with parsing. `benchmarks.trustee` shows the fit. */
 const MULTIPLICATIONS_PER_FORM = 24;
 
 /**

@@ -233,7 +233,7 @@ async function readProposal({ files, withdrawn, facts }, name, kind) {
  */
 async function verifyBox(record, closing, context) {
   const totals = await verifyBallots(record, context);
-  verifyMarks(closing, totals);
+  verifyMarks(record, closing, totals);
   const contests = record.countings.map((counting) => ({
     contest: counting.contest.id,
     registered: counting.voters,

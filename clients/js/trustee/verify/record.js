@@ -30,7 +30,7 @@ import { sumNames } from "./sums.js";
 /**
  * @typedef {object} ActsInForce
  * @property {import("./kinds.js").Opening} [opening]
- * @property {import("./kinds.js").Closing} [closing] Not yet compared with the ballots' units and weights.
+ * @property {import("./kinds.js").Closing} [closing] Its marks are still to be checked by `verifyMarks`.
  * @property {Incident[]} incidents
  * @property {Map<string, number>} indices The index of each act's entry, by the detail that would withdraw it.
  */
