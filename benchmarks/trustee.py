@@ -176,13 +176,13 @@ def main() -> None:
     parser.add_argument("--parameters", choices=list(_EXAMPLES), default="evote-3072")
     options = parser.parse_args()
     found = measure(options.parameters, options.ballots)
+    ballots = found["ballots"]
     lines = [
         f"{machine()}\n\n{options.parameters}: 1,024 key candidates, and {options.ballots:,} ballots.\n",
         "| | Python, s | Chromium, s | times | at most | elapsed, s | workers | longest stall, ms |",
         "|---" * 8 + "|",
         *(row(name, comparison) for name, comparison in found.items()),
-        f"\nFor the ballots, the page predicted {found['ballots'].estimate:.1f} s "
-        f"and reported its progress {found['ballots'].updates} times.\n",
+        f"\nBallots: {ballots.estimate:.1f} s predicted, {ballots.updates} progress updates.\n",
     ]
     sys.stdout.write("\n".join(lines))
     sys.exit(any(comparison.times > MOST_TIMES[name] for name, comparison in found.items()))

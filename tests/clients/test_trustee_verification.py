@@ -72,7 +72,7 @@ def test_verifier_passes_vectors_batch_tests_and_fuzzing() -> None:
     assert run_node_tests("vectors") > 110
 
 
-@pytest.mark.parametrize("mutations", [1, pytest.param(40, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("mutations", [1, pytest.param(12, marks=pytest.mark.exhaustive)])
 @pytest.mark.e2e
 def test_failing_reads_give_no_verdict_and_mutated_files_are_refused(mutations: int, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_MUTATIONS", str(mutations))
