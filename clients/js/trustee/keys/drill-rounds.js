@@ -24,7 +24,8 @@ const POLL = 1000;
 /**
  * Take part in the drill: post a contribution, wait for everybody's, and post decryption shares of the drill's values.
  *
- * It returns once the server has this trustee's part, and is safe to repeat. It may be called as soon as the key meeting is done.
+ * It returns once the server has this trustee's part or the drill is over. It is safe to repeat, and may be called as soon as
+ * the key meeting is done.
  *
  * @param {Api} api
  * @param {KeyShare} share
@@ -38,16 +39,22 @@ export async function runDrill(api, share, options) {
   const ask = (requests) => retrying(requests, options, () => options.onWaiting?.([], true));
   const post = (/** @type {import("./key-share.js").InboxFile} */ { name, bytes }) => ask(() => api.putInbox(name, bytes));
 
-  // The server keeps the key a moment after the meeting's last message.
-  while ((await ask(() => api.state())).stage === "key") await pause(POLL, options);
-  const kept = await ask(() => api.file("ceremony/keys.json", KEYS.limit));
-  ensure(kept && equal(kept, keys.bytes), "KEY-8", "other-key");
-  await verifyKeyRecord(keys.bytes, undefined, options);
-  if (keys.document.ceremony === "distributed") {
-    const circle = await ask(() => api.file("ceremony/circle.json", CIRCLE.limit));
-    ensure(circle, "DKG-9");
-    await verifyCircle(keys, circle);
-  }
+  const verifyKeptKey = async () => {
+    let stage;
+    // The server keeps the key a moment after the meeting's last message.
+    while ((stage = (await ask(() => api.state())).stage) === "key") await pause(POLL, options);
+    const kept = await ask(() => api.file("ceremony/keys.json", KEYS.limit));
+    ensure(kept && equal(kept, keys.bytes), "KEY-8", "other-key");
+    await verifyKeyRecord(keys.bytes, undefined, options);
+    if (keys.document.ceremony === "distributed") {
+      const circle = await ask(() => api.file("ceremony/circle.json", CIRCLE.limit));
+      ensure(circle, "DKG-9");
+      await verifyCircle(keys, circle);
+    }
+    return stage;
+  };
+  // Files can change between two requests, so a fault counts only when they are read again (ANS-1).
+  if (((await verifyKeptKey().catch(ifRefused)) ?? (await verifyKeptKey())) !== "drill") return;
 
   let contributions;
   for (let contributed = false; ; ) {
@@ -76,7 +83,7 @@ export async function runDrill(api, share, options) {
 /** @param {KeyRecord} keys @param {Position} position */
 const holdersOf = (keys, position) => keys.trustees.filter((trustee) => isSamePosition(trustee, position));
 
-/** Treat an invalid file as absent. @param {unknown} error @returns {undefined} */
+/** Turn a refusal into undefined. @param {unknown} error @returns {undefined} */
 function ifRefused(error) {
   if (!(error instanceof Refused)) throw error;
   return undefined;
