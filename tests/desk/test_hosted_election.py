@@ -230,6 +230,17 @@ def test_real_election_records_order_of_lists_on_review_and_opens_meeting_early(
     assert desk.step("hours/").path == desk.step().path
 
 
+def test_key_meeting_opens_before_candidates_are_known_and_ends_when_bureau_changes(site: Site) -> None:
+    desk = site.desk.begin("works-council").follow("Make the key first").save(BUREAU)
+    assert "The key meeting is open." in next_step(desk.press("Open the key meeting now"))
+    links = [link_in(message.body) for message in mail.outbox]
+    assert "Open the key meeting now" in desk.step("bureau/").save({"name-2": "Claire Petit"}).text
+    assert [api_of(desk, link).get("state").status_code for link in links] == [200, 200, 401]
+    desk.press("Open the key meeting now")
+    assert "A new key meeting is open" in mails_to("anne@home.example")[-1]
+    assert "Claire Petit, you are a trustee" in mails_to("claire@home.example")[-1]
+
+
 def test_bureau_page_refuses_bad_trustees_and_keeps_what_was_typed(site: Site) -> None:
     desk = site.desk.begin("works-council").step("bureau/")
     assert "A bureau of two adds a third person" in desk.save(BUREAU | {"name-2": ""}).alert
@@ -326,6 +337,30 @@ def test_resealing_keeps_address_and_voter_ids_and_invites_again_only_for_new_ho
     voter.fill({"Voter ID": identifier, "number": "5"}).press("Send me")
     voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
     assert "Hello M5" in voter.text
+
+
+@pytest.mark.e2e
+def test_trustees_who_made_the_key_earlier_are_asked_to_sign_seal_and_opening(
+    site: Site, tmp_path: Path
+) -> None:
+    desk = prepare_meeting(site.desk, BUREAU).press("Open the key meeting now")
+    bureau = Bureau(desk.office.folder, tmp_path)
+    bureau.join()
+    bureau.sign_all()
+    site.look().follow("Review and submit").press(SUBMIT)
+    site.tick()
+    assert "sign its seal" in mails_to("claire@home.example")[-1]
+    bureau.play("anne", "paul")
+    site.tick()
+    assert "Please sign its opening" in mails_to("anne@home.example")[-1]
+    bureau.sign_all()
+    first = desk.office.election.id
+
+    assert "make the key together" in next_step(site.look().press("Open a new key meeting"))
+    bureau.join()
+    bureau.sign_all()
+    assert "opens by itself" in next_step(site.look())
+    assert (desk.office.election.id != first, len(invitations())) == (True, 7)
 
 
 def test_invitations_pause_when_mail_is_down_and_resume_without_repeats(sealed: Site) -> None:

@@ -65,7 +65,11 @@ class Scheduler:
         """Start the jobs that are neither running nor waiting to be retried, and return their threads."""
         started = []
         is_one = DeskElection(settings.DESK).exists
-        for folder in [settings.DESK] if is_one else paths_in(settings.DESK, "[!.]*"):
+        folders = [settings.DESK] if is_one else list(paths_in(settings.DESK, "[!.]*"))
+        self._finished.intersection_update(
+            folders
+        )  # a later election may take the name of one that was removed
+        for folder in folders:
             for job in () if folder in self._finished else _JOBS:
                 key = (folder, job)
                 is_running = key in self._threads and self._threads[key].is_alive()

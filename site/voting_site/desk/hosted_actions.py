@@ -29,7 +29,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
     if desk_election.is_copy or notes.away or notes.rehearsal:
         return set()
     if not HostedElection(desk_election).is_managed:
-        return set() if status.may_change else {"put-online"}
+        return set() if status.may_change or status.vote else {"put-online"}
     progress = status.progress
     stage, has_trustees = progress.stage, notes.key_holder != SERVER
     is_before = not desk_election.was_opened
@@ -41,7 +41,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "key-meeting": has_bureau and not has_begun,
         "new-key": has_bureau and is_before and bool(progress.meeting or status.has_key),
         "link": has_bureau and has_begun,
-        "remind": bool(set(progress.awaited) & notes.trustee_emails.keys()),
+        "remind": bool(set(awaited_trustees(status)) & notes.trustee_emails.keys()),
         "unfreeze": is_before and progress.frozen,
         "hold": is_before and progress.frozen and not progress.hold,
         "lift-hold": is_before and progress.hold,
@@ -59,6 +59,12 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "end": progress.can_end and not progress.remarks_closed,
     }
     return {action for action, holds in conditions.items() if holds}
+
+
+def awaited_trustees(status: ElectionStatus) -> list[str]:
+    """Return the ids of those who are awaited, but for a chair who has signed the minutes and may only end the log."""
+    progress = status.progress
+    return [trustee for trustee in progress.awaited if not (progress.can_end and trustee in progress.signers)]
 
 
 def out_of_date() -> FormError:
@@ -164,7 +170,7 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "key-meeting": _open_key_meeting,
     "new-key": lambda status, _form: HostedElection(status.desk_election).open_key_meeting(again=True),
     "link": _send_link,
-    "remind": lambda status, _form: trustee_mail.notify(status, status.progress.awaited, "reminder"),
+    "remind": lambda status, _form: trustee_mail.notify(status, awaited_trustees(status), "reminder"),
     "unfreeze": lambda status, _form: status.desk_election.exchange.unfreeze(),
     "hold": lambda status, _form: status.desk_election.exchange.hold(True),
     "lift-hold": lambda status, _form: status.desk_election.exchange.hold(False),

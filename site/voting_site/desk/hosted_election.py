@@ -46,11 +46,14 @@ class HostedElection:
     def is_managed(self) -> bool:
         """Whether the site takes this election's steps by itself.
 
-        One that an earlier release left offline waits for the organiser: an upgrade must publish nothing.
+        One that an earlier release left offline waits for the organiser: an upgrade must publish nothing. One that
+        the setting ELECTIONS names is run with commands.
         """
         notes = self.desk_election.notes
         if self.desk_election.is_copy or notes.away or notes.rehearsal:
             return False
+        if self.desk_election.folder in settings.ELECTIONS:
+            return bool((vote := vote_of(self.desk_election.folder)) and vote.desk_id)
         return bool(notes.key_holder or vote_of(self.desk_election.folder))
 
     @contextmanager
@@ -150,7 +153,11 @@ class HostedElection:
         """Send what is due to trustees and voters; return whether nothing is left until something changes."""
         with self._in_its_language() as status:
             progress = status.progress
-            if progress.stage != "ended" and (progress.frozen or progress.meeting):
+            if (
+                progress.stage != "ended"
+                and (progress.frozen or progress.meeting)
+                and "bureau" not in status.to_do
+            ):
                 trustee_mail.send_due_links(status)
                 self._notify_trustees(status)
             if not (status.notes.invites_voters and progress.stage in INVITING_STAGES):

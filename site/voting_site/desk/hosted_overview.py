@@ -32,7 +32,7 @@ from voting_site.desk.election_scheduler import failures_of, last_change
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.form_validation import FormError, as_sentence, translated
-from voting_site.desk.hosted_actions import ACTIONS, offered_actions, out_of_date
+from voting_site.desk.hosted_actions import ACTIONS, awaited_trustees, offered_actions, out_of_date
 from voting_site.desk.hosted_election import HostedElection
 from voting_site.desk.ids_to_titles_in_messages import with_names
 from voting_site.desk.optimistic_locking import digest_of
@@ -101,7 +101,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         ],
         "failures": failures_of(desk_election),
         "amendment": describe_pending_amendment(status),
-        "awaited": [person.name for person in progress.participants if person.id in progress.awaited],
+        "awaited": [person.name for person in progress.participants if person.id in awaited_trustees(status)],
     }
     if notes.away:
         context["password"] = encrypted_election_transfer.password_of(desk_election)

@@ -43,6 +43,8 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
         context["focus"] = f"name-{len(typed.emails) - 1}"
     elif request.POST:
         _save_key_holder(request, status, typed)
+        # Trustees who are named before the candidates come to make the key first, which the overview offers.
+        context["to_overview"] = "ballots" in status.to_do and typed.key_holder != SERVER
         return True
     return False
 

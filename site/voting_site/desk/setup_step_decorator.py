@@ -73,7 +73,7 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
                     unfinished = ElectionStatus(desk_election).to_do
                     return redirect(
                         desk_election.url
-                        if name == "review"
+                        if name == "review" or context.get("to_overview")
                         else desk_election.page(unfinished[0] if unfinished else "review")
                     )
             except DISPLAYED_ERRORS as error:

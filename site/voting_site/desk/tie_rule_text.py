@@ -19,4 +19,5 @@ _STEPS: Final = {
 
 def ties_in_words(steps: Iterable[str]) -> str:
     """Describe in words who gets a tied seat under each criterion of a tie-breaking rule, in order."""
-    return f", {_('then')} ".join(str(_STEPS[step]) for step in steps if step in _STEPS)
+    then = _("then")  # the catalogue is not filled from inside an f-string
+    return f", {then} ".join(str(_STEPS[step]) for step in steps if step in _STEPS)

@@ -52,6 +52,10 @@ class Contact:
     topic: str = ""
     notice: str = ""
 
+    def has_link_for(self, address: str) -> bool:
+        """Tell whether a link was made for the trustee while they had this address."""
+        return bool(self.link) and self.address == address
+
 
 def contacts(desk_election: DeskElection) -> dict[str, Contact]:
     """Return what was done to reach each trustee, by id."""
@@ -95,10 +99,12 @@ def send_due_links(status: ElectionStatus) -> None:
     """Email a link to each trustee who has an address and was not given one. A failure is recorded, not retried."""
     known = contacts(status.desk_election)
     for trustee, address in status.notes.trustee_emails.items():
-        if trustee in known and known[trustee].link:
+        if known.get(trustee, Contact()).has_link_for(address):
             continue
         with _changing(status.desk_election, trustee) as contact:
-            if not contact.link:  # another worker may have been quicker
+            # Meanwhile another worker may have sent it, or the organiser may have corrected the address.
+            is_current = status.desk_election.notes.trustee_emails.get(trustee) == address
+            if is_current and not contact.has_link_for(address):
                 link = _new_link(status.desk_election, trustee)
                 sent = mail_now(_link_mail(status, trustee, address, link))
                 contact.address, contact.link = address, SENT if sent else FAILED
