@@ -242,7 +242,7 @@ def test_site_readiness_check_no_longer_lists_problems_once_fixed(copy: Path, tm
 
 def test_check_command_succeeds_when_nothing_is_missing(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     start_django()
-    for part in ("_election_problems", "_account_problems", "_appearance_problems"):
+    for part in ("_election_problems", "_account_problems", "_setting_problems", "_appearance_problems"):
         monkeypatch.setattr(f"voting_site.command.production_readiness_check.{part}", tuple)
     assert evote_site("check", site).startswith("Nothing is missing.")
 
