@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fixed batch of key candidates, for `benchmarks.trustee`; its twin is `candidateBatch` in the trustee's page."""
+"""A fixed batch of key candidates, for `benchmarks.trustee`; its twin is clients/js/bench/key-candidates.js."""
 
 from __future__ import annotations
 

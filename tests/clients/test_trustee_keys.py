@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The keys of the trustee's page (clients/js/trustee/keys): its Node tests, and agreement with the library."""
+"""The keys of the trustee's page (clients/js/trustee/keys): its Node tests, and agreement with the library.
+
+They cover the page's arithmetic (RMT-2), the number (RMT-3), refusals (RMT-5) and share files (RMT-6).
+"""
 
 from __future__ import annotations
 
@@ -21,11 +24,13 @@ from typing import Any, get_args
 import pytest
 
 from evote import KeyPolicy, ParameterError, verify_record
-from evote.crypto.password_encryption import _code_bytes
+from evote.crypto.password_encryption import PasswordCost, _code_bytes
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json, encode_base64url
+from evote.keys.dealer import deal_keys
 from evote.keys.dkg import DkgParticipant, Invitation
 from evote.keys.dkg.cheater_identification import BlameVerdict, OpenedAttempt, assign_blame
+from evote.keys.share_encryption import seal_key_share
 from evote.manifest.trustee_threshold_policy import ShapeRule, verify_policy
 from evote.office import RemoteDuty
 from evote.office.trustee_api import read_verified_closing
@@ -190,7 +195,7 @@ def test_page_and_python_make_a_key_and_use_each_others_share_files(tmp_path: Pa
         hold_election(hosted, page, "bruno", "alice", ["alice", "chloe"])
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("fixed_attempt")
 def test_page_joins_an_even_circle_as_a_substitute_and_an_observer(tmp_path: Path, page: Page) -> None:
     members = [
@@ -211,6 +216,31 @@ def test_page_uses_a_dealers_share(tmp_path: Path, page: Page) -> None:
     hosted = HostedElection.create(tmp_path).run_until("drill")
     with hosted.serve():
         hold_election(hosted, page, "chloe", "alice", ["alice", "bruno"])
+
+
+@pytest.mark.e2e
+def test_server_and_python_accept_the_pages_opening_after_a_different_number(
+    tmp_path: Path, page: Page
+) -> None:
+    hosted = HostedElection.create(tmp_path)
+    hosted.exchange.open_key_meeting()
+    with hosted.serve():
+        shown = page("join", [hosted.link(person) for person in ("chloe", "alice", "bruno")])
+        assert shown is None  # only the chair sees it
+        ended = page("mishear", "000 000 000")
+    assert (ended["code"], ended["opened"]) == ("different-number", True)
+    opened = OpenedAttempt.from_bytes(canonical_json(ended["file"]))
+    assert assign_blame(opened) == BlameVerdict("unopened", (1, 2))
+    seat, attempt = hosted.seat("alice"), hosted.exchange.status().attempt
+    assert seat.read_message(attempt, "0", 3) == opened.openings[2]
+    assert not seat.senders(attempt, "2")[0]
+
+
+@pytest.mark.e2e
+def test_page_opens_a_share_file_with_several_lanes_and_an_odd_memory_cost(page: Page) -> None:
+    dealt = deal_keys(hosted_draft())
+    file = seal_key_share(dealt.record, "bruno", dealt.secrets["bruno"], CODE, PasswordCost(8195, 2, 3))
+    assert page("open", *(encode_base64url(one.to_bytes()) for one in (dealt.record, file)), CODE) == "bruno"
 
 
 @pytest.mark.e2e

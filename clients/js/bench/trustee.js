@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two long computations of the trustee's page, in workers on all cores, while a timer watches the page's thread.
 
-import { candidateBatch } from "../trustee/keys/benchmark.js";
+import { candidateBatch } from "./key-candidates.js";
 import { verifyMarks } from "../trustee/verify/acts.js";
 import { estimateBallots, verifyBallots } from "../trustee/verify/ballots.js";
 import { ServerFiles } from "../trustee/verify/files.js";

@@ -95,6 +95,17 @@ const COMMANDS = {
     return { keys: base64url(key.digest), trustees: trustees.sort(), quorum: key.isQuorum(trustees) };
   },
 
+  /** Type a number that is not the chair's. Return why the meeting ended, and the participant's evidence. */
+  async mishear(number) {
+    const [{ meeting }] = seats;
+    const { code } = await meeting.enterNumber(number).catch((error) => error);
+    return { code, opened: meeting.opened, file: parse(meeting.openedFile()) };
+  },
+
+  async open(record, file, code) {
+    const share = await keys.openShare(readBase64url(file), code, keys.readKeyRecord(readBase64url(record)), work);
+    return share.trustee.id;
+  },
   coalitions: (documents) => Promise.all(documents.map(async (document) => (await keys.readInvitation(canonicalBytes(document))).unsafeCoalitions())),
   policies: (policies) => Promise.all(policies.map((policy) => Promise.resolve(policy).then(keys.verifyPolicy).then(() => "", ({ check }) => check))),
   normalize: (codes) => codes.map((code) => normalizeCode(code) ?? null),

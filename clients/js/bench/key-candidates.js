@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // A fixed batch of key candidates, for benchmarks/trustee.py. Its twin in Python is benchmarks/key_candidates.py.
 
-import { base64url, concat, hex } from "../../src/bytes.js";
-import { canonicalBytes } from "../../src/documents.js";
-import { sha256 } from "../vendor/noble.js";
-import { readInvitation } from "./dkg/invitation.js";
-import { Participant } from "./dkg/participant.js";
+import { base64url, concat, hex } from "../src/bytes.js";
+import { canonicalBytes } from "../src/documents.js";
+import { sha256 } from "../trustee/vendor/noble.js";
+import { readInvitation } from "../trustee/keys/dkg/invitation.js";
+import { Participant } from "../trustee/keys/dkg/participant.js";
 
 const SEATS = [1, 2, 3];
 const FIRST_TESTS_ROUND = 5;
@@ -13,7 +13,7 @@ const FIRST_TESTS_ROUND = 5;
 /**
  * Let three participants with fixed secrets multiply, sieve and test their first 1,024 candidates.
  *
- * @param {import("../workers.js").WorkerPool} pool
+ * @param {import("../trustee/workers.js").WorkerPool} pool
  * @returns {Promise<string>} The SHA-256 of their last messages, whose signatures cover all earlier ones.
  */
 export async function candidateBatch(pool, parameters = "evote-3072") {
@@ -26,7 +26,7 @@ export async function candidateBatch(pool, parameters = "evote-3072") {
   return new Promise((resolve, reject) => {
     /** @type {{seat: number, message: Uint8Array, deliver: (messages: Uint8Array[]) => void}[]} */
     const posts = [];
-    /** @param {number} seat @returns {import("./dkg/participant.js").Channel} */
+    /** @param {number} seat @returns {import("../trustee/keys/dkg/participant.js").Channel} */
     const channel = (seat) => (round, message) =>
       new Promise((deliver) => {
         if (posts.push({ seat, message, deliver }) < SEATS.length) return;
