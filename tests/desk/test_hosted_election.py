@@ -151,6 +151,9 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     assert "The vote opens by itself" in next_step(site.look())
     assert (len(invitations()), len(mails_to("anne@home.example"))) == (3, 1)
 
+    assert (
+        desk.press("Export the sealed roll").response.text.count("\n") == 1 + 6
+    )  # two ballots for each elector
     site.move_to(OPENS - DAY)
     assert "check that your activation code" in mails_to("claire@home.example")[-1]
     site.move_to(OPENS)
@@ -168,13 +171,15 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     assert "2 seats are vacant" in site.look().text
     assert desk.office.verify().verified
 
-    first = desk.path
+    first, page_left_open = desk.path, desk.response
     desk.press("Make its key now")
     assert "The key meeting is open." in next_step(desk)
     assert f"/trustee/{desk.name}/#" in mails_to("claire@home.example")[-1]
     assert Bureau(desk.office.folder, tmp_path, desk).client("claire").get("state").json()["stage"] == "key"
     assert desk.follow("Continue preparing").path.endswith("/ballots/")
     assert "Go to the second round" in desk.visit(first).text
+    assert desk._show(page_left_open).press("Prepare the second round").path.endswith("/ballots/")
+    assert len(desk.elections) == 2
 
 
 def test_laptop_brings_key_then_trustees_sign_amendments_and_tie_is_recorded(
@@ -290,6 +295,7 @@ def test_hold_delays_opening_and_server_applies_its_own_amendments(sealed: Site)
     assert "closes by itself" in next_step(sealed.look())
     assert desk.http.get(desk.page.find(id="not-live")["data-revision-from"]).text != before
     assert "no longer possible" in desk.post("do/unfreeze/").alert
+    assert desk.step("do/unfreeze/").path == desk.step("link/").path == desk.step().path
 
     assert "after the present closing" in desk.fill({"extend-reason": "Panne"}).press("Extend the vote").alert
     desk.fill(closes_hour="20:00").press("Extend the vote")
@@ -433,4 +439,8 @@ def test_invitation_includes_generated_number_and_page_counts_postal_voters(seal
     sealed.desk.press("Send the voter IDs by email")
     assert all(words in sealed.look().text for words in ("1 of 1.", "who need a letter: 1."))
     (sent,) = mail.outbox
+    assert (
+        re.search(r"voter ID is (\w+)", sent.body)[1]
+        in sealed.desk.download("Download the voter IDs").decode()
+    )
     assert all(words in sent.body for words in (": 1\n", "https://vote.example.org/e/club/", "Club"))

@@ -46,6 +46,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "hold": is_before and progress.frozen and not progress.hold,
         "lift-hold": is_before and progress.hold,
         "invite": stage in INVITING_STAGES,
+        "sealed-roll": has_trustees and is_before and stage in INVITING_STAGES,
         "extend": terms and time.time() < terms.timetable.closes,
         "suspend": terms and contests - terms.suspended,
         "resume": terms and terms.suspended,

@@ -20,7 +20,7 @@ from django.utils.translation import gettext as _
 
 from evote.languages import display_zone, using_zone
 from evote.office import Exchange
-from evote.storage import hold_lock, try_lock
+from evote.storage import hold_lock, make_folder, try_lock
 from voting_site.accounts.account_import import ImportRefused, sync_accounts
 from voting_site.desk import trustee_mail, voter_import, voter_invitations
 from voting_site.desk.amendment_text import pending_amendment
@@ -103,6 +103,7 @@ class HostedElection:
 
     def advance(self) -> bool:
         """Take every step that needs no decision, mail apart; return whether nothing will ever be due again."""
+        make_folder(self.desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
         with try_lock(self.desk_election.desk_path("advancing.lock")) as free:
             if not free:
                 return False

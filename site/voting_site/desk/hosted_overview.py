@@ -12,6 +12,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
+from evote.box import BallotBox
 from evote.documents import role_name
 from evote.office import Exchange
 from evote.storage import is_file
@@ -161,12 +162,13 @@ def _voting_context(status: ElectionStatus) -> dict[str, Any]:
     }
 
 
-@require_POST
 @election_view
 def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> HttpResponse:
     """Handle a button of the overview. On an error, show the overview again with what was typed."""
+    if request.method != "POST":  # the language was changed on such a page
+        return redirect(status.desk_election.url)
     try:
-        if action not in offered_actions(status):
+        if action not in ACTIONS.keys() & offered_actions(status):
             raise out_of_date()
         ACTIONS[action](status, request.POST)
     except DISPLAYED_ERRORS as error:
@@ -174,10 +176,11 @@ def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> Htt
     return redirect(status.desk_election.page("review") if action == "unfreeze" else status.desk_election.url)
 
 
-@require_POST
 @election_view
 def show_link(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Make a new link for a trustee or for the laptop, and show it this once."""
+    if request.method != "POST":
+        return redirect(status.desk_election.url)
     names = {member.id: member.name for _group, member in status.election.policy.members}
     participant = request.POST.get("trustee", "")
     is_station = participant == Exchange.STATION and status.notes.key_holder != TRUSTEES
@@ -197,6 +200,19 @@ def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     ]
     header = (_("Number"), _("Last name"), _("First name"), _("Voter ID"))
     return download(write_table([header, *rows], separator=";", mark=True), "identifiers.csv", "text/csv")
+
+
+@require_POST
+@election_view
+def sealed_roll(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Download the sealed roll for the trustees to check (ATT-8); only before the opening, when nobody has voted."""
+    if "sealed-roll" not in offered_actions(status):
+        raise FormError(_("This is no longer possible."))
+    with BallotBox.open(status.desk_election.folder) as box:
+        data = box.export_attendance(
+            actor="organiser", reason=_("For the trustees to check, before the opening.")
+        )
+    return download(data, "sealed-roll.csv", "text/csv")
 
 
 @election_view

@@ -44,7 +44,7 @@ class KeyHolderForm:
 def may_server_hold_key(status: ElectionStatus) -> bool:
     """Tell whether the server may hold this election's key; it never may for a works council (RMT-21)."""
     draft = status.election
-    if draft.pairs:
+    if draft.pairs or any(question.strike for question in draft.questions.values()):
         return False
     if status.notes.example in TEMPLATES:  # every template has the rule, though only a works council needs it
         return status.notes.example != "works-council"

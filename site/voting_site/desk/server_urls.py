@@ -41,6 +41,7 @@ _SERVER_ROUTES = [
     ("elections/<slug:name>/do/<slug:action>/", hosted_overview.run_action, "do"),
     ("elections/<slug:name>/link/", hosted_overview.show_link, "link"),
     ("elections/<slug:name>/identifiers.csv", hosted_overview.letters, "letters"),
+    ("elections/<slug:name>/sealed-roll.csv", hosted_overview.sealed_roll, "sealed-roll"),
     ("elections/<slug:name>/invite/", hosted_overview.invite, "invite"),
 ]
 _ROUTES = {
