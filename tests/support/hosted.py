@@ -26,10 +26,12 @@ from evote.encoding import encode_base64url
 from evote.keys.dealer import deal_keys
 from evote.keys.dkg import DkgParticipant, Invitation
 from evote.keys.dkg.short_authentication_string import NumberComparison
-from evote.keys.share_encryption import seal_key_share
+from evote.keys.share_encryption import open_key_share, seal_key_share
 from evote.manifest import Contest, Timetable
 from evote.office import Exchange, Proposal, RemoteDuty, Seat
 from evote.office.ceremony.dkg_transport import attempt_name
+from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee_api import read_verified_closing
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord
@@ -277,6 +279,12 @@ class HostedElection:
                 holder.destroy(by_hand=True)
             else:
                 getattr(holder, duty.step)()
+
+    def destruction_statement(self, trustee: str) -> bytes:
+        """Return a trustee's statement for the sealed election (KEY-12), even if the share is still needed."""
+        election, file = self.office.election, read_share_file(self.share_file(trustee))
+        share = open_key_share(election.keys, file, self.codes.get(trustee, CODE))
+        return sign_destruction_statement(election, share, self.clock(), "by-hand").to_bytes()
 
     def run_until(
         self,

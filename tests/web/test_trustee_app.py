@@ -9,6 +9,8 @@ from __future__ import annotations
 import json
 import random
 import threading
+from collections.abc import AsyncIterator
+from functools import partial
 from hashlib import sha256
 from pathlib import Path
 
@@ -19,7 +21,7 @@ from fastapi import FastAPI
 from starlette.requests import Request
 
 import evote.web
-from evote import KeyPolicy, verify_record
+from evote import BallotBox, KeyPolicy, verify_record
 from evote.crypto.password_encryption import decrypt_with_password
 from evote.encoding import encode_base64url
 from evote.errors import CouldNotCheck
@@ -163,6 +165,47 @@ def test_revision_and_tag_change_with_the_files_and_not_with_time(hosted_at: Hos
     (hosted.folder / "manifest.json").write_bytes(hosted.read("manifest.json") + b"\n")
     assert alice.state()["revision"] != state["revision"]
     assert [name for name, found in alice.files().items() if found != files[name]] == ["manifest.json"]
+
+
+def test_polling_looks_at_no_file_of_the_log_and_still_notices_ballots(
+    hosted_at: HostedAt, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    hosted, seen = hosted_at("voting"), set[str]()
+    hosted.cast()
+    before = hosted.seat("alice").state()["revision"]
+    with BallotBox.open(hosted.folder, clock=hosted.clock) as box:
+        box.publish(forced=True)
+    assert hosted.seat("alice").state()["revision"] != before
+    monkeypatch.setattr("evote.office.remote.shared_files.change_stamp", lambda path: seen.update(path.parts))
+    hosted.seat("alice").state()
+    assert seen & {"checkpoint", "tile", "ballots", "events"} == {"checkpoint"}
+
+
+def test_one_participants_unfinished_requests_are_limited_and_delay_nobody_else() -> None:
+    hosted, reading = HostedElection.create(), []
+
+    async def run() -> None:
+        transport, finish, full = httpx.ASGITransport(app), anyio.Event(), anyio.Event()
+
+        async def slow_body() -> AsyncIterator[bytes]:
+            reading.append(1)
+            if len(reading) == 4:
+                full.set()
+            await finish.wait()
+            yield b"{}"
+
+        client = httpx.AsyncClient(transport=transport, base_url="http://vote.test/v1/")
+        async with client, anyio.create_task_group() as group:
+            for _ in range(8):
+                group.start_soon(partial(client.put, "key", content=slow_body(), headers={"X-User": "chloe"}))
+            await full.wait()
+            assert (await client.get("state", headers={"X-User": "alice"})).status_code == 200
+            assert len(reading) == 4
+            finish.set()
+
+    app = create_trustee_app(hosted.exchange, lambda request: request.headers["x-user"])
+    anyio.run(run)
+    assert len(reading) == 8
 
 
 def test_inbox_takes_only_own_valid_files_or_those_sent_by_station(hosted_at: HostedAt) -> None:

@@ -46,7 +46,6 @@ def take_back(directory: Location) -> None:
 def take_over(directory: Location, previous: Location | None, actor: str, clock: Clock) -> None:
     """Make a folder that arrived from another machine the election's working folder; see `Office.take_over`."""
     folder = ElectionFolder(directory)
-    take_back(directory)
     if folder.is_sealed:
         folder.record.log(folder.election()).verify_log()
     else:
@@ -56,6 +55,7 @@ def take_over(directory: Location, previous: Location | None, actor: str, clock:
         # Voters may hold identifiers derived there, and an earlier release changed that key at each resealing.
         if is_file(key := secrets_key_path(ElectionFolder(previous).private)):
             write_durably(folder.private / SECRETS_KEY, read_bounded(key, _MAX_KEY_BYTES), mode=0o600)
+    take_back(directory)  # only now: a copy that is refused must stay unable to write a second history
     if folder.is_sealed and log_phase(folder.private) != LogPhase.ENDED:
         _check_and_log_reception(directory, actor, clock)
 

@@ -10,7 +10,8 @@ import inspect
 import json
 import logging
 import threading
-from collections.abc import Awaitable, Callable
+from collections import defaultdict
+from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
@@ -52,6 +53,9 @@ _BODY_SECONDS: Final = 300.0  # megabytes, over a home connection; only for thos
 _WAIT_SECONDS, _POLL_SECONDS = 10.0, 0.05
 _READ_ATTEMPTS: Final = 3
 _THREADS: Final = 16
+_REQUESTS_EACH: Final = (
+    4  # at once, so that one link cannot take every thread, or fill the memory with bodies
+)
 _ERRORS: Final = {
     "unknown": ("NotSignedIn", HTTPStatus.UNAUTHORIZED),
     "forbidden": ("Forbidden", HTTPStatus.FORBIDDEN),
@@ -118,6 +122,9 @@ class _Service:
     _queued: threading.Lock = field(default_factory=threading.Lock)
     _advancing: threading.Lock = field(default_factory=threading.Lock)
     _threads: anyio.CapacityLimiter = field(default_factory=lambda: anyio.CapacityLimiter(_THREADS))
+    turns: defaultdict[str, anyio.Semaphore] = field(
+        default_factory=lambda: defaultdict(partial(anyio.Semaphore, _REQUESTS_EACH))
+    )
 
     async def call(self, function: Callable[..., _Result], *arguments: object) -> _Result:
         """Call the library in a worker thread. An error that is not a refusal is the server's, and says "try again".
@@ -171,7 +178,13 @@ async def _seat(request: Request, service: Service) -> Seat:
     return await service.call(exchange.seat, await found if inspect.isawaitable(found) else found)
 
 
-Caller = Annotated[Seat, Depends(_seat)]
+async def _caller(service: Service, seat: Annotated[Seat, Depends(_seat)]) -> AsyncIterator[Seat]:
+    """Make a participant's request wait, with its body unread, while they have too many under way."""
+    async with service.turns[seat.participant.id]:
+        yield seat
+
+
+Caller = Annotated[Seat, Depends(_caller, scope="function")]  # the turn ends before the election advances
 trustee_router = APIRouter()
 
 

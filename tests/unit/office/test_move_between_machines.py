@@ -131,9 +131,12 @@ def test_folder_without_pending_ballot_does_not_continue_earlier_copy(opened: Of
     vote(opened, "ada")
     vote(other, "bea")
     other.close_vote()
+    other.hand_over()
     with pytest.raises(StateError) as refused:
         other.take_over(opened.folder)
     assert (refused.value.check, refused.value.subject) == ("BOX-22", "ballots")
+    with pytest.raises(StateError, match="handed over"):
+        other.start_count()
 
 
 def test_older_or_forked_log_does_not_continue_earlier_copy(opened: Office, sealed: Office) -> None:

@@ -21,6 +21,7 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.steps import Steps
 from evote.office.remote.stored_state import Failure, exchange_folder, read_state, set_state
 from evote.office.remote.used_keys import UsedKeys
+from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, remove_file, write_durably
 
@@ -94,8 +95,13 @@ class Advance:
         """Run a step, and tell whether it succeeded. A failure is remembered, and logged when it is new."""
         try:
             step()
-        except (EvoteError, OSError) as error:
-            sentence = describe_error(error)
+        except Exception as error:  # noqa: BLE001 - whatever it is, somebody must be alerted, and other steps go on
+            # The text of an unforeseen error may hold anything, so only its type is kept.
+            sentence = (
+                describe_error(error)
+                if isinstance(error, EvoteError | OSError)
+                else Phrase("The server had an unexpected error ({kind}).", kind=type(error).__name__)
+            )
             failure = Failure.make(
                 step=name,
                 time=int(self._office.clock()),

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A hosted election's key meeting: opening it, starting an attempt again, and keeping the key that comes out of it.
 
-The caller of each function holds the lock of `advance`, except that of `restart_attempt`.
+The caller of each function holds the lock of `advance`, except those of `restart_attempt` and `read_laptop_key`.
 
 Spec: RMT-1, RMT-4, RMT-18, EXC-5
 """
@@ -106,24 +106,30 @@ def keep_generated_key(office: Office[Location], snapshot: Snapshot) -> None:
     _save_key(office, snapshot, result.keys, {paths.CIRCLE: result.circle.to_bytes()})
 
 
-def keep_laptop_key(
-    office: Office[Location], snapshot: Snapshot, files: Mapping[str, bytes], used_keys: UsedKeys
-) -> None:
-    """Verify the untrusted public files of a key that was made on the bureau's laptop, and make it the election's."""
-    draft = snapshot.draft
+def read_laptop_key(snapshot: Snapshot, files: Mapping[str, bytes]) -> KeyRecord | None:
+    """Parse the key that the station brings, and refuse it unless one is awaited; None if it is already kept."""
     if KEYS_FILE not in files or not files.keys() <= {KEYS_FILE, *CIRCLE_FILES}:
         raise ExchangeRefusal("Send keys.json, with the files of its circle if it has one.", check="EXC-5")
     with judging():
         keys = KeyRecord.from_bytes(files[KEYS_FILE])
     if keys == snapshot.dealt_keys:  # sent again
-        return
+        return None
     if snapshot.meeting != "laptop":
         raise no_meeting()
     if keys.digest().hex() in superseded_keys(snapshot.directory):
         raise ExchangeRefusal("This key has already been replaced.", kind="conflict", check="EXC-5")
+    return keys
+
+
+def keep_laptop_key(
+    office: Office[Location], snapshot: Snapshot, files: Mapping[str, bytes], used_keys: UsedKeys
+) -> None:
+    """Verify the untrusted public files of a key that was made on the bureau's laptop, and make it the election's."""
+    if (keys := read_laptop_key(snapshot, files)) is None:
+        return
     beside = {name: files[name] for name in CIRCLE_FILES if name in files and keys.is_distributed}
     with judging():
-        verify_key_record(keys, draft)
+        verify_key_record(keys, snapshot.draft)
         read_circle(
             as_location({f"{ceremony_folder('').name}/{name}": beside[name] for name in beside}), keys
         )
@@ -142,6 +148,7 @@ def _save_key(
 def close_meeting(snapshot: Snapshot) -> None:
     """Close a meeting that has made a key. A draft that was submitted or sealed is then proposed with the new key."""
     state, changes = snapshot.state, dict[str, object]()
-    if snapshot.is_submitted or state.submission == "sealed":
+    is_sealed = state.submission in ("", "sealed") and snapshot.record.has(paths.SEAL)  # "": by a command
+    if snapshot.is_submitted or is_sealed:
         changes = {"submission": "pending", "draft": state.draft or snapshot.draft.digest().hex()}
     set_state(snapshot.directory, meeting="", **changes)

@@ -17,14 +17,17 @@ from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks
 from evote.office.organiser_api import Office
 from evote.office.remote.refusal import ExchangeRefusal, judging
 from evote.office.remote.snapshot import STATION, Snapshot
-from evote.office.remote.stored_state import StoredState, TrusteeRemarks, update_state
+from evote.office.remote.stored_state import TrusteeRemarks
 from evote.phrases import Phrase
 from evote.record import MinutesAct, paths
 from evote.record.operations_audit_log import withdrawal
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_file
 
-MAX_CHARACTERS: Final = 10_000  # for one participant, so that nobody can fill the minutes alone
+MAX_CHARACTERS: Final = 10_000  # for one participant, as published, so that nobody can fill the minutes alone
+MAX_CHANGES: Final = (
+    10  # to proposed minutes: each voids the signatures, so without a limit one trustee has a veto
+)
 
 
 def combined_remarks(snapshot: Snapshot, entries: Sequence[TrusteeRemarks]) -> str:
@@ -44,42 +47,62 @@ def wanted_remarks(snapshot: Snapshot) -> str | None:
     return combined_remarks(snapshot, snapshot.state.remarks) if snapshot.state.remarks else None
 
 
-def store_remarks(snapshot: Snapshot, participant: str, text: str) -> None:
-    """Replace one participant's remarks. The caller holds the lock of `advance`."""
+def changed_remarks(snapshot: Snapshot, participant: str, text: str) -> list[TrusteeRemarks]:
+    """Return everybody's remarks with one participant's replaced by untrusted text; none if nothing would change."""
+    _verify_length(text)
+    with judging():
+        text = publishable_remarks(text).strip()
+    if snapshot.stage not in ("closing", "decryption", "tie", "minutes", "ended"):
+        raise ExchangeRefusal("Remarks are taken once the vote has closed.", kind="conflict", check="MIN-2")
+    entries = {entry.participant: entry for entry in snapshot.state.remarks}
+    former = entries.get(participant) or TrusteeRemarks.make(participant=participant, text="")
+    if former.text == text:
+        return []
+    if _are_final_for(snapshot, participant):
+        raise ExchangeRefusal(
+            "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
+            "sign it by hand.",
+            kind="conflict",
+            check="ACT-8",
+        )
+    if former.changes >= MAX_CHANGES:
+        raise ExchangeRefusal(
+            "You have changed your remarks too often, and the minutes must now be signed. Put the rest in an annex.",
+            kind="conflict",
+            check="RMT-18",
+        )
+    if not entries and (earlier := Remarks(snapshot.directory).proposed()):  # entered by a command
+        entries[STATION] = TrusteeRemarks.make(participant=STATION, text=earlier)
+    entries[participant] = former.replace(text=text, changes=former.changes + (snapshot.stage == "minutes"))
+    _verify_length(combined_remarks(snapshot, [entries[participant]]))
+    with judging():
+        publishable_remarks(combined_remarks(snapshot, list(entries.values())))
+    return list(entries.values())
+
+
+def _verify_length(text: str) -> None:
     if len(text) > MAX_CHARACTERS:
         message = Phrase(
             "Remarks may have {most} characters; put longer ones in an annex.", most=MAX_CHARACTERS
         )
         raise ExchangeRefusal(message, kind="too-large", check="MIN-2")
-    with judging():
-        text = publishable_remarks(text).strip()
-    if snapshot.stage not in ("closing", "decryption", "tie", "minutes", "ended"):
-        raise ExchangeRefusal("Remarks are taken once the vote has closed.", kind="conflict", check="MIN-2")
-    # Whoever has destroyed their share cannot sign again, and the new minutes need a quorum.
-    can_sign = [trustee for trustee in snapshot.trustees if not snapshot.has_destroyed(trustee)]
-    is_final = snapshot.record.has(paths.MINUTES) or bool(snapshot.election.keys.still_needed(can_sign))
-    earlier = Remarks(snapshot.directory).proposed()
 
-    def changed(state: StoredState) -> StoredState:
-        texts = {entry.participant: entry.text for entry in state.remarks}
-        if texts.get(participant, "") == text:
-            return state
-        if is_final or state.remarks_closed:
-            raise ExchangeRefusal(
-                "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
-                "sign it by hand.",
-                kind="conflict",
-                check="ACT-8",
-            )
-        if earlier and not texts:  # entered by a command, before anybody posted here
-            texts[STATION] = earlier
-        texts[participant] = text
-        entries = [TrusteeRemarks.make(participant=author, text=words) for author, words in texts.items()]
-        with judging():
-            publishable_remarks(combined_remarks(snapshot, entries))
-        return state.replace(remarks=entries)
 
-    update_state(snapshot.directory, changed)
+def _are_final_for(snapshot: Snapshot, author: str) -> bool:
+    """Tell whether the remarks are closed, or new minutes could not be signed without their author's consent.
+
+    A trustee may destroy their share once they or a quorum have signed (KEY-12), and then cannot sign again. Voiding
+    those signatures must not give the author a veto.
+    """
+    if snapshot.state.remarks_closed or snapshot.record.has(paths.MINUTES):
+        return True
+    destroyed = set(filter(snapshot.has_destroyed, snapshot.trustees))
+    if not destroyed or not snapshot.is_proposed(MINUTES):
+        return False
+    if destroyed.isdisjoint(snapshot.signatures(MINUTES).act.signers) and not snapshot.has_quorum(MINUTES):
+        return False
+    others = [trustee for trustee in snapshot.trustees if trustee not in (*destroyed, author)]
+    return bool(snapshot.election.keys.still_needed(others))
 
 
 def are_minutes_outdated(snapshot: Snapshot) -> bool:

@@ -142,6 +142,9 @@ class Seat:
         if kind is DecryptionShare and not (snapshot.state.sums_published or snapshot.record.has(paths.END)):
             # Without the sums its proof could not be verified, and a bad share would be counted towards the quorum.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="SUM-3")
+        if name == DESTROYED and not snapshot.is_sealed:
+            # It could be about a key that was since replaced, and would erase the share of the new one.
+            raise ExchangeRefusal("The election is not sealed here.", kind="conflict", check="KEY-12")
         if act:  # read first, so that damage on the server is not blamed on the signature
             snapshot.acts.election_of(act)
         with judging():
@@ -166,6 +169,8 @@ class Seat:
     def post_key(self, files: Mapping[str, bytes]) -> None:
         """Bring the station's key (EXC-5): `keys.json` and the files of its circle, by name. It closes the meeting."""
         self._require_role("station")
+        if not key_meeting.read_laptop_key(self._snapshot(), files):  # before the lock too, as for remarks
+            return
         with advance_lock(self._directory):
             key_meeting.keep_laptop_key(self._office, self._snapshot(), files, self._used_keys)
 
@@ -224,8 +229,12 @@ class Seat:
         A trustee's are published under their name; the station's are the bureau's.
         """
         self._require_role("trustee", "station")
+        # Judged before the lock too, so that a stream of refused requests cannot keep `advance` from running.
+        if not remarks.changed_remarks(self._snapshot(), self.participant.id, text):
+            return
         with advance_lock(self._directory):
-            remarks.store_remarks(self._snapshot(), self.participant.id, text)
+            if entries := remarks.changed_remarks(self._snapshot(), self.participant.id, text):
+                set_state(self._directory, remarks=entries)
             if remarks.are_minutes_outdated(snapshot := self._snapshot()):
                 remarks.propose_minutes_again(self._office, snapshot)
 

@@ -16,10 +16,20 @@ from evote.errors import WrongFile
 from evote.office.remote.refusal import absent
 from evote.office.trustee_usb_file_exchange import EXPORTED_FOLDERS, exported_names
 from evote.storage.file_location_type import Location
-from evote.storage.files import change_stamp, file_info, is_leftover, is_link, read_bounded, walk_files
+from evote.storage.files import (
+    FolderEntry,
+    change_stamp,
+    entries_of,
+    file_info,
+    is_leftover,
+    is_link,
+    read_bounded,
+    walk_files,
+)
 
 # Everything in these two folders is exported, so that a bundle of ballots is served without listing the record.
 _RECORD_OR_ACT: Final = re.compile(r"(record|acts)(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}){1,8}")
+_LOG_FOLDERS: Final = ("tile", "ballots", "events")  # the checkpoint, which is written last, stands for them
 
 
 def list_files(directory: Location) -> dict[str, tuple[int, str]]:
@@ -32,9 +42,22 @@ def list_files(directory: Location) -> dict[str, tuple[int, str]]:
 
 
 def files_stamp(directory: Location) -> str:
-    """Return a text that changes whenever `list_files` does; it parses nothing."""
-    found = [entry.path for top in EXPORTED_FOLDERS for entry in walk_files(directory / top, leftovers=True)]
+    """Return a text that changes whenever `list_files` does. It is polled, so its cost must not grow with the log."""
+    found = [
+        path
+        for top in EXPORTED_FOLDERS
+        for entry in entries_of(directory / top, leftovers=True)
+        if top != "record" or entry.name not in _LOG_FOLDERS
+        for path in _files_in(entry)
+    ]
     return "\n".join(f"{path} {change_stamp(path)}" for path in (directory / DRAFT_FILE, *found))
+
+
+def _files_in(entry: FolderEntry[Location]) -> list[Location]:
+    return [
+        found.path
+        for found in (walk_files(entry.path, leftovers=True) if entry.kind == "folder" else [entry])
+    ]
 
 
 def read_file(directory: Location, name: str) -> bytes:

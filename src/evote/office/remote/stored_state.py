@@ -15,7 +15,7 @@ from typing import Annotated, Any, ClassVar, Literal
 
 from evote.board.record_folder import ElectionFolder
 from evote.box.stores.database_locations import private_folder
-from evote.encoding import Digest, Document, Field, LongRemark, Part, Remark, Text, Time
+from evote.encoding import Count, Digest, Document, Field, LongRemark, Part, Remark, Text, Time
 from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, is_file, make_folder, read_document, storing, write_durably
 
@@ -32,10 +32,11 @@ class TokenHash(Part):
 
 
 class TrusteeRemarks(Part):
-    """What one participant wants written in the minutes."""
+    """What one participant wants written in the minutes, and how often they have changed it in proposed minutes."""
 
     participant: str
     text: LongRemark
+    changes: Count = 0
 
 
 class Failure(Part):

@@ -61,7 +61,9 @@ def test_remarks_and_end_are_refused_before_the_count(hosted_at: HostedAt) -> No
     assert refused.value.check == "RMT-18"
 
 
-def test_destruction_erases_stored_share_and_ends_remarks_once_no_quorum_is_left(hosted_at: HostedAt) -> None:
+def test_destruction_erases_stored_share_and_keeps_a_signature_that_cannot_be_given_again(
+    hosted_at: HostedAt,
+) -> None:
     hosted = hosted_at("minutes")
     hosted.do("alice", SIGN_MINUTES)
     stored = hosted.seat("alice").read_share()
@@ -70,13 +72,62 @@ def test_destruction_erases_stored_share_and_ends_remarks_once_no_quorum_is_left
     assert hosted.seat("bruno").state()["share_stored"]
     with pytest.raises(ExchangeRefusal, match="does not keep"):
         hosted.seat("alice").store_share(stored)
-    hosted.seat("chloe").post_remarks("Two can still sign.")
-    assert hosted.exchange.status().awaited == ("bruno", "chloe")
-
-    hosted.do("bruno", SIGN_MINUTES)
-    hosted.do("bruno", RemoteDuty("destroy"))
     with pytest.raises(ExchangeRefusal, match="final"):
-        hosted.seat("chloe").post_remarks("No quorum could sign these.")
+        hosted.seat("chloe").post_remarks("Without Alice's signature, nothing is adopted unless I sign.")
+    hosted.do("bruno", SIGN_MINUTES)
+    assert hosted.exchange.status().can_end
+
+
+def test_quorums_signatures_stand_once_third_trustee_has_destroyed_their_share(hosted_at: HostedAt) -> None:
+    hosted = hosted_at("minutes")
+    hosted.play("bruno", "chloe", steps=["sign"])
+    hosted.do("alice", RemoteDuty("destroy"))
+    with pytest.raises(ExchangeRefusal, match="final"):
+        hosted.seat("chloe").post_remarks("I take my signature back.")
+
+
+@pytest.mark.e2e
+def test_destruction_by_trustee_who_has_not_signed_shuts_out_nobody_and_spoils_nothing(
+    hosted_at: HostedAt,
+) -> None:
+    hosted = hosted_at("voting")
+    hosted.seat("alice").post_file("destroyed.json", hosted.destruction_statement("alice"))
+    hosted.run_until("minutes")
+    hosted.seat("chloe").post_remarks("I object.")
+    verify_record(hosted.run_until("ended").office.record)
+
+
+def test_one_trustee_cannot_void_signatures_for_ever(hosted_at: HostedAt) -> None:
+    hosted = hosted_at("minutes")
+    chloe = hosted.seat("chloe")
+    for number in range(10):
+        chloe.post_remarks(f"Objection {number}.")
+    hosted.do("alice", SIGN_MINUTES)
+    chloe.post_remarks("Objection 9.")  # repeated, and so no change
+    with pytest.raises(ExchangeRefusal, match="too often"):
+        chloe.post_remarks("One more.")
+    assert hosted.exchange.status().signers == ("alice",)
+    hosted.seat("bruno").post_remarks("I still may.")
+
+
+def test_short_lines_cannot_fill_the_minutes_with_their_authors_name(hosted_at: HostedAt) -> None:
+    with pytest.raises(ExchangeRefusal, match=r"10,?000 characters"):
+        hosted_at("minutes").seat("chloe").post_remarks("x\n" * 5000)
+
+
+def test_refused_or_repeated_posts_do_not_take_the_lock_of_advance(
+    hosted_at: HostedAt, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    hosted = hosted_at("voting")
+    monkeypatch.setattr("evote.office.remote.seat.advance_lock", lambda _: pytest.fail("The lock was taken."))
+    station = hosted.seat(Exchange.STATION)
+    station.post_key({"keys.json": hosted.read("ceremony/keys.json")})
+    for refused in (
+        lambda: station.post_remarks("Too early."),
+        lambda: station.post_key({"keys.json": b"{"}),
+    ):
+        with pytest.raises(ExchangeRefusal):
+            refused()
 
 
 def test_tie_waits_for_lots_and_keeps_early_remarks(hosted_at: HostedAt) -> None:

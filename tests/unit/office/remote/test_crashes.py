@@ -112,6 +112,20 @@ def test_failed_step_is_an_alert_and_is_retried_after_a_pause(
     assert hosted.exchange.status().alerts == ()
 
 
+def test_unforeseen_error_is_an_alert_without_its_text_and_other_steps_go_on(
+    hosted_at: HostedAt, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    def failing(*_: object, **__: object) -> None:
+        raise MemoryError("a secret")
+
+    hosted = hosted_at("scheduled")
+    monkeypatch.setattr("evote.box.BallotBox.open_vote", failing)
+    assert hosted.at(OPENS) == ["compare"]
+    (alert,) = hosted.exchange.status().alerts
+    assert "MemoryError" in alert.detail("fr")
+    assert "a secret" not in alert.detail() + caplog.text
+
+
 def test_second_process_does_not_advance_during_a_step(
     hosted_at: HostedAt, monkeypatch: pytest.MonkeyPatch
 ) -> None:

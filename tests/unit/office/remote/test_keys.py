@@ -134,6 +134,22 @@ def test_lost_code_is_remedied_by_new_key_and_former_shares_are_erased(hosted_at
         hosted.exchange.open_key_meeting()
 
 
+def test_destruction_of_replaced_share_does_not_erase_the_new_one(hosted_at: HostedAt) -> None:
+    hosted = hosted_at("scheduled")
+    statement, alice = hosted.destruction_statement("alice"), hosted.seat("alice")
+    hosted.deal_on_laptop()
+    assert refusal(alice.post_file, "destroyed.json", statement) == ("conflict", "KEY-12")
+    assert alice.read_share() == hosted.share_file("alice").read_bytes()
+    assert hosted.exchange.status().duties["alice"] == (RemoteDuty("drill"),)
+
+
+def test_new_key_for_election_sealed_by_commands_leads_to_new_seal(hosted_at: HostedAt) -> None:
+    hosted = hosted_at("scheduled")
+    (hosted.folder / "private/exchange/state.json").unlink()
+    hosted.deal_on_laptop()
+    assert (hosted.stage, hosted.exchange.status().frozen) == ("drill", True)
+
+
 def test_stored_share_cannot_be_replaced_or_stored_for_another(hosted_at: HostedAt) -> None:
     hosted = hosted_at("drill")
     alice = hosted.seat("alice")
