@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from pathlib import Path
 from unittest.mock import patch
@@ -28,6 +29,7 @@ from support.hosted import CODE, GRACE_ENDS, OPENS, START, HostedElection, hoste
 from support.remote_in_process import answering, asgi_server
 from support.scripted_terminal import ScriptedTerminal
 from support.shared import built_once
+from support.waiting import wait_until
 from voting_site.desk.wizard_thread import WizardThread
 
 ADDRESS, DUE, JOIN = "https://vote.test/", "See what is due", "Join an election on a voting site"
@@ -258,3 +260,22 @@ def test_station_hosts_circle_and_sends_its_key_to_server(tmp_path: Path) -> Non
             at.reply("[name=stick]")
         assert "Each share is checked" in at.press("Continue").text
     assert (hosted.stage, read_keys(hosted.folder).is_distributed) == ("drill", True)
+
+
+@pytest.mark.e2e
+def test_trustees_own_link_joins_key_meeting_and_keeps_share_on_usb_drive(tmp_path: Path) -> None:
+    hosted, code = HostedElection.create(tmp_path / "server"), HOLDERS[BUREAU[0]]
+    hosted.exchange.open_key_meeting()
+    with connected(hosted, tmp_path / "laptop") as (at, _), ThreadPoolExecutor() as pool:
+        at.plug_in("BRUNO")
+        join(at, hosted, "bruno").press(DUE)
+        others = pool.submit(hosted.join, "alice", "chloe")
+        assert "Type the number that Alice Martin reads out" in at.press("Yes").text
+        at.reply(".button", text=wait_until(lambda: hosted.number)).press("Yes").press("Yes")
+        at.reply(".button", secret=code, again=code).reply("[name=stick]")
+        others.result()
+        assert "Each share is checked" in at.text
+        at.press("Pause the session")
+    assert (hosted.stage, read_keys(hosted.folder).is_distributed) == ("drill", True)
+    assert [path.name for path in at.sticks.rglob("*.share")] == ["bruno.share"]
+    assert not hosted.seat("bruno").state()["share_stored"]

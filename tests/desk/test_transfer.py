@@ -40,8 +40,8 @@ def test_transfer_file_is_accepted_only_intact_once_and_without_key_shares(stage
         assert "already has this election" in other.go("receive/").receive(parcel, password).alert
     with laptop(first) as at:
         assert "already has this election" in at.go("receive/").receive(parcel, password).alert
-        assert "The voting site has" in at.go("elections/dealt/ballots/").text
-        assert "The voting site has" in at.post("do/ceremony/").text
+        assert "Once the voting site has" in at.go("elections/dealt/ballots/").text
+        assert "Once the voting site has" in at.post("do/ceremony/").text
         assert "Open the vote" in at.follow("The site never received it").press("Take it back").text
 
 
@@ -53,7 +53,7 @@ def test_transfer_of_open_real_election_to_server_cannot_be_undone(stage, monkey
         assert b"example.org" not in parcel
         assert "The site never received it" in at.text
         monkeypatch.setattr(ElectionStatus, "is_test", False)  # a real election would need a key of full size
-        assert "The voting site has" in at.post("take-back/").text
+        assert "Once the voting site has" in at.post("take-back/").text
         assert "The site never received it" not in at.text
 
 

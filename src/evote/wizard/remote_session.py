@@ -78,7 +78,7 @@ class _RemoteSession:
         while True:
             if step := self.steps.next_step(state):
                 self._take(step, state.mode)
-            elif state.stage in _SHORT_STAGES:
+            elif state.stage in _SHORT_STAGES or state.duties == (("join", ""),):
                 self._wait_for_change(state)
             else:
                 break
@@ -145,7 +145,7 @@ class _RemoteSession:
     def _say_what_follows(self, state: RemoteState) -> None:
         match state.stage:
             case "key" if state.meeting == "online":
-                tell("The trustees make the key together, on a call. Each opens their own link in a browser.")
+                tell("The trustees make the key together, on a call. Each uses their own link.")
             case "preparation" | "key":
                 tell(
                     "Nothing to do yet: the organiser has not asked for the key to be created on this machine."

@@ -42,6 +42,7 @@ from evote.storage.files import is_file, read_bounded, remove_file, write_durabl
 from evote.tally.decrypt import verify_closed
 from evote.wizard.ballot_box_comparison import compare_box_fingerprints, show_box_fingerprint
 from evote.wizard.dealer_key_generation_steps import current_keys, deal_guided, hand_over_guided
+from evote.wizard.dkg_key_meeting import KeyMeetingDialogue, keep_share_on_usb_drive
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.election_setup_session import show_draft
 from evote.wizard.prompts import (
@@ -56,7 +57,6 @@ from evote.wizard.prompts import (
     waiting,
 )
 from evote.wizard.runner import QUIT_ENTRY, QuitSession
-from evote.wizard.sealing import show_election_id
 from evote.wizard.share_operations import (
     SharePrompt,
     destroy_share,
@@ -122,7 +122,9 @@ class RemoteSteps:
         """Return the step that is due at this machine, given the state that came with the last synchronisation."""
         due = {step for step, _ in state.duties}
         if state.stage == "key":
-            return self.deal_step() if "join" in due and _is_station(state) else None
+            if "join" not in due:
+                return None
+            return self.deal_step() if _is_station(state) else self._key_meeting_step(state)
         if "shares-left" not in self._done and unclaimed_share_files(self.directory):
             return self._handover_step()
         if state.stage == "drill":
@@ -152,6 +154,21 @@ class RemoteSteps:
             ),
             deal,
             Phrase("An interrupted deal is void; the next one creates a new key and new shares."),
+        )
+
+    def _key_meeting_step(self, state: RemoteState) -> RemoteStep | None:
+        def join() -> None:
+            keep = partial(keep_share_on_usb_drive, self.directory)
+            if made := KeyMeetingDialogue(self.election, self.directory, keep).run():
+                self._done.add(f"made {made.attempt}")
+
+        if f"made {state.attempt}" in self._done:  # the server is still checking the key
+            return None
+        return RemoteStep(
+            Phrase("Making the key"),
+            Phrase("The trustees make the key together, on a call."),
+            join,
+            Phrase("Every attempt starts from nothing, so it is always safe to begin again."),
         )
 
     def _handover_step(self) -> RemoteStep:
@@ -195,6 +212,10 @@ class RemoteSteps:
         may_end = name == MINUTES and any(step == "end" for step, _ in state.duties)
         if name not in names or not (_awaited_here(state) - set(state.signers) or may_end):
             return None
+        if (
+            name == MINUTES and state.remarks_closed and self._has_quorum(name)
+        ):  # the server is ending the log
+            return None
         return RemoteStep(
             Phrase("To sign: {act}", act=act_name(name)),
             Phrase(
@@ -202,6 +223,10 @@ class RemoteSteps:
             ),
             partial(self._sign, state, name, may_end=may_end),
         )
+
+    def _has_quorum(self, name: str) -> bool:
+        keys = ElectionFolder(self.directory).election().keys
+        return not ActsFolder(self.directory).signatures_received(name, keys).need
 
     def _sign(self, state: RemoteState, name: str, *, may_end: bool) -> None:
         shown = self._proposal
@@ -214,8 +239,6 @@ class RemoteSteps:
             if name == CLOSE and shown.election.manifest.mode == "REAL":  # by this machine's clock (RMT-10)
                 verify_closed(shown.election.timetable.closes, system_clock())
             self._proposal = shown
-            if name == OPEN:
-                show_election_id(shown.election)
 
         def sign(unlocked: Trustee) -> None:
             unlocked.sign(shown)

@@ -17,10 +17,12 @@ from voting_site.desk.rendering_and_error_handling import DISPLAYED_ERRORS, as_f
 def join(request: HttpRequest) -> HttpResponse:
     """Ask for a link, and copy its election. The link is never put back into the page, even after an error."""
     if request.method == "GET":
-        return render_page(request, "join")
+        return render_page(request, "join", joining=True)
     try:
         if not (link := request.POST.get("link", "").strip()):
             raise FormError(_("First paste the link."))
         return redirect(station_link.join(link).url)
     except DISPLAYED_ERRORS as error:
-        return render_page(request, "join", form_error=FormError(str(as_form_error(error)), "link"))
+        return render_page(
+            request, "join", joining=True, form_error=FormError(str(as_form_error(error)), "link")
+        )

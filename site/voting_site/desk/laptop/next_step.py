@@ -29,8 +29,8 @@ def next_on_laptop(status: ElectionStatus) -> NextStep:
         return NextStep(text, _("See what is due from me"), action="trustee")
     if status.notes.away:
         text = _(
-            "The voting site has this election, and keeps it. It gives the organiser a link, with which the bureau "
-            "works from this laptop."
+            "Once the voting site has this election, it keeps it. It gives the organiser a link, with which the "
+            "bureau works from this laptop."
         )
         return NextStep(text)
     if status.stage == 0:

@@ -18,7 +18,7 @@ from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, Act
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import read_keys
-from evote.cli.remote.key_meeting_dialogue import POLL_SECONDS, KeyMeetingDialogue
+from evote.cli.remote.new_share_keeping import NewShareKeeper
 from evote.cli.remote.stage_text import describe_awaited, describe_proposal, describe_refused, describe_stage
 from evote.cli.remote.trustee_link import TrusteeFiles
 from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks
@@ -40,6 +40,7 @@ from evote.record.keys import KeyRecord
 from evote.tally.decrypt import verify_closed
 from evote.wizard import dkg_steps
 from evote.wizard.ballot_box_comparison import compare_box_fingerprints
+from evote.wizard.dkg_key_meeting import POLL_SECONDS, KeyMeetingDialogue
 from evote.wizard.prompts import BACK, choose, confirm, progress_bar, show_lines, tell, waiting
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
 from evote.wizard.share_operations import open_with_code, warn_before_destroying
@@ -95,7 +96,8 @@ class GuidedSession:
 
     def join(self, chosen_code: str = "", *, again: bool = False) -> None:
         """Take part in the key meeting, and then in the drill."""
-        made = KeyMeetingDialogue(self.election, self.files, chosen_code).run(again=again)
+        keeper = NewShareKeeper(self.election, self.files, chosen_code)
+        made = KeyMeetingDialogue(self.election, self.files.copy, keeper.keep).run(again=again)
         self.state = self.election.state()
         if self.state.you.role != "trustee":
             return

@@ -1,41 +1,40 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A participant's dialogue in the key meeting on a server: consent, the number, and proof that the share is kept.
+"""A participant's dialogue in the key meeting on a server: consent, the number, and new attempts.
 
-Spec: RMT-1, RMT-3, RMT-4, RMT-6, RMT-7
+Spec: RMT-1, RMT-3, RMT-4
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.cli.remote.trustee_link import TrusteeFiles
-from evote.cli.terminal import prompts
-from evote.documents.bureau_members_text import describe_quorum
-from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError
-from evote.keys.activation_codes import random_code
+from evote.board.manifest_draft_file import read_draft
+from evote.documents.bureau_members_text import describe_member, describe_quorum
+from evote.errors import REFUSALS, CouldNotCheck, ParameterError
 from evote.keys.dkg.messages import OPENING_ROUND
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
 from evote.keys.dkg.short_authentication_string import format_number
-from evote.keys.share_encryption import open_key_share, seal_key_share
-from evote.office.ceremony.dkg_runner import NO_RELAY, AttemptAborted, await_invitation
+from evote.keys.share_encryption import seal_key_share
+from evote.office.ceremony.dealer_key_generation import verify_trustee_code
+from evote.office.ceremony.dkg_runner import AttemptAborted, await_invitation
 from evote.office.ceremony.dkg_transport import TransportUnavailable, attempt_name
-from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.remote_client.key_meeting import KeyMeeting, seat_of
 from evote.office.remote_client.relay_transport import ServerRelay
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee_api import Trustee
-from evote.phrases import Phrase, printable
-from evote.record.key_share import KeyShareFile, KeyShareSecret
+from evote.phrases import Phrase
+from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord
 from evote.wizard import dkg_steps
-from evote.wizard.prompts import ask, confirm, show_failure, tell, tell_each
+from evote.wizard.prompts import ask, ask_folder, confirm, show_failure, tell, tell_each
 from evote.wizard.runner import QuitSession, run_with_retry
 from evote.wizard.ui import current_ui
 
@@ -57,12 +56,13 @@ class KeyMeetingDialogue:
     """Takes a participant through the key meeting, attempt after attempt, each only with their consent.
 
     Attributes:
-        chosen_code: An activation code from a file, instead of a random one; secret.
+        copy: The participant's copy of the election.
+        keep_share: Stores a trustee's share, given their id, and reopens it; only then do they sign for the key.
     """
 
     election: RemoteElection
-    files: TrusteeFiles
-    chosen_code: str = field(default="", repr=False)
+    copy: Path
+    keep_share: Callable[[Invitation, KeyRecord, str, KeyShareSecret], Trustee[Path]]
     _spent: set[str] = field(default_factory=set)
 
     def run(self, *, again: bool = False) -> MadeKey | None:
@@ -131,13 +131,13 @@ class KeyMeetingDialogue:
     def _attempt(self, meeting: KeyMeeting, invitation: Invitation, index: int) -> MadeKey:
         person = invitation.participants[index - 1]
         try:
-            with dkg_steps.on_interrupt(_LEFT), dkg_steps.blame_on_abort(self.files.copy, is_offline=False):
+            with dkg_steps.on_interrupt(_LEFT), dkg_steps.blame_on_abort(self.copy, is_offline=False):
                 with dkg_steps.wait_indicator() as wait:
                     meeting.begin(wait)
                 _compare_number(meeting, invitation)
                 with dkg_steps.wait_indicator() as wait:
                     keys, secret = meeting.search(wait)
-                trustee = self._keep_share(invitation, keys, person.trustee, secret) if secret else None
+                trustee = self.keep_share(invitation, keys, person.trustee, secret) if secret else None
         except BaseException:
             meeting.abandon()
             raise
@@ -148,43 +148,6 @@ class KeyMeetingDialogue:
             raise aborted.error from None
         tell("The key is made, and everybody has signed for it.")
         return MadeKey(attempt_name(invitation), keys, trustee)
-
-    def _keep_share(
-        self, invitation: Invitation, keys: KeyRecord, trustee: str, secret: KeyShareSecret
-    ) -> Trustee[Path]:
-        """Write the share file, and reopen it with the code as the trustee has copied it.
-
-        The share is still in memory, so a miscopied code or a failed write costs no new key.
-        """
-        code, written = self.chosen_code or random_code(), list[Path]()
-        file = seal_key_share(keys, trustee, secret, code, dkg_steps.argon2_cost(invitation.sizes))
-        description = Phrase(
-            "Your share of the key is encrypted under an activation code. Keep the code on paper, in a safe "
-            "place: nobody can recover it."
-        )
-        current_ui().begin_step(Phrase("Keeping your share"), description, invitation.mode, ())
-        retry = partial(run_with_retry, help_text=NO_RELAY, later=Phrase("Quit now and cancel this deal"))
-        retry(
-            lambda: written.append(write_share(file, self.files.shares)),
-            help_text=Phrase("Use another stick, or choose a writable folder."),
-        )
-        tell("Your share file: {path}", path=printable(written[-1]))
-        retry(partial(self._store_on_server, file))
-        while not self.chosen_code and not _has_copied_code(keys, written[-1], code):
-            tell("This code does not open your share. Compare it with what you wrote down.")
-        return Trustee.open(self.files.copy, written[-1], code, keys=keys)
-
-    def _store_on_server(self, file: KeyShareFile) -> None:
-        # The server could try guesses at a code that a person chose.
-        if self.chosen_code or not self.election.state().stores_shares:
-            tell("The server keeps no copy of it. Copy the file to a second place, such as a USB stick.")
-            return
-        self.election.store_share(file)
-        if self.election.fetch_share(file.header.keys) != file:
-            raise CouldNotCheck("The server has not kept your share file as it was sent.", check="RMT-7")
-        tell(
-            "The server keeps a copy, which it cannot open. Your link and your code are enough on any computer."
-        )
 
 
 def _compare_number(meeting: KeyMeeting, invitation: Invitation) -> None:
@@ -214,13 +177,29 @@ def _compare_number(meeting: KeyMeeting, invitation: Invitation) -> None:
         meeting.confirm(index, is_same=confirm(question))
 
 
-def _has_copied_code(keys: KeyRecord, path: Path, code: str) -> bool:
-    """Show the code, hide it, and tell whether what the trustee then types opens the stored file."""
-    file = read_share_file(path)
-    prompts.show_new_code(file.header.name, code)
-    typed = current_ui().ask_hidden(Phrase("Type the code from your paper (hidden):"))
-    try:
-        open_key_share(keys, file, typed)
-    except StateError:
-        return False
-    return True
+def keep_share_on_usb_drive(
+    copy: Path, invitation: Invitation, keys: KeyRecord, trustee: str, secret: KeyShareSecret
+) -> Trustee[Path]:
+    """Let a trustee choose a code and a place for their new share, and reopen the file.
+
+    The server gets no copy, since it could try guesses at a code that a person chose.
+    """
+    member, ui, opened = invitation.policy.find(trustee)[1], current_ui(), list[Trustee[Path]]()
+    ui.set_current_person(describe_member(member))
+    code = ui.ask_new_code(
+        member.name, partial(verify_trustee_code, member, others={}, draft=read_draft(copy))
+    )
+    file = seal_key_share(keys, trustee, secret, code, dkg_steps.argon2_cost(invitation.sizes))
+
+    def write() -> None:
+        ui.wait_for_usb_drive(describe_member(member))
+        path = write_share(file, ask_folder("Its folder:", "share"))
+        opened.append(Trustee.open(copy, path, code, keys=keys))
+        ui.deliver_share(describe_member(member), path)
+
+    run_with_retry(
+        write,
+        help_text=Phrase("Use another stick, or choose a writable folder."),
+        later=Phrase("Quit now and cancel this deal"),
+    )
+    return opened[-1]

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Storing a trustee's new key share under a random code, and proving on a terminal that the code was copied.
+
+Spec: RMT-6, RMT-7
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import partial
+from pathlib import Path
+
+from evote.cli.remote.trustee_link import TrusteeFiles
+from evote.cli.terminal import prompts
+from evote.errors import CouldNotCheck, StateError
+from evote.keys.activation_codes import random_code
+from evote.keys.dkg.session_parameters import Invitation
+from evote.keys.share_encryption import open_key_share, seal_key_share
+from evote.office.ceremony.dkg_runner import NO_RELAY
+from evote.office.ceremony.share_files import read_share_file
+from evote.office.ceremony.share_handover import write_share
+from evote.office.remote_client.remote_election import RemoteElection
+from evote.office.trustee_api import Trustee
+from evote.phrases import Phrase, printable
+from evote.record.key_share import KeyShareFile, KeyShareSecret
+from evote.record.keys import KeyRecord
+from evote.wizard import dkg_steps
+from evote.wizard.prompts import tell
+from evote.wizard.runner import run_with_retry
+from evote.wizard.ui import current_ui
+
+
+@dataclass(frozen=True, slots=True)
+class NewShareKeeper:
+    """Keeps the share that a key meeting has made, in the trustee's folder and on the server.
+
+    Attributes:
+        chosen_code: An activation code from a file, instead of a random one; secret.
+    """
+
+    election: RemoteElection
+    files: TrusteeFiles
+    chosen_code: str = field(default="", repr=False)
+
+    def keep(
+        self, invitation: Invitation, keys: KeyRecord, trustee: str, secret: KeyShareSecret
+    ) -> Trustee[Path]:
+        """Write the share file, and reopen it with the code as the trustee has copied it.
+
+        The share is still in memory, so a miscopied code or a failed write costs no new key.
+        """
+        code, written = self.chosen_code or random_code(), list[Path]()
+        file = seal_key_share(keys, trustee, secret, code, dkg_steps.argon2_cost(invitation.sizes))
+        description = Phrase(
+            "Your share of the key is encrypted under an activation code. Keep the code on paper, in a safe "
+            "place: nobody can recover it."
+        )
+        current_ui().begin_step(Phrase("Keeping your share"), description, invitation.mode, ())
+        retry = partial(run_with_retry, help_text=NO_RELAY, later=Phrase("Quit now and cancel this deal"))
+        retry(
+            lambda: written.append(write_share(file, self.files.shares)),
+            help_text=Phrase("Use another stick, or choose a writable folder."),
+        )
+        tell("Your share file: {path}", path=printable(written[-1]))
+        retry(partial(self._store_on_server, file))
+        while not self.chosen_code and not _has_copied_code(keys, written[-1], code):
+            tell("This code does not open your share. Compare it with what you wrote down.")
+        return Trustee.open(self.files.copy, written[-1], code, keys=keys)
+
+    def _store_on_server(self, file: KeyShareFile) -> None:
+        # The server could try guesses at a code that a person chose.
+        if self.chosen_code or not self.election.state().stores_shares:
+            tell("The server keeps no copy of it. Copy the file to a second place, such as a USB stick.")
+            return
+        self.election.store_share(file)
+        if self.election.fetch_share(file.header.keys) != file:
+            raise CouldNotCheck("The server has not kept your share file as it was sent.", check="RMT-7")
+        tell(
+            "The server keeps a copy, which it cannot open. Your link and your code are enough on any computer."
+        )
+
+
+def _has_copied_code(keys: KeyRecord, path: Path, code: str) -> bool:
+    """Show the code, hide it, and tell whether what the trustee then types opens the stored file."""
+    file = read_share_file(path)
+    prompts.show_new_code(file.header.name, code)
+    typed = current_ui().ask_hidden(Phrase("Type the code from your paper (hidden):"))
+    try:
+        open_key_share(keys, file, typed)
+    except StateError:
+        return False
+    return True
