@@ -154,7 +154,7 @@ def test_user_messages_are_translatable_string_literals() -> None:
 def test_contributing_guide_lists_every_package() -> None:
     page, source = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"), ROOT / "src" / "evote"
     rooms = {door.parent.relative_to(source).as_posix() for door in source.glob("*/**/__init__.py")}
-    assert rooms == set(re.findall(r"(?m)^\| `([a-z/]+)/` \|", page))
+    assert rooms == set(re.findall(r"(?m)^\| `([a-z_/]+)/` \|", page))
 
 
 def test_examples_and_scripts_do_not_import_cli_internals() -> None:
