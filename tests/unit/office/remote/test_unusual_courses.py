@@ -8,11 +8,13 @@ from pathlib import Path
 
 import pytest
 
-from evote import KeyPolicy, verify_record
+from evote import KeyPolicy, Office, verify_record
 from evote.manifest import Timetable
 from evote.office import Exchange
 from support.hosted import CLOSES, OPENS, HostedElection, hosted_draft
 from support.hosted_stages import HostedAt
+from support.postgres import Cluster
+from support.witnesses import name_witnesses, reserved_ports, serving
 
 pytestmark = pytest.mark.e2e
 
@@ -62,3 +64,23 @@ def test_several_exchanges_advancing_at_once_take_each_step_once(tmp_path: Path)
     steps += advance_all(CLOSES)
     assert [steps.count(step) for step in ("deal-key", "seal", "open", "server-decrypt", "end")] == [1] * 5
     verify_record(hosted.office.record)
+
+
+def test_count_waits_for_witness_that_was_down_at_the_closing(tmp_path: Path) -> None:
+    (port,) = reserved_ports(1)
+    witnesses = name_witnesses(tmp_path, [f"http://127.0.0.1:{port}"])
+    hosted = HostedElection.create(tmp_path, hosted_draft(witnesses=witnesses, witness_quorum=1))
+    hosted.run_until("closing").play("alice", "bruno")
+    status = hosted.exchange.status()
+    assert (status.stage, [alert.check for alert in status.alerts]) == ("closing", ["ACT-6"])
+    with serving(tmp_path / "w0", hosted.office.record, port=port):
+        assert "start-count" in hosted.at(hosted.clock.now + 30)
+        verify_record(hosted.run_until("ended").office.record)
+
+
+def test_election_with_its_stores_in_postgresql_ends(tmp_path: Path, postgres: Cluster) -> None:
+    hosted = HostedElection(tmp_path)
+    office = Office.create(hosted.folder, hosted_draft(), clock=hosted.clock)
+    office.use_stores(*postgres.fresh_urls())
+    office.import_roll({"voter_id": number, "name": f"Voter {number}"} for number in range(1, 7))
+    verify_record(hosted.run_until("ended").office.record)
