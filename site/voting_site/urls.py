@@ -10,6 +10,7 @@ from voting_site.office import (
     attendance_lookup,
     bureau_dashboard,
     help_desk,
+    officer_home,
     officer_sign_in,
     site_settings_views,
 )
@@ -63,7 +64,7 @@ urlpatterns = [
     *(path(f"{page}/", custom_pages.text_page, {"page": page}, name=page) for page in custom_pages.TITLES),
     path("emblem", custom_pages.emblem, name="emblem"),
     path("results/", results.results, name="results"),
-    path("office/", officer_sign_in.office, name="office"),
+    path("office/", officer_home.office, name="office"),
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
     path("office/set-up/<slug:token>/", site_settings_views.set_up, name="first-run"),
     path("office/settings/", site_settings_views.change_settings, name="site-settings"),

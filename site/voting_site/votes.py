@@ -185,12 +185,9 @@ def put_online(
     return vote
 
 
-def take_offline(vote: Vote) -> None:
-    """Stop serving a vote that the desk put online, and delete its accounts and logs. Its election folder stays."""
-    from voting_site.vote_data_deletion import delete_vote_data  # the models import this module
-
+def stop_serving(vote: Vote) -> None:
+    """Stop serving a vote that the desk put online. `vote_removal.take_offline` also deletes its accounts."""
     remove_file(_file_of(vote.name))
-    delete_vote_data(vote)
 
 
 def _file_of(name: str) -> Path:

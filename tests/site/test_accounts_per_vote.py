@@ -12,7 +12,7 @@ from support.authenticator import Authenticator
 from support.many_votes import ANNA, ManyVotes
 from support.site_client import Stranger, officer, signed_in
 from support.site_stages import PASSWORD
-from voting_site.votes import take_offline
+from voting_site.vote_removal import take_offline
 
 DOMAIN = "vote.example.org"
 

@@ -26,7 +26,8 @@ from support.site_client import Stranger, signed_in
 from support.site_commands import evote_site, requests_answered_by
 from voting_site.configuration import ONLINE_FILE
 from voting_site.demo import VOTERS, make_election
-from voting_site.votes import Vote, all_votes, find_vote, put_online, root_vote, take_offline
+from voting_site.vote_removal import take_offline
+from voting_site.votes import Vote, all_votes, find_vote, put_online, root_vote
 
 WARNING = "The operator of this site can read individual votes."
 

@@ -21,7 +21,8 @@ from voting_site.desk import voter_import
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.rehearsal import build_rehearsal, close_and_count, rehearsal_id, server_rehearsal_of
 from voting_site.result_publishing import is_published, publish
-from voting_site.votes import REHEARSAL_PREFIX, Vote, all_votes, put_online, take_offline, using_vote
+from voting_site.vote_removal import take_offline
+from voting_site.votes import REHEARSAL_PREFIX, Vote, all_votes, put_online, using_vote
 
 LIFETIME_SECONDS: Final = 7 * 86_400
 """A rehearsal that nobody leaves is removed after this time."""

@@ -4,18 +4,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import cast
 
 from django import forms
-from django.contrib.auth import login, update_session_auth_hash
-from django.contrib.auth.decorators import login_required, user_passes_test
-from django.contrib.auth.forms import AuthenticationForm, SetPasswordForm
+from django.contrib.auth import login
+from django.contrib.auth.decorators import user_passes_test
+from django.contrib.auth.forms import AuthenticationForm
 from django.contrib.auth.models import AbstractBaseUser, User
 from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 from django_otp.plugins.otp_totp.models import TOTPDevice
@@ -111,32 +109,3 @@ def sign_in(request: HttpRequest) -> HttpResponse:
         officer.save()
     login(request, officer)
     return redirect("office")
-
-
-@require_http_methods(["GET", "POST"])
-@login_required(login_url="officer-sign-in")
-def office(request: HttpRequest) -> HttpResponse:
-    """Make a new officer choose a password, and redirect other officers to the page for their role."""
-    officer = cast("User", request.user)
-    if officer.has_usable_password() or not officer.is_staff:
-        if officer.has_perm(ORGANISER):
-            return redirect(reverse("desk:index") + "?signed-in")
-        return _choose_vote(request, officer)
-    form = SetPasswordForm(officer, request.POST or None)
-    if not form.is_valid():
-        return render(request, "office/password.html", {"form": form})
-    update_session_auth_hash(request, form.save())
-    return redirect("office")
-
-
-def _choose_vote(request: HttpRequest, officer: User) -> HttpResponse:
-    """Send a member of the bureau or the help desk to their page in their only vote, or else list their votes."""
-    from voting_site.pages.vote_list import listed_votes  # the served elections import this module
-
-    permission, page = (BUREAU, "bureau/") if officer.has_perm(BUREAU) else (HELP_DESK, "help-desk/")
-    if not officer.is_staff:
-        return redirect("help-desk")
-    votes = [one for one in listed_votes() if has_permission(officer, permission, one.vote)]
-    if len(votes) == 1:
-        return redirect(votes[0].vote.path + page)
-    return render(request, "office/votes.html", {"votes": votes[::-1], "page": page})

@@ -11,7 +11,7 @@ from django.db import connection, transaction
 
 from voting_site.accounts.models import Account, RateLimitCounter, SignInCode
 from voting_site.management.vote_option import add_vote_option, chosen_vote
-from voting_site.vote_data_deletion import delete_vote_data
+from voting_site.vote_removal import delete_vote_data
 
 
 class Command(BaseCommand):

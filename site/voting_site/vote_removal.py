@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Deletes what the site's database holds about one vote."""
+"""Takes a vote offline, and deletes what the site's database holds about it."""
 
 from __future__ import annotations
 
@@ -9,7 +9,13 @@ from django.db import transaction
 
 from voting_site.accounts.voter_usernames import voter_users
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
-from voting_site.votes import Vote, using_vote
+from voting_site.votes import Vote, stop_serving, using_vote
+
+
+def take_offline(vote: Vote) -> None:
+    """Stop serving a vote that the desk put online, and delete its accounts and logs. Its election folder stays."""
+    stop_serving(vote)
+    delete_vote_data(vote)
 
 
 def delete_vote_data(vote: Vote) -> None:
