@@ -158,6 +158,7 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     vote(hosted, committee)
     count(committee)
     assert re.search(r"Together\s+2\s+Renewal\s+1\s+Blank\s+0", bruno.text())
+    assert f"Elected from Together: {MARKUP}" in bruno.text()
     chloe.add_remarks(f"I object. {MARKUP}")
     for trustee in committee:
         trustee.reads(f"I object. {MARKUP}")

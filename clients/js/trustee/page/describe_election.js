@@ -77,7 +77,8 @@ function describeContest(manifest, contest) {
   return paper(
     h2(contest.title),
     facts(
-      [t("Body and college", "Instance et collège"), `${contest.body}, ${contest.college}`],
+      contest.body !== contest.title && [t("Body", "Instance"), contest.body],
+      contest.college !== contest.title && [t("College", "Collège"), contest.college],
       [t("Voters on the roll", "Électeurs inscrits"), number(voters)],
       weight !== voters && [t("Their total weight", "Total de leurs voix"), number(weight)],
       units.length > 1 && [t("Counted separately", "Dépouillés séparément"), bullets(units.map((unit, place) => [sections(unit.sections), " (", number(rolls[place].voters), ")"]))],
@@ -123,7 +124,7 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
     struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes.", "Si un nom est raturé à 10 % ou plus, sa liste est classée par nombre de voix."),
     incomplete === "vacant" && t("Seats that a list cannot fill stay vacant.", "Les sièges qu'une liste ne peut pourvoir restent vacants."),
     incomplete === "second" && t("Seats that a list cannot fill go to the other lists.", "Les sièges qu'une liste ne peut pourvoir vont aux autres listes."),
-    ties && t("Ties: {ties}.", "Départage : {ties}.", { ties: listed(ties.map((/** @type {string} */ tie) => RULES[tie])) }),
+    ties && t("Ties: {ties}.", "Départage : {ties}.", { ties: ties.map((/** @type {string} */ tie) => RULES[tie]).reduce((/** @type {Phrase} */ first, /** @type {Phrase} */ next) => t("{first}, then {next}", "{first}, puis {next}", { first, next })) }),
   );
 }
 
@@ -164,9 +165,13 @@ export const describeTurnout = (manifest, box) => [
   ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestOf(manifest, one.contest).title), WITHHELD)),
 ];
 
-/** @param {Manifest} manifest @param {import("../verify/index.js").Box} box @param {import("../verify/index.js").ContestResult[]} results */
-export const describeResults = (manifest, box, results) =>
-  results.map((result) => {
+/**
+ * The verified counts, each followed by the outcome that the minutes state.
+ *
+ * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results" | "stated">} minutes
+ */
+export const describeResults = ({ election: { manifest }, box, results, stated }) =>
+  results.map((result, order) => {
     const contest = contestOf(manifest, result.contest);
     const { registered, ballots } = box.contests.filter((one) => one.contest === contest.id)[0];
     const questions = questionsOf(contest);
@@ -181,7 +186,27 @@ export const describeResults = (manifest, box, results) =>
           ...(struck[index] ?? []).map((times, rank) => row(t("{name}, struck out", "{name}, ratures", option.candidates[rank]), [times], true)),
         ]);
         if (question.blank) rows.push(row(t("Blank", "Votes blancs"), [blank]));
-        return [question.title !== contest.title && h3(question.title), table([t("Choice", "Choix"), t("Votes", "Voix")], rows)];
+        return [
+          question.title !== contest.title && h3(question.title),
+          table([t("Choice", "Choix"), t("Votes", "Voix")], rows),
+          describeOutcome(question, stated[order].questions?.[place] ?? stated[order]),
+        ];
       }),
     );
   });
+
+/** @param {import("../../src/kinds.js").Question} question @param {any} outcome A seats record, or one of its questions. */
+function describeOutcome({ options, result }, { lists, winners = [], median = [], vacant, quorum }) {
+  const nameOf = (/** @type {string} */ id) => options.find((option) => option.id === id)?.name ?? id;
+  const filled = /** @type {{ list: string, elected: string[] }[]} */ (lists).filter(({ elected }) => elected.length > 0);
+  const lines = [
+    quorum === false && t("The quorum is not reached.", "Le quorum n'est pas atteint."),
+    ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", "Élus de la liste {list} : {names}", { list: nameOf(list), names: listed(elected) })),
+    result?.rule === "most-votes" && winners.length > 0 && t("Elected: {names}", "Élus : {names}", { names: listed(winners.map(nameOf)) }),
+    result?.rule === "answer" &&
+      (winners.length ? t("The answer is: {answer}", "Réponse retenue : {answer}", { answer: nameOf(winners[0]) }) : t("No answer is adopted.", "Aucune réponse n'est retenue.")),
+    median.length > 0 && t("Median grade: {grade}", "Mention médiane : {grade}", { grade: nameOf(median[0]) }),
+    vacant > 0 && t("Vacant seats: {vacant}", "Sièges vacants : {vacant}", { vacant }),
+  ].filter(Boolean);
+  return lines.length > 0 && notice("plain", small(t("According to the minutes", "Selon le procès-verbal")), ...lines.map((line) => p(strong(line))));
+}

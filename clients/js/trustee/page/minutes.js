@@ -25,15 +25,15 @@ export async function signMinutes(visit, signal) {
   const proposal = await verifyProposal("minutes", visit.context(share, signal));
   if (proposal.kind !== "minutes") throw new TypeError("Another act was verified.");
   signal.throwIfAborted();
-  const { election, box, results, act } = proposal;
+  const { election, act } = proposal;
   show(
     "minutes",
     t("Read the results, and sign the minutes", "Lisez les résultats et signez le procès-verbal"),
     shown() === "minutes" && notice("wait", t("The remarks have changed, so everybody signs again.", "Les observations ont changé : tout le monde signe de nouveau.")),
-    lead(t("This page has checked that these figures follow from the ballots.", "Cette page a vérifié que ces chiffres découlent des bulletins.")),
+    lead(t("This page has checked that these votes follow from the ballots.", "Cette page a vérifié que ces nombres de voix découlent des bulletins.")),
     rehearsalNotice(election),
-    describeResults(election.manifest, box, results),
-    small(t("The minutes also say who is elected and what is adopted. This page does not check that step; anybody can, from the published record.", "Le procès-verbal indique aussi qui est élu et ce qui est adopté. Cette page ne vérifie pas cette étape ; chacun peut le faire à partir du dossier public.")),
+    describeResults(proposal),
+    small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.", "Cette page ne vérifie pas le passage des voix aux sièges et aux décisions. Chacun peut le faire à partir du dossier public.")),
     describeRemarks(act.remarks),
   );
   const own = visit.state.remarks.find(({ trustee }) => trustee === visit.state.you.id)?.text ?? "";
@@ -73,13 +73,14 @@ export async function offerToDestroy(visit, signal) {
   const later = p(t("Keep your activation code until the result can no longer be challenged; the organiser will tell you when. Then open your link again, and destroy your key share.", "Conservez votre code d'activation tant que le résultat peut être contesté ; l'organisateur vous indiquera la date. Rouvrez alors votre lien et détruisez votre fragment de clé."));
   await ask(signal, later, [submit(t("Go on to destroy my share", "Passer à la destruction de mon fragment"), "to-destroy", true)], () => {});
   const share = await unlock(visit, signal, t("Your code is needed one last time, to sign that your share is destroyed.", "Votre code sert une dernière fois, pour attester la destruction de votre fragment."));
-  const { election, box, results } = await verifyAdoption(visit.context(share, signal));
+  const adopted = await verifyAdoption(visit.context(share, signal));
+  const { election } = adopted;
   signal.throwIfAborted();
   show(
     "destroy",
     t("Destroy your key share", "Détruisez votre fragment de clé"),
     lead(t("The minutes of “{title}” are adopted. Once the shares are destroyed, nobody can ever decrypt a ballot. The result can still be verified.", "Le procès-verbal de « {title} » est adopté. Une fois les fragments détruits, plus personne ne pourra déchiffrer un bulletin. Le résultat reste vérifiable.", { title: election.manifest.title })),
-    details(t("See the results again", "Revoir les résultats"), describeResults(election.manifest, box, results)),
+    details(t("See the results again", "Revoir les résultats"), describeResults(adopted)),
   );
   const done = [
     tick(t("I have destroyed every note of my activation code", "J'ai détruit toute trace de mon code d'activation"), "destroyed"),

@@ -10,7 +10,7 @@ const LOCALES = { en: "en-GB", fr: "fr-FR" };
 export const say = (phrase, language) => (typeof phrase === "string" ? phrase : phrase(language));
 
 /**
- * Make a phrase. French gets its no-break spaces and curly apostrophes here; values are inserted afterwards, unchanged.
+ * Make a phrase. French gets its no-break spaces, curly apostrophes and elided "de" here; values are inserted unchanged.
  *
  * @param {string} english With placeholders such as `{name}`.
  * @param {string} french
@@ -20,9 +20,10 @@ export const say = (phrase, language) => (typeof phrase === "string" ? phrase : 
 export const t = (english, french, values = {}) => (language) =>
   (language === "en" ? english : french.replace(/ ([:;?!%»])/g, "\u00a0$1").replaceAll("« ", "«\u00a0"))
     .replaceAll("'", "’")
-    .replace(/\{(\w+)\}/g, (_, name) => {
+    .replace(/(\b[dD]e )?\{(\w+)\}/g, (_, of = "", name) => {
       const value = values[name];
-      return say(typeof value === "number" || typeof value === "bigint" ? number(value) : value, language);
+      const text = say(typeof value === "number" || typeof value === "bigint" ? number(value) : value, language);
+      return (of && /^[aeiou]/i.test(text.normalize("NFD")) ? `${of[0]}’` : of) + text;
     });
 
 /** @param {number | bigint} value @returns {Phrase} */

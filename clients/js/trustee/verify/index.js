@@ -83,7 +83,8 @@ export { verifyRollList } from "./roll.js";
  *   | { kind: "open", act: { time: number, early: boolean } }
  *   | { kind: "amend", act: import("../../src/kinds.js").Amendment }
  *   | { kind: "close", act: { time: number, early: boolean }, box: Box }
- *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[] }
+ *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[],
+ *       stated: import("./kinds.js").Seats[] }
  * )} Proposal
  */
 

@@ -18,7 +18,8 @@ import { belongsTo } from "./setup.js";
 const MAX_MINUTES_BYTES = 32 << 20;
 
 /**
- * Check that an act adopts minutes which state the verified count, apart from the bureau's signatures.
+ * Check that an act adopts minutes which state the verified count, apart from the bureau's signatures. Return what they
+ * state about each contest's seats and winners, which is not verified.
  *
  * @param {ClosedRecord} record
  * @param {Count} count
@@ -33,9 +34,11 @@ export async function verifyMinutes(record, { results, machines }, act, name) {
     ensure(isOfContest && statesCounts(seats, counting, results[i]), "RES-4", `record/seats/${id}.json`);
     const minutes = await record.files.bytes(`record/minutes/${id}.json`, MAX_MINUTES_BYTES);
     ensure(equal(minutes, canonicalBytes(minutesOf(record, counting, seats, machines))), "MIN-1", `record/minutes/${id}.json`);
-    return { contest: id, digest: await digestOf(minutes) };
+    return { entry: { contest: id, digest: await digestOf(minutes) }, seats };
   });
-  ensure(belongsTo(record, act) && act.time >= record.closing.time && isSame(act.minutes, adopted), "MIN-2", name);
+  const entries = adopted.map(({ entry }) => entry);
+  ensure(belongsTo(record, act) && act.time >= record.closing.time && isSame(act.minutes, entries), "MIN-2", name);
+  return adopted.map(({ seats }) => seats);
 }
 
 /**

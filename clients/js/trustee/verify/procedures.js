@@ -257,8 +257,7 @@ async function verifyOutcome(record, act, name, context) {
   const { box, totals } = await verifyBox(record, record.closing, context);
   verifyCosigned(record);
   const count = await verifyCount(record, record.closed, await computeSums(record, totals, context), context);
-  await verifyMinutes(record, count, act, name);
-  return { box, results: count.results };
+  return { box, results: count.results, stated: await verifyMinutes(record, count, act, name) };
 }
 
 /** Spec: ACT-6. @param {ClosedRecord} record */
