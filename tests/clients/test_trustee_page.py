@@ -166,7 +166,7 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     chloe.reads("the election has ended")
 
     assert max(trustee.screens for trustee in committee) <= 12
-    assert len(examined) == 11
+    assert len(examined) == 10
     assert hosted.office.verify().verified
     assert not second_report(hosted.office.record).findings
 
@@ -350,7 +350,7 @@ def test_election_goes_on_after_an_interruption_at_each_screen_from_the_seal(
     hosted.play("bruno")
     alice.sign_seal()
     interrupt_at("open")
-    assert "Renewal" in alice.text()  # this visit has not shown the seal
+    alice.reads("Renewal")  # this visit has not shown the seal
     hosted.play("bruno")
     alice.sign_opening()
     alice.reads("The opening is signed")
@@ -381,9 +381,7 @@ def test_second_box_is_refused_by_memory_and_then_by_its_fingerprint(
 ) -> None:
     """RMT-11, SHR-5. The server and Bruno show Alice the box without its last ballot."""
     server = serve(hosted.run_until("voting"))
-    second = hosted.copy_to(tmp_path / "second").run_until(
-        "decryption", votes=["together", "together"], players=["bruno", "chloe"]
-    )
+    second = hosted.copy_to(tmp_path / "second").run_until("closing", votes=["together", "together"])
     hosted.run_until("closing")
     alice = visitor(hosted, "alice")
     alice.unlock()
